@@ -25,7 +25,7 @@ public final class KafkaExceptions {
 
     /** Returns the exception for a read that the store could not answer. */
     public static RuntimeException unanswered(StoreException failure) {
-        return cannotTell(failure.getMessage(), failure);
+        return notReady(String.valueOf(failure.getMessage()));
     }
 
     /**
@@ -37,16 +37,15 @@ public final class KafkaExceptions {
         if (failure instanceof CatalogueException.PartitionDeleted) {
             throw new RemoteResourceNotFoundException(String.valueOf(failure.getMessage()));
         }
-        return cannotTell(failure.getMessage(), failure);
+        return notReady(String.valueOf(failure.getMessage()));
     }
 
-    /** Returns the exception for a read that cannot be answered now, with the reason. */
+    /**
+     * Returns the exception for a read that cannot be answered now. It has no cause, because brokers log the stack trace
+     * of each failed read, and consumers repeat them at once.
+     */
     public static ReplicaNotAvailableException notReady(String reason) {
         return new ReplicaNotAvailableException("The catalogue can't answer now: " + reason);
-    }
-
-    private static ReplicaNotAvailableException cannotTell(@Nullable String reason, RuntimeException cause) {
-        return new ReplicaNotAvailableException("The catalogue can't answer now: " + reason, cause);
     }
 
     /** Returns the exception for a failed write. */

@@ -135,7 +135,7 @@ public final class CataloguePlugin implements MetadataService {
                 () -> BrokerThread.current().patience(config),
                 whenAnswering);
         this.deletions = new DeletionWrites(watch);
-        this.writes = new WriteQueues(catalogue, store.maxSegmentsPerCommit(), config, metrics);
+        this.writes = new WriteQueues(catalogue, watch::mayWrite, store.maxSegmentsPerCommit(), config, metrics);
         this.gate = new ClusterGate(config.clusterId(), trust, config.bridge(), catalogue::forget);
         this.observer = new ClusterObservers(gate, observer, catalogue, this::refused, whenAnswering);
         this.background =

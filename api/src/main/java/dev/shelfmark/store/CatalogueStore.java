@@ -2,6 +2,7 @@ package dev.shelfmark.store;
 
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.util.Optional;
@@ -118,13 +119,26 @@ public interface CatalogueStore extends AutoCloseable {
     void begin(String clusterId, String catalogueId);
 
     /**
-     * Replaces a broker's last progress, unless that has a higher counter; then this changes nothing. A write whose
-     * answer was lost may arrive after later ones, and a counter that falls would look like a database that went back.
-     * Safe to repeat.
+     * Replaces a broker's last progress, except its {@link BrokerProgress#presence}, unless that has a higher counter;
+     * then this changes nothing. A write whose answer was lost may arrive after later ones, and a counter that falls
+     * would look like a database that went back. Safe to repeat.
      *
      * @throws StoreException.OutcomeUnknown if the progress may have been written, or may be written shortly
      */
     void putProgress(String clusterId, BrokerProgress progress);
+
+    /**
+     * Replaces a broker's {@link BrokerProgress#presence} and nothing else. Safe to repeat.
+     *
+     * @throws StoreException.OutcomeUnknown if it may have been written, or may be written shortly
+     */
+    void putPresence(String clusterId, int brokerId, Presence presence);
+
+    /**
+     * Returns where the records are kept, such as {@code db-1:5432/shelfmark}. A broker notices by it that it was given
+     * another database. Holds no secret.
+     */
+    String address();
 
     /**
      * Closes all connections and threads. Calls under way end with {@link StoreException.Unavailable}. Safe to call

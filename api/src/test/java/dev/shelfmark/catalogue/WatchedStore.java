@@ -13,6 +13,7 @@ import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.VersionReading;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
@@ -181,6 +182,17 @@ class WatchedStore implements CatalogueStore {
     public void putProgress(String clusterId, BrokerProgress progress) {
         ensureUp();
         reference.putProgress(clusterId, progress);
+    }
+
+    @Override
+    public void putPresence(String clusterId, int brokerId, Presence presence) {
+        ensureUp();
+        reference.putPresence(clusterId, brokerId, presence);
+    }
+
+    @Override
+    public String address() {
+        return reference.address();
     }
 
     @Override

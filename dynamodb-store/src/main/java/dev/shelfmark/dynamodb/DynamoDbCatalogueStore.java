@@ -26,8 +26,10 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -43,6 +45,7 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
     private final ClusterTable clusters;
     private final HeartbeatTable heartbeats;
     private final ProgressTable progress;
+    private final String address;
     private final Duration callTimeout;
     private final Duration loadTimeout;
 
@@ -52,6 +55,7 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
         this.clusters = new ClusterTable(table);
         this.heartbeats = new HeartbeatTable(table);
         this.progress = new ProgressTable(table);
+        this.address = config.endpoint().map(URI::toString).orElse(config.region()) + "/" + config.table();
         this.callTimeout = config.duration(DynamoDbStoreConfig.CALL_TIMEOUT);
         this.loadTimeout = config.duration(DynamoDbStoreConfig.LOAD_TIMEOUT);
     }
@@ -129,6 +133,16 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
     @Override
     public void putProgress(String clusterId, BrokerProgress of) {
         progress.put(clusterId, of, Deadline.in(callTimeout));
+    }
+
+    @Override
+    public void putPresence(String clusterId, int brokerId, Presence presence) {
+        progress.put(clusterId, brokerId, presence, Deadline.in(callTimeout));
+    }
+
+    @Override
+    public String address() {
+        return address;
     }
 
     @Override

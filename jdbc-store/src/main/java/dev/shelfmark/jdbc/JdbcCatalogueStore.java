@@ -27,6 +27,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.VersionReading;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.sql.Connection;
@@ -53,6 +54,7 @@ public final class JdbcCatalogueStore implements CatalogueStore, VersionReading 
     private static final Duration FOR_EVER = Duration.ofDays(365_000);
 
     private final ConnectionPool pool;
+    private final String address;
     private final Database database;
     private final SchemaName schema;
     private final SchemaVersion version;
@@ -67,12 +69,14 @@ public final class JdbcCatalogueStore implements CatalogueStore, VersionReading 
 
     JdbcCatalogueStore(
             ConnectionPool pool,
+            String address,
             Database database,
             SchemaName schema,
             SchemaVersion version,
             Retention retention,
             Duration statementTimeout) {
         this.pool = pool;
+        this.address = address;
         this.database = database;
         this.schema = schema;
         this.version = version;
@@ -95,7 +99,13 @@ public final class JdbcCatalogueStore implements CatalogueStore, VersionReading 
         ConnectionPool pool = ConnectionPool.open(config, context.applicationName());
         Database database = new Database(pool, config, context.listener());
         return new JdbcCatalogueStore(
-                pool, database, config.schema(), SchemaVersion.CURRENT, context.retention(), config.statementTimeout());
+                pool,
+                config.address(),
+                database,
+                config.schema(),
+                SchemaVersion.CURRENT,
+                context.retention(),
+                config.statementTimeout());
     }
 
     @Override
@@ -298,6 +308,19 @@ public final class JdbcCatalogueStore implements CatalogueStore, VersionReading 
                 Request.change("progress.put", "broker " + of.brokerId() + " of cluster " + clusterId),
                 written -> written,
                 connection -> progress.put(connection, clusterId, of));
+    }
+
+    @Override
+    public void putPresence(String clusterId, int brokerId, Presence presence) {
+        int unused = database.run(
+                Request.change("progress.presence", "broker " + brokerId + " of cluster " + clusterId),
+                written -> written,
+                connection -> progress.put(connection, clusterId, brokerId, presence));
+    }
+
+    @Override
+    public String address() {
+        return address;
     }
 
     @Override

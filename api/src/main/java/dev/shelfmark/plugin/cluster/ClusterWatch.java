@@ -8,6 +8,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -44,7 +45,10 @@ public final class ClusterWatch implements AutoCloseable {
     private final Duration lease;
     private final RegressionGuard guard;
     private volatile @Nullable ClusterObserver observer;
-    private final String incarnation = UUID.randomUUID().toString();
+    /** The process's number and host, and something that no other start has. */
+    private final String incarnation = ManagementFactory.getRuntimeMXBean().getName() + "/" + UUID.randomUUID();
+
+    private final SoleProcess process;
     private final String version;
     private final ScheduledExecutorService thread;
     private final Object lock = new Object();
@@ -73,7 +77,8 @@ public final class ClusterWatch implements AutoCloseable {
         this.bridge = config.bridge();
         this.poll = config.clusterStatePoll();
         this.lease = lease;
-        this.guard = new RegressionGuard(clusterId, brokerId, versions, config.stateDirectory());
+        this.process = new SoleProcess(clusterId, brokerId, incarnation, poll);
+        this.guard = new RegressionGuard(clusterId, brokerId, versions, process, config.stateDirectory());
         this.version = Optional.ofNullable(ClusterWatch.class.getPackage().getImplementationVersion())
                 .orElse("(unpackaged build)");
         this.thread = Executors.newSingleThreadScheduledExecutor(new PluginThreads(brokerId, "watch"));
@@ -279,6 +284,14 @@ public final class ClusterWatch implements AutoCloseable {
         guard.committed();
     }
 
+    /**
+     * Whether this broker may write. After a start it waits until no earlier process can be working as this broker,
+     * unless that has said that it stopped. Thread-safe.
+     */
+    public boolean mayWrite() {
+        return process.mayWrite();
+    }
+
     private void count(ClusterSnapshot seen) {
         if (seen.state() == null) {
             return;
@@ -351,6 +364,14 @@ public final class ClusterWatch implements AutoCloseable {
         lastBeatNanos = System.nanoTime();
     }
 
+    private void leave() {
+        try {
+            process.leave(store);
+        } catch (StoreException e) {
+            LOG.debug("Cluster {}: the next process of this broker has to wait for a moment", clusterId, e);
+        }
+    }
+
     /** Returns this build's version. */
     public String version() {
         return version;
@@ -360,6 +381,9 @@ public final class ClusterWatch implements AutoCloseable {
     public void close() {
         thread.shutdownNow();
         guard.close();
+        if (failure == null) {
+            leave();
+        }
         CompletableFuture<ClusterSnapshot> unanswered;
         synchronized (lock) {
             unanswered = asked;

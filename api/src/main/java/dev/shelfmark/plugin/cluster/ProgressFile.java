@@ -16,6 +16,7 @@ import java.util.TreeSet;
  * <pre>
  * catalogue xtzWWN4bTjitpL3kfd9s5g
  * source-of-truth yes
+ * address db-1:5432/shelfmark
  * replaced 3qPd4uKxSRSfVqfTVP6KrQ
  * counter 1 470
  * counter 3 500
@@ -42,6 +43,7 @@ final class ProgressFile {
     private static SeenProgress parse(List<String> lines) throws IOException {
         String catalogue = "";
         boolean authoritative = false;
+        String address = "";
         Set<String> replaced = new TreeSet<>();
         NavigableMap<Integer, Long> counters = new TreeMap<>();
         for (String line : lines) {
@@ -51,6 +53,7 @@ final class ProgressFile {
             switch (key) {
                 case "catalogue" -> catalogue = value;
                 case "source-of-truth" -> authoritative = value.equals("yes");
+                case "address" -> address = value;
                 case "replaced" -> replaced.add(value);
                 case "counter" -> counter(value, counters);
                 default -> throw new IOException("it has a line '" + key + "' that this build does not know");
@@ -59,7 +62,7 @@ final class ProgressFile {
         if (catalogue.isEmpty()) {
             throw new IOException("it names no catalogue");
         }
-        return new SeenProgress(catalogue, replaced, authoritative, counters);
+        return new SeenProgress(catalogue, replaced, authoritative, address, counters);
     }
 
     private static void counter(String value, NavigableMap<Integer, Long> counters) throws IOException {
@@ -76,6 +79,7 @@ final class ProgressFile {
         List<String> lines = new ArrayList<>();
         lines.add("catalogue " + seen.catalogueId());
         lines.add("source-of-truth " + (seen.authoritative() ? "yes" : "no"));
+        lines.add("address " + seen.address());
         new TreeSet<>(seen.replaced()).forEach(id -> lines.add("replaced " + id));
         seen.counters().forEach((broker, counter) -> lines.add("counter " + broker + " " + counter));
         file.write(lines);

@@ -11,6 +11,7 @@ import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -37,17 +38,21 @@ final class RegressionGuard {
     private @Nullable SeenProgress seen;
     private boolean fileRead;
     private boolean unwritableTold;
+    private final SoleProcess process;
     private boolean begun;
+    private boolean moved;
     private volatile boolean uncounted;
 
     /**
      * @param versions what this broker sees of single partitions; forgotten when another catalogue is accepted
+     * @param process this process, among those that work as this cluster's brokers
      * @param directory where the files are kept. If it does not exist, the guard forgets what it has seen when the
      *     broker stops
      */
-    RegressionGuard(String clusterId, int brokerId, SeenVersions versions, Path directory) {
+    RegressionGuard(String clusterId, int brokerId, SeenVersions versions, SoleProcess process, Path directory) {
         this.clusterId = clusterId;
         this.brokerId = brokerId;
+        this.process = process;
         if (Files.isDirectory(directory)) {
             this.file = new ProgressFile(directory, clusterId, brokerId);
             this.versions = new VersionsKeeper(
@@ -123,14 +128,23 @@ final class RegressionGuard {
                 return twin;
             }
             begun = true;
+            moved = trusted != null
+                    && trusted.catalogueId().equals(progress.catalogueId())
+                    && !trusted.address().equals(store.address());
         }
         Optional<String> noticed = authoritative ? noticedByOthers(progress) : Optional.empty();
         if (noticed.isPresent()) {
             return noticed.map(reason -> reason + NEXT_STEP);
         }
+        Optional<String> notAlone =
+                authoritative ? process.check(store, progress).or(() -> elsewhere(store, progress)) : Optional.empty();
+        if (notAlone.isPresent()) {
+            return notAlone;
+        }
         SeenProgress before = seen;
-        SeenProgress now =
-                before == null ? SeenProgress.of(progress, authoritative) : before.then(progress, authoritative);
+        SeenProgress now = before == null
+                ? SeenProgress.of(progress, authoritative, store.address())
+                : before.then(progress, authoritative, store.address());
         try {
             versions.of(now.authoritative() ? now.catalogueId() : "");
         } catch (IOException | RuntimeException e) {
@@ -168,6 +182,27 @@ final class RegressionGuard {
                 + "): another process runs as broker " + brokerId + " of cluster " + clusterId
                 + ", or the disks are an older copy. If this is a copy for tests, give it a catalogue of its own. If the disks"
                 + " were set back on purpose, remove the file");
+    }
+
+    /**
+     * Returns why this database may be a copy, while the other brokers go on with the original. Their changes would be
+     * missing here.
+     */
+    private Optional<String> elsewhere(CatalogueStore store, CatalogueProgress progress) {
+        SeenProgress before = seen;
+        if (!moved || before == null || !before.catalogueId().equals(progress.catalogueId())) {
+            return Optional.empty();
+        }
+        List<Integer> missing = process.missing(store, progress);
+        moved = !missing.isEmpty();
+        return moved
+                ? Optional.of("this broker was given another database, " + store.address() + " in the place of "
+                        + before.address() + ", and the brokers " + missing
+                        + " do not answer there. If they use the old one,"
+                        + " one of the two is a copy: give all brokers the same, and this one opens with the last. If they"
+                        + " are gone for good, run 'shelfmark state set CLUSTER restoring', 'shelfmark state accept-restored"
+                        + " CLUSTER' and 'shelfmark state set CLUSTER ready'")
+                : Optional.empty();
     }
 
     private CatalogueProgress progress(CatalogueStore store) {

@@ -15,10 +15,15 @@ import java.util.TreeSet;
  * @param catalogueId the catalogue's id
  * @param replaced the ids of the catalogues that it replaced
  * @param authoritative whether the catalogue was the source of truth, and not Kafka's metadata topic
+ * @param address where the catalogue was, as {@link dev.shelfmark.store.CatalogueStore#address} says
  * @param counters each broker's counter, by broker id
  */
 record SeenProgress(
-        String catalogueId, Set<String> replaced, boolean authoritative, NavigableMap<Integer, Long> counters) {
+        String catalogueId,
+        Set<String> replaced,
+        boolean authoritative,
+        String address,
+        NavigableMap<Integer, Long> counters) {
 
     SeenProgress {
         replaced = Set.copyOf(replaced);
@@ -26,8 +31,8 @@ record SeenProgress(
     }
 
     /** Returns what a broker has seen after its first poll. */
-    static SeenProgress of(CatalogueProgress store, boolean authoritative) {
-        return new SeenProgress(store.catalogueId(), store.replaces(), authoritative, counters(store));
+    static SeenProgress of(CatalogueProgress store, boolean authoritative, String address) {
+        return new SeenProgress(store.catalogueId(), store.replaces(), authoritative, address, counters(store));
     }
 
     static NavigableMap<Integer, Long> counters(CatalogueProgress store) {
@@ -44,18 +49,18 @@ record SeenProgress(
     }
 
     /** Returns what a broker has seen after a further poll, which did not contradict this. */
-    SeenProgress then(CatalogueProgress store, boolean nowAuthoritative) {
+    SeenProgress then(CatalogueProgress store, boolean nowAuthoritative, String nowAt) {
         Set<String> before = new TreeSet<>(store.replaces());
         before.addAll(ids());
         before.remove(store.catalogueId());
-        return new SeenProgress(store.catalogueId(), before, nowAuthoritative, counters(store));
+        return new SeenProgress(store.catalogueId(), before, nowAuthoritative, nowAt, counters(store));
     }
 
     /** Returns the same with a new counter for this broker. */
     SeenProgress counted(int brokerId, long counter) {
         NavigableMap<Integer, Long> next = new TreeMap<>(counters);
         next.put(brokerId, counter);
-        return new SeenProgress(catalogueId, replaced, authoritative, next);
+        return new SeenProgress(catalogueId, replaced, authoritative, address, next);
     }
 
     /** Returns why the store's catalogue is an earlier state or another catalogue, or empty if it is neither. */

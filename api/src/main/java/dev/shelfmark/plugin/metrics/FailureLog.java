@@ -25,6 +25,7 @@ public final class FailureLog {
 
     /** Logs a failure, or counts it for the next log message of its class. */
     public void failed(String call, RuntimeException failure) {
+        LOG.debug("{} can't be answered", call, failure);
         Kind kind = kinds.computeIfAbsent(failure.getClass(), unused -> new Kind());
         long last = kind.lastLoggedNanos.get();
         long now = System.nanoTime();

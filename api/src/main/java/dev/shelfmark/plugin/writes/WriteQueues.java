@@ -27,6 +27,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +42,10 @@ public final class WriteQueues implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WriteQueues.class);
     private static final long AFTER_A_FAILED_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private static final long NOT_YET_MS = 100;
+
     private final SegmentCatalogue catalogue;
+    private final BooleanSupplier mayWrite;
     private final RlmmMetrics metrics;
     private final int maxBatch;
     private final Duration timeout;
@@ -53,13 +57,25 @@ public final class WriteQueues implements AutoCloseable {
     private final AtomicBoolean watching = new AtomicBoolean();
     private volatile boolean accepting = true;
 
-    public WriteQueues(SegmentCatalogue catalogue, int maxBatch, RlmmConfig config, RlmmMetrics metrics) {
-        this(catalogue, maxBatch, config, metrics, ConcurrentHashMap.newKeySet());
+    /** @param mayWrite whether events may be written yet; until then they wait */
+    public WriteQueues(
+            SegmentCatalogue catalogue,
+            BooleanSupplier mayWrite,
+            int maxBatch,
+            RlmmConfig config,
+            RlmmMetrics metrics) {
+        this(catalogue, mayWrite, maxBatch, config, metrics, ConcurrentHashMap.newKeySet());
     }
 
     /** For tests: uses a given concurrent set for the calls that are not done. */
     public WriteQueues(
-            SegmentCatalogue catalogue, int maxBatch, RlmmConfig config, RlmmMetrics metrics, Set<Pending> open) {
+            SegmentCatalogue catalogue,
+            BooleanSupplier mayWrite,
+            int maxBatch,
+            RlmmConfig config,
+            RlmmMetrics metrics,
+            Set<Pending> open) {
+        this.mayWrite = mayWrite;
         this.open = open;
         this.metrics = metrics;
         this.catalogue = catalogue;
@@ -235,6 +251,10 @@ public final class WriteQueues implements AutoCloseable {
     /** Writes a partition's events until none are left, or until another partition waits for a thread. */
     private void drain(PartitionKey key) {
         try {
+            if (!mayWrite.getAsBoolean()) {
+                Future<?> unused = deadlines.schedule(() -> again(key), NOT_YET_MS, TimeUnit.MILLISECONDS);
+                return;
+            }
             drainUntilEmpty(key);
         } catch (RuntimeException | Error e) {
             // Remove the queue first, so that the next call starts a new thread. Logging the failure can fail too.

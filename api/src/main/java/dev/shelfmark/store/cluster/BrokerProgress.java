@@ -11,13 +11,32 @@ import java.util.Set;
  * @param counter raised by the broker after it has committed something. It never falls unless the database was restored
  *     to an earlier state
  * @param regression why the broker refuses the catalogue, or {@link Regression#NONE}
+ * @param presence the process that works as this broker, or {@link Presence#NONE}
  */
-public record BrokerProgress(int brokerId, long counter, Regression regression) {
+public record BrokerProgress(int brokerId, long counter, Regression regression, Presence presence) {
 
     public BrokerProgress {
         if (counter < 0) {
             throw new IllegalArgumentException("counter " + counter + " is below 0");
         }
+    }
+
+    /** Creates the progress of a broker whose process does not matter. */
+    public BrokerProgress(int brokerId, long counter, Regression regression) {
+        this(brokerId, counter, regression, Presence.NONE);
+    }
+
+    /**
+     * The process that works as a broker. Whoever wants to know whether it lives writes a question, which the process
+     * removes when it next reads it. No clock is needed.
+     *
+     * @param process names the process; empty if it has stopped
+     * @param askedBy the process that asks; empty if there is no question
+     */
+    public record Presence(String process, String askedBy) {
+
+        /** No process works as the broker. */
+        public static final Presence NONE = new Presence("", "");
     }
 
     /**

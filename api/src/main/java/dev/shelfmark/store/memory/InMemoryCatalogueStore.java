@@ -17,6 +17,7 @@ import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -331,6 +332,22 @@ public final class InMemoryCatalogueStore implements CatalogueStore {
                     .computeIfAbsent(clusterId, unused -> new InMemoryProgress())
                     .put(progress);
         }
+    }
+
+    @Override
+    public void putPresence(String clusterId, int brokerId, Presence presence) {
+        ensureOpen();
+        listener.requested("progress.presence", 1, 0);
+        synchronized (database) {
+            database.progress
+                    .computeIfAbsent(clusterId, unused -> new InMemoryProgress())
+                    .put(brokerId, presence);
+        }
+    }
+
+    @Override
+    public String address() {
+        return "memory-" + System.identityHashCode(database);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.shelfmark.store.memory;
 
 import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import java.util.List;
 import java.util.NavigableMap;
@@ -37,7 +38,22 @@ final class InMemoryProgress {
     }
 
     void put(BrokerProgress progress) {
-        brokers.merge(progress.brokerId(), progress, (last, next) -> next.counter() < last.counter() ? last : next);
+        BrokerProgress last = of(progress.brokerId());
+        if (progress.counter() >= last.counter()) {
+            brokers.put(
+                    progress.brokerId(),
+                    new BrokerProgress(
+                            progress.brokerId(), progress.counter(), progress.regression(), last.presence()));
+        }
+    }
+
+    void put(int brokerId, Presence presence) {
+        BrokerProgress last = of(brokerId);
+        brokers.put(brokerId, new BrokerProgress(brokerId, last.counter(), last.regression(), presence));
+    }
+
+    private BrokerProgress of(int brokerId) {
+        return brokers.getOrDefault(brokerId, new BrokerProgress(brokerId, 0, BrokerProgress.Regression.NONE));
     }
 
     void forget(int brokerId) {

@@ -15,6 +15,7 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
@@ -171,6 +172,17 @@ public final class SwitchableProvider implements StoreProvider {
         public void putProgress(String clusterId, BrokerProgress progress) {
             ensureUp();
             store.putProgress(clusterId, progress);
+        }
+
+        @Override
+        public void putPresence(String clusterId, int brokerId, Presence presence) {
+            ensureUp();
+            store.putPresence(clusterId, brokerId, presence);
+        }
+
+        @Override
+        public String address() {
+            return store.address();
         }
 
         @Override

@@ -43,6 +43,7 @@ public class WriteQueuesLincheckTest {
 
     private static final WriteQueues QUEUES = new WriteQueues(
             CATALOGUE,
+            () -> true,
             10,
             SwitchableProvider.config(Map.of("cluster.id", CLUSTER, "write.threads", "2")),
             new RlmmMetrics());

@@ -92,7 +92,7 @@ final class WriteQueuesTest {
                 Map.of("write.timeout.ms", "200", "write.threads", "1", "close.timeout.ms", "0"));
         SegmentCatalogue catalogue = new SegmentCatalogue(
                 stuckInReads(), CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run);
-        return new WriteQueues(catalogue, 10, config, new RlmmMetrics(), open);
+        return new WriteQueues(catalogue, () -> true, 10, config, new RlmmMetrics(), open);
     }
 
     private CatalogueStore stuckInReads() {

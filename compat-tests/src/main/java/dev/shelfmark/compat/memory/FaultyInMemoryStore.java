@@ -12,6 +12,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.time.Duration;
@@ -131,6 +132,16 @@ final class FaultyInMemoryStore extends Faults implements CatalogueStore {
     @Override
     public void putProgress(String clusterId, BrokerProgress progress) {
         change("progress of broker " + progress.brokerId(), () -> store.putProgress(clusterId, progress));
+    }
+
+    @Override
+    public void putPresence(String clusterId, int brokerId, Presence presence) {
+        change("presence of broker " + brokerId, () -> store.putPresence(clusterId, brokerId, presence));
+    }
+
+    @Override
+    public String address() {
+        return store.address();
     }
 
     private void change(String what, Runnable request) {

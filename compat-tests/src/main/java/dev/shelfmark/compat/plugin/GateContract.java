@@ -12,6 +12,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
@@ -221,6 +223,54 @@ public abstract class GateContract extends PluginContract {
 
         Files.delete(copy.resolve(PROGRESS));
         PluginBroker.awaitReady(twin);
+    }
+
+    @Test
+    @DisplayName(
+            "A second process with a broker's id is refused while the first one lives, and follows when it has ended")
+    void secondProcess() throws Exception {
+        String cluster = newCluster();
+        CatalogueRemoteLogMetadataManager first = broker(cluster);
+        Uploads.copy(first, Uploads.started(Uploads.newPartition(), 0, 9));
+        // The second one waits for two polls of its own, so the first has ten.
+        CatalogueRemoteLogMetadataManager second =
+                start(harness()::open, cluster, Map.of("cluster.state.poll.ms", "1000"));
+        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(second, "another process works as broker 1"));
+        Uploads.copy(first, Uploads.started(Uploads.newPartition(), 0, 9));
+
+        first.close();
+        PluginBroker.awaitReady(second);
+        Uploads.copy(second, Uploads.started(Uploads.newPartition(), 0, 9));
+    }
+
+    @Test
+    @DisplayName("After a broker was killed, its next process reads at once, and writes when nobody has answered")
+    void afterAKill() throws Exception {
+        String cluster = newCluster();
+        CatalogueStore store = open();
+        store.begin(cluster, newClusterId());
+        store.putPresence(cluster, 1, new Presence("1@killed", ""));
+        CatalogueRemoteLogMetadataManager next = broker(cluster, 1, Map.of("cluster.state.poll.ms", "2000"));
+        CompletableFuture<Void> early = next.addRemoteLogSegmentMetadata(Uploads.started(Uploads.newPartition(), 0, 9));
+        assertThat(early).isNotDone();
+        assertThat(early).succeedsWithin(SOON);
+    }
+
+    @Test
+    @DisplayName("A broker that was given another database waits until the other brokers answer there")
+    void movedAlone(@TempDir Path directory) throws Exception {
+        String cluster = newCluster();
+        Map<String, ?> settings = Map.of("log.dir", directory.toString());
+        broker(cluster, 1, settings).close();
+        Path file = directory.resolve(PROGRESS);
+        Files.writeString(file, Files.readString(file).replaceFirst("(?m)^address .*$", "address the-original"));
+        CatalogueStore store = open();
+        store.putPresence(cluster, 2, new Presence("2@the-original", ""));
+
+        CatalogueRemoteLogMetadataManager moved = start(harness()::open, cluster, settings);
+        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(moved, "the brokers [2] do not answer there"));
+        broker(cluster, 2, Map.of());
+        PluginBroker.awaitReady(moved);
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -192,6 +193,26 @@ public abstract class ClustersContract extends StoreContract {
         assertThat(store.progress(clusterId))
                 .contains(new CatalogueProgress("first", Set.of(), List.of(noticed, progress(10, Long.MAX_VALUE))));
         assertThat(store.progress(newClusterId())).isEmpty();
+    }
+
+    @Test
+    @DisplayName("A broker's presence is kept apart from its counter, and seen at once")
+    void keepsPresence() {
+        CatalogueStore store = store();
+        String clusterId = newClusterId();
+        store.begin(clusterId, "first");
+        Presence asked = new Presence("4711@host/1", "12@other/2");
+        store.putPresence(clusterId, 10, asked);
+        store.putPresence(clusterId, 9, new Presence("1@a", ""));
+        store.putProgress(clusterId, progress(10, 5));
+        CatalogueStore other = open();
+        other.putPresence(clusterId, 9, Presence.NONE);
+        assertThat(other.progress(clusterId))
+                .contains(new CatalogueProgress(
+                        "first",
+                        Set.of(),
+                        List.of(progress(9, 0), new BrokerProgress(10, 5, BrokerProgress.Regression.NONE, asked))));
+        assertThat(other.address()).isNotEmpty().isEqualTo(store.address());
     }
 
     @Test

@@ -116,7 +116,7 @@ public final class DynamoDbStoreConfig {
         return (String) value(TABLE);
     }
 
-    Optional<URI> endpoint() {
+    public Optional<URI> endpoint() {
         return text(ENDPOINT).map(text -> {
             try {
                 URI uri = new URI(text);

@@ -7,13 +7,16 @@ import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +35,11 @@ import software.amazon.awssdk.services.dynamodb.model.TransactWriteItem;
  * replaces     "", ids with spaces between       regressedId         "", or the id of the catalogue that went back
  *                                                seenIds             "", ids with spaces between
  *                                                reason              ""
+ *
+ * pk           "progress#lkc-1"
+ * sk           "PRESENCE#0000000003"
+ * process      "", or the name of the process that works as the broker
+ * askedBy      "", or the process that asks whether it lives
  * </pre>
  */
 public final class ProgressTable {
@@ -43,6 +51,9 @@ public final class ProgressTable {
     private static final String REGRESSED_ID = "regressedId";
     private static final String SEEN_IDS = "seenIds";
     private static final String REASON = "reason";
+    private static final String PRESENCE_PREFIX = "PRESENCE#";
+    private static final String PROCESS = "process";
+    private static final String ASKED_BY = "askedBy";
 
     private final DynamoDbTable table;
 
@@ -59,23 +70,45 @@ public final class ProgressTable {
                         .expressionAttributeValues(Map.of(":pk", AttributeValue.fromS(ItemKeys.progress(clusterId)))),
                 items::add);
         Item catalogue = null;
-        List<BrokerProgress> brokers = new ArrayList<>();
+        NavigableMap<Integer, BrokerProgress> brokers = new TreeMap<>();
         for (Item item : items) {
             if (item.sortKey().equals(CATALOGUE)) {
                 catalogue = item;
             } else {
-                brokers.add(broker(item));
+                // Those with a presence follow the others.
+                brokers.merge(brokerId(item), broker(item), ProgressTable::join);
             }
         }
         return catalogue == null
                 ? Optional.empty()
-                : Optional.of(new CatalogueProgress(catalogue.text(ID), ids(catalogue.text(REPLACES)), brokers));
+                : Optional.of(new CatalogueProgress(
+                        catalogue.text(ID), ids(catalogue.text(REPLACES)), List.copyOf(brokers.values())));
+    }
+
+    private static BrokerProgress join(BrokerProgress progress, BrokerProgress present) {
+        return new BrokerProgress(progress.brokerId(), progress.counter(), progress.regression(), present.presence());
+    }
+
+    private static int brokerId(Item item) {
+        String key = item.sortKey();
+        try {
+            return Integer.parseInt(key.startsWith(PRESENCE_PREFIX) ? key.substring(PRESENCE_PREFIX.length()) : key);
+        } catch (NumberFormatException e) {
+            throw item.corrupt(e);
+        }
     }
 
     private static BrokerProgress broker(Item item) {
+        if (item.sortKey().startsWith(PRESENCE_PREFIX)) {
+            return new BrokerProgress(
+                    brokerId(item),
+                    0,
+                    BrokerProgress.Regression.NONE,
+                    new Presence(item.text(PROCESS), item.text(ASKED_BY)));
+        }
         try {
             return new BrokerProgress(
-                    Integer.parseInt(item.sortKey()),
+                    brokerId(item),
                     item.number(COUNTER),
                     new BrokerProgress.Regression(
                             item.text(REGRESSED_ID), ids(item.text(SEEN_IDS)), item.text(REASON)));
@@ -126,6 +159,18 @@ public final class ProgressTable {
                         .expressionAttributeNames(Map.of("#counter", COUNTER))
                         .expressionAttributeValues(Map.of(":counter", item.get(COUNTER)))
                         .build());
+    }
+
+    /** Replaces a broker's presence. */
+    public void put(String clusterId, int brokerId, Presence presence, Deadline deadline) {
+        Map<String, AttributeValue> item =
+                new HashMap<>(ItemKeys.of(ItemKeys.progress(clusterId), PRESENCE_PREFIX + ItemKeys.broker(brokerId)));
+        item.put(PROCESS, AttributeValue.fromS(presence.process()));
+        item.put(ASKED_BY, AttributeValue.fromS(presence.askedBy()));
+        boolean unused = send(
+                Call.changing(
+                        "progress.presence", "presence of broker " + brokerId + " of cluster " + clusterId, deadline),
+                Put.builder().tableName(table.name()).item(item).build());
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.shelfmark.jdbc.connection.NamedStatement;
 import dev.shelfmark.jdbc.connection.Replication;
 import dev.shelfmark.jdbc.connection.SchemaName;
 import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -20,7 +21,7 @@ import java.util.TreeSet;
 public final class ProgressDao {
 
     private static final String FIND = """
-            select c.id, c.replaces, b.broker_id, b.counter, b.regressed_id, b.seen_ids, b.reason
+            select c.id, c.replaces, b.broker_id, b.counter, b.regressed_id, b.seen_ids, b.reason, b.process, b.asked_by
             from <schema>.catalogue_id c
             left join <schema>.broker_progress b on b.cluster_id = c.cluster_id
             where c.cluster_id = :clusterId
@@ -48,16 +49,25 @@ public final class ProgressDao {
             where last.counter <= excluded.counter
             """;
 
+    private static final String PUT_PRESENCE = """
+            insert into <schema>.broker_progress (cluster_id, broker_id, process, asked_by)
+            values (:clusterId, :brokerId, :process, :askedBy)
+            on conflict (cluster_id, broker_id) do update
+            set process = excluded.process, asked_by = excluded.asked_by
+            """;
+
     private final NamedStatement find;
     private final NamedStatement begin;
     private final NamedStatement accept;
     private final NamedStatement put;
+    private final NamedStatement putPresence;
 
     public ProgressDao(SchemaName schema) {
         find = NamedStatement.of(schema, FIND);
         begin = NamedStatement.of(schema, BEGIN);
         accept = NamedStatement.of(schema, ACCEPT);
         put = NamedStatement.of(schema, PUT);
+        putPresence = NamedStatement.of(schema, PUT_PRESENCE);
     }
 
     public Optional<CatalogueProgress> find(Connection connection, String clusterId) throws SQLException {
@@ -78,7 +88,8 @@ public final class ProgressDao {
                             new BrokerProgress.Regression(
                                     row.getString("regressed_id"),
                                     ids(row.getString("seen_ids")),
-                                    row.getString("reason"))));
+                                    row.getString("reason")),
+                            new Presence(row.getString("process"), row.getString("asked_by"))));
                 }
             } while (row.next());
             return Optional.of(new CatalogueProgress(id, replaces, brokers));
@@ -118,6 +129,22 @@ public final class ProgressDao {
                         text(regression.seenIds()),
                         "reason",
                         regression.reason()));
+    }
+
+    /** Replaces a broker's presence. Returns the number of rows written. */
+    public int put(Connection connection, String clusterId, int brokerId, Presence presence) throws SQLException {
+        return update(
+                putPresence,
+                connection,
+                Map.of(
+                        "clusterId",
+                        clusterId,
+                        "brokerId",
+                        brokerId,
+                        "process",
+                        presence.process(),
+                        "askedBy",
+                        presence.askedBy()));
     }
 
     private static int update(NamedStatement named, Connection connection, Map<String, Object> values)

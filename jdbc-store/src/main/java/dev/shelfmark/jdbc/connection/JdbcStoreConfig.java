@@ -235,6 +235,11 @@ public record JdbcStoreConfig(
         return config;
     }
 
+    /** Returns the servers, the database and the schema. */
+    public String address() {
+        return ServerAddress.of(url) + "/" + schema.name();
+    }
+
     /** Whether no limit is sent to the server, as for a pooler that accepts no connection options. */
     public boolean limitless() {
         return statementTimeout.isZero() && lockTimeout.isZero() && idleInTransactionTimeout.isZero();

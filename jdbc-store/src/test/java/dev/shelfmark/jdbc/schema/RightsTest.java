@@ -9,8 +9,10 @@ import dev.shelfmark.jdbc.fixture.Fixtures;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
@@ -116,6 +118,48 @@ final class RightsTest {
             store.purgeHistory(10);
             store.heartbeat(Fixtures.heartbeat(key.clusterId()));
             store.heartbeat(Fixtures.heartbeat(key.clusterId()));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "update shelfmark.cluster set state = 'ready'",
+                "update shelfmark.state_change set broker_id = 7",
+                "delete from shelfmark.topic_partition",
+                "create table shelfmark.planted ()",
+                "create function shelfmark.planted() returns int language sql return 1",
+                "select * from shelfmark.import_claim"
+            })
+    void whatABrokersLoginMayNotDo(String statement) throws SQLException {
+        try (Connection broker = DriverManager.getConnection(database.url(), "broker", "broker");
+                Statement hostile = broker.createStatement()) {
+            assertThatThrownBy(() -> hostile.execute(statement)).hasMessageContaining("permission denied");
+        }
+    }
+
+    @Test
+    void aBrokersLoginCanNotFillTheMemoryOfThoseWhoReadTheCatalogue() {
+        try (CatalogueStore store = database.store()) {
+            SegmentRecord huge = Fixtures.segment(0, SegmentState.COPY_SEGMENT_STARTED, 1).toBuilder()
+                    .customMetadata(CustomMetadata.of(new byte[60_000_000]))
+                    .build();
+            assertThatThrownBy(() -> Fixtures.commit(store, Fixtures.partition(), 0, huge))
+                    .isInstanceOf(StoreException.Unsupported.class);
+        }
+    }
+
+    /** As docs/postgresql.md grants them. */
+    @Test
+    void whoMayReadTheViewsOnlySeesNoCustomMetadata() throws SQLException {
+        database.execute("create role readers login password 'readers'");
+        database.execute("grant usage on schema shelfmark_audit to readers");
+        database.execute("grant select on all tables in schema shelfmark_audit to readers");
+        try (Connection reader = DriverManager.getConnection(database.url(), "readers", "readers");
+                Statement statement = reader.createStatement()) {
+            statement.execute("select * from shelfmark_audit.segments");
+            assertThatThrownBy(() -> statement.execute("select custom_metadata from shelfmark.segment"))
+                    .hasMessageContaining("permission denied");
         }
     }
 

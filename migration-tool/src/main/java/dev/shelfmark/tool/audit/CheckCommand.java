@@ -14,6 +14,7 @@ import dev.shelfmark.tool.audit.check.ClusterTopics;
 import dev.shelfmark.tool.audit.check.Finding;
 import dev.shelfmark.tool.audit.walk.CatalogueWalk;
 import dev.shelfmark.tool.cluster.Coverage;
+import dev.shelfmark.tool.cluster.ForeignBrokers;
 import dev.shelfmark.tool.command.ToolContext;
 import dev.shelfmark.tool.console.Column;
 import dev.shelfmark.tool.console.OutputOption;
@@ -113,6 +114,7 @@ final class CheckCommand extends AuditCommand {
             check.run();
             refusals().forEach(found);
             if (topics != null) {
+                foreign(topics).forEach(found);
                 notCovered(topics, store).forEach(found);
             }
             progress().end();
@@ -148,6 +150,19 @@ final class CheckCommand extends AuditCommand {
             }
         }
         return refusals;
+    }
+
+    private List<Anomaly> foreign(ClusterTopics topics) {
+        try (StoreAdministration administration = target().administration()) {
+            return ForeignBrokers.find(
+                            administration, topics.brokers(), context.clock().instant())
+                    .stream()
+                    .map(broker -> Anomaly.ofCluster(
+                            topics.clusterId(),
+                            AnomalyKind.FOREIGN_BROKER,
+                            "broker " + broker + " is not registered with this Kafka cluster"))
+                    .toList();
+        }
     }
 
     /** Gaps between segments are found without brokers; these lie before the first segment, or after the last. */

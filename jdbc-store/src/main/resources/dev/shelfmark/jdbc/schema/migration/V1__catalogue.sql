@@ -39,7 +39,7 @@ create table topic_partition (
   cluster_id      text collate "C" not null,
   topic_id        uuid not null,
   partition       integer not null,
-  topic_name      text collate "C" not null,
+  topic_name      text collate "C" not null check (octet_length(topic_name) <= 1000),
   version         bigint not null check (version > 0),
   live_segments   bigint not null,
   max_offset_span bigint not null,
@@ -72,7 +72,7 @@ create table segment (
   txn_index_empty     boolean not null,
   leader_epochs       integer[] not null,
   epoch_start_offsets bigint[] not null,
-  custom_metadata     bytea,
+  custom_metadata     bytea check (octet_length(custom_metadata) <= 65536),
   deleted_at          timestamptz,
   deleted_from        text collate "C",
   primary key (partition_id, segment_id),
@@ -269,10 +269,12 @@ comment on column catalogue_id.replaces is 'The ids of catalogues in whose place
 create table broker_progress (
   cluster_id   text collate "C" not null,
   broker_id    integer not null,
-  counter      bigint not null,
-  regressed_id text not null,
-  seen_ids     text not null,
-  reason       text not null,
+  counter      bigint not null default 0,
+  regressed_id text not null default '',
+  seen_ids     text not null default '',
+  reason       text not null default '',
+  process      text not null default '',
+  asked_by     text not null default '',
   primary key (cluster_id, broker_id)
 ) with (
   fillfactor = 50,
@@ -285,3 +287,5 @@ comment on column broker_progress.counter is 'Raised by the broker after it comm
 comment on column broker_progress.regressed_id is 'The catalogue''s id when the broker found that it went back; empty for never.';
 comment on column broker_progress.seen_ids is 'The ids of the catalogues that the broker had worked with by then, a space between them.';
 comment on column broker_progress.reason is 'What the broker found, for people.';
+comment on column broker_progress.process is 'The process that works as the broker; empty once it has stopped.';
+comment on column broker_progress.asked_by is 'Who asks whether that process lives; the process removes it.';

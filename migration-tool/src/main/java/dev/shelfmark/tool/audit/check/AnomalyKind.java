@@ -9,6 +9,10 @@ public enum AnomalyKind {
             "A broker answers nothing for some partitions, because it has seen more of them than the catalogue has now.",
             "Rows were lost, or restored from a backup. Nothing is deleted while brokers refuse. Do not restart brokers: follow"
                     + " docs/restore.md."),
+    FOREIGN_BROKER(
+            "A broker uses the catalogue that this Kafka cluster does not have. Looked for only with --bootstrap-server.",
+            "Another cluster has the same id, such as a copy made from snapshots: stop it, or give it a catalogue of its own. Its topics"
+                    + " look like deleted ones here, so delete nothing. A broker that you have removed is forgotten after an hour."),
     GAP(
             "Offsets of a leader-epoch chain that no readable segment holds, although readable ones lie before and after them.",
             "Consumers that reach the gap are reset. 'shelfmark segments --state DELETE_SEGMENT_FINISHED' shows "

@@ -3,9 +3,11 @@ package dev.shelfmark.tool.mend.repair;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PacedListing;
+import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.audit.walk.CatalogueWalk;
 import dev.shelfmark.tool.audit.walk.PartitionFilter;
 import dev.shelfmark.tool.audit.walk.SegmentGrouping;
+import dev.shelfmark.tool.cluster.ForeignBrokers;
 import dev.shelfmark.tool.command.ToolContext;
 import dev.shelfmark.tool.config.Target;
 import dev.shelfmark.tool.failure.ExitCode;
@@ -27,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -139,6 +142,9 @@ public final class RepairCommand extends MendCommand {
                         kind + ": only brokers know whether it is over. Give --bootstrap-server HOST:PORT");
             }
         }
+        if (asked != null) {
+            requireSoleCluster(store, asked);
+        }
         RepairSettings settings =
                 kinds.settings(clusterId(asked), context.clock().instant(), source.prefix());
         try (CatalogueListing listing = store.listing();
@@ -160,6 +166,20 @@ public final class RepairCommand extends MendCommand {
             return report.trouble() ? ExitCode.REFUSED.code() : ExitCode.OK.code();
         } finally {
             progress().end();
+        }
+    }
+
+    private void requireSoleCluster(Target store, Brokers asked) {
+        try (StoreAdministration administration = store.administration()) {
+            List<Integer> foreign =
+                    ForeignBrokers.find(administration, asked, context.clock().instant());
+            if (!foreign.isEmpty()) {
+                throw ToolFailure.refused(
+                        "the brokers " + foreign + " use the catalogue of cluster " + asked.clusterId()
+                                + ", but are not registered with this Kafka cluster. If they belong to another cluster with the same"
+                                + " id, its live topics look like deleted ones here: stop one of the two, or give it a catalogue of its"
+                                + " own. If you have removed them, run this again an hour later. Nothing was changed");
+            }
         }
     }
 
