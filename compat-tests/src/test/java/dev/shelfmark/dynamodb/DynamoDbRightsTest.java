@@ -2,9 +2,9 @@ package dev.shelfmark.dynamodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.dynamodb.client.ApiOperation;
-import dev.shelfmark.dynamodb.client.ApiOperation.Role;
-import dev.shelfmark.dynamodb.client.DynamoDbStoreConfig;
+import dev.shelfmark.dynamodb.connection.ApiOperation;
+import dev.shelfmark.dynamodb.connection.ApiOperation.Role;
+import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionHead;

@@ -1,15 +1,15 @@
 package dev.shelfmark.dynamodb;
 
-import dev.shelfmark.dynamodb.bulk.DynamoDbBulkLoader;
-import dev.shelfmark.dynamodb.bulk.ImportLock;
-import dev.shelfmark.dynamodb.bulk.ImportProgress;
-import dev.shelfmark.dynamodb.client.DynamoDbClients;
-import dev.shelfmark.dynamodb.client.DynamoDbStoreConfig;
-import dev.shelfmark.dynamodb.client.DynamoDbTable;
-import dev.shelfmark.dynamodb.client.Requests;
 import dev.shelfmark.dynamodb.cluster.ClusterTable;
 import dev.shelfmark.dynamodb.cluster.HeartbeatTable;
 import dev.shelfmark.dynamodb.cluster.ProgressTable;
+import dev.shelfmark.dynamodb.connection.DynamoDbClients;
+import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
+import dev.shelfmark.dynamodb.connection.DynamoDbTable;
+import dev.shelfmark.dynamodb.connection.Requests;
+import dev.shelfmark.dynamodb.load.DynamoDbBulkLoader;
+import dev.shelfmark.dynamodb.load.ImportLock;
+import dev.shelfmark.dynamodb.load.ImportProgress;
 import dev.shelfmark.dynamodb.partition.ChangeActions;
 import dev.shelfmark.dynamodb.schema.AccessPolicies;
 import dev.shelfmark.dynamodb.schema.TableAdmin;

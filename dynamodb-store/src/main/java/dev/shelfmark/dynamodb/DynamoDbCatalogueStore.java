@@ -1,13 +1,13 @@
 package dev.shelfmark.dynamodb;
 
-import dev.shelfmark.dynamodb.client.DynamoDbClients;
-import dev.shelfmark.dynamodb.client.DynamoDbStoreConfig;
-import dev.shelfmark.dynamodb.client.DynamoDbTable;
-import dev.shelfmark.dynamodb.client.Requests;
-import dev.shelfmark.dynamodb.client.Transactions;
 import dev.shelfmark.dynamodb.cluster.ClusterTable;
 import dev.shelfmark.dynamodb.cluster.HeartbeatTable;
 import dev.shelfmark.dynamodb.cluster.ProgressTable;
+import dev.shelfmark.dynamodb.connection.DynamoDbClients;
+import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
+import dev.shelfmark.dynamodb.connection.DynamoDbTable;
+import dev.shelfmark.dynamodb.connection.Requests;
+import dev.shelfmark.dynamodb.connection.Transactions;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.partition.ChangeActions;
 import dev.shelfmark.dynamodb.partition.FullyVisibleVersions;

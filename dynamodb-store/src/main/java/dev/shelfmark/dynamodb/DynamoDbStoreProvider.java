@@ -1,7 +1,7 @@
 package dev.shelfmark.dynamodb;
 
-import dev.shelfmark.dynamodb.client.DynamoDbClients;
-import dev.shelfmark.dynamodb.client.DynamoDbStoreConfig;
+import dev.shelfmark.dynamodb.connection.DynamoDbClients;
+import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
 import dev.shelfmark.dynamodb.listing.DynamoDbListing;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreContext;

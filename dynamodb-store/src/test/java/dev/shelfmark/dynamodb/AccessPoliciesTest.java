@@ -2,7 +2,7 @@ package dev.shelfmark.dynamodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.dynamodb.client.ApiOperation.Role;
+import dev.shelfmark.dynamodb.connection.ApiOperation.Role;
 import dev.shelfmark.dynamodb.schema.AccessPolicies;
 import java.io.IOException;
 import java.nio.file.Files;

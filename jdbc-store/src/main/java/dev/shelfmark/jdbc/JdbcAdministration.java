@@ -1,7 +1,5 @@
 package dev.shelfmark.jdbc;
 
-import dev.shelfmark.jdbc.bulk.ImportDao;
-import dev.shelfmark.jdbc.bulk.JdbcBulkLoader;
 import dev.shelfmark.jdbc.cluster.ClusterDao;
 import dev.shelfmark.jdbc.cluster.HeartbeatDao;
 import dev.shelfmark.jdbc.cluster.ProgressDao;
@@ -9,6 +7,8 @@ import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.PostgresDataSource;
 import dev.shelfmark.jdbc.connection.Request;
+import dev.shelfmark.jdbc.load.ImportDao;
+import dev.shelfmark.jdbc.load.JdbcBulkLoader;
 import dev.shelfmark.jdbc.partition.StateCodes;
 import dev.shelfmark.jdbc.schema.Grants;
 import dev.shelfmark.jdbc.schema.SchemaMigrator;

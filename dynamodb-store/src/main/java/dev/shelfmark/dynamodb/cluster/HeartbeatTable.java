@@ -1,8 +1,8 @@
 package dev.shelfmark.dynamodb.cluster;
 
-import dev.shelfmark.dynamodb.client.Call;
-import dev.shelfmark.dynamodb.client.DynamoDbTable;
-import dev.shelfmark.dynamodb.client.Transactions;
+import dev.shelfmark.dynamodb.connection.Call;
+import dev.shelfmark.dynamodb.connection.DynamoDbTable;
+import dev.shelfmark.dynamodb.connection.Transactions;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.retry.Deadline;

@@ -1,11 +1,11 @@
 package dev.shelfmark.dynamodb.listing;
 
-import dev.shelfmark.dynamodb.client.Call;
-import dev.shelfmark.dynamodb.client.DynamoDbClients;
-import dev.shelfmark.dynamodb.client.DynamoDbStoreConfig;
-import dev.shelfmark.dynamodb.client.DynamoDbTable;
-import dev.shelfmark.dynamodb.client.Requests;
 import dev.shelfmark.dynamodb.cluster.ClusterTable;
+import dev.shelfmark.dynamodb.connection.Call;
+import dev.shelfmark.dynamodb.connection.DynamoDbClients;
+import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
+import dev.shelfmark.dynamodb.connection.DynamoDbTable;
+import dev.shelfmark.dynamodb.connection.Requests;
 import dev.shelfmark.dynamodb.items.HeadItem;
 import dev.shelfmark.dynamodb.items.HistoryItem;
 import dev.shelfmark.dynamodb.items.Item;

@@ -1,7 +1,7 @@
 package dev.shelfmark.dynamodb.partition;
 
-import dev.shelfmark.dynamodb.client.Call;
-import dev.shelfmark.dynamodb.client.DynamoDbTable;
+import dev.shelfmark.dynamodb.connection.Call;
+import dev.shelfmark.dynamodb.connection.DynamoDbTable;
 import dev.shelfmark.dynamodb.items.HeadItem;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;

@@ -1,8 +1,8 @@
 package dev.shelfmark.dynamodb.partition;
 
-import dev.shelfmark.dynamodb.client.Call;
-import dev.shelfmark.dynamodb.client.Requests;
-import dev.shelfmark.dynamodb.client.Transactions;
+import dev.shelfmark.dynamodb.connection.Call;
+import dev.shelfmark.dynamodb.connection.Requests;
+import dev.shelfmark.dynamodb.connection.Transactions;
 import dev.shelfmark.dynamodb.items.PartitionChange;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CommitResult;

@@ -1,8 +1,8 @@
 package dev.shelfmark.dynamodb.schema;
 
-import dev.shelfmark.dynamodb.client.ApiOperation;
-import dev.shelfmark.dynamodb.client.ApiOperation.Role;
-import dev.shelfmark.dynamodb.client.ApiOperation.Scope;
+import dev.shelfmark.dynamodb.connection.ApiOperation;
+import dev.shelfmark.dynamodb.connection.ApiOperation.Role;
+import dev.shelfmark.dynamodb.connection.ApiOperation.Scope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

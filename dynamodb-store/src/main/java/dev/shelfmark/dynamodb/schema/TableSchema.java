@@ -1,7 +1,7 @@
 package dev.shelfmark.dynamodb.schema;
 
-import dev.shelfmark.dynamodb.client.Call;
-import dev.shelfmark.dynamodb.client.DynamoDbTable;
+import dev.shelfmark.dynamodb.connection.Call;
+import dev.shelfmark.dynamodb.connection.DynamoDbTable;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreException;

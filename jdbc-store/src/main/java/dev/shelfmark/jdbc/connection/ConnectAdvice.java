@@ -1,6 +1,5 @@
 package dev.shelfmark.jdbc.connection;
 
-import dev.shelfmark.jdbc.credentials.LoginSettings;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;

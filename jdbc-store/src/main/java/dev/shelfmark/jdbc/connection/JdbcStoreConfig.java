@@ -1,6 +1,5 @@
 package dev.shelfmark.jdbc.connection;
 
-import dev.shelfmark.jdbc.credentials.LoginSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,5 @@
 package dev.shelfmark.jdbc.connection;
 
-import dev.shelfmark.jdbc.credentials.CredentialsProvider;
-import dev.shelfmark.jdbc.credentials.Login;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,5 +1,0 @@
-/** Bulk loading for an import: the claim, the loads, and how far the import has come. */
-@NullMarked
-package dev.shelfmark.dynamodb.bulk;
-
-import org.jspecify.annotations.NullMarked;

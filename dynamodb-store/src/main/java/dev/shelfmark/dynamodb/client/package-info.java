@@ -1,8 +1,0 @@
-/**
- * Access to DynamoDB: settings, credentials, clients, retries, and the one place where a failure of the SDK becomes a
- * {@link dev.shelfmark.store.StoreException}.
- */
-@NullMarked
-package dev.shelfmark.dynamodb.client;
-
-import org.jspecify.annotations.NullMarked;

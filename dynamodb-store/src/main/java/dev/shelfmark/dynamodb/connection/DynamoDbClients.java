@@ -1,0 +1,106 @@
+package dev.shelfmark.dynamodb.connection;
+
+import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.CONNECT_TIMEOUT;
+import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.MAX_CONNECTIONS;
+import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.REQUEST_TIMEOUT;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
+import software.amazon.awssdk.core.client.config.SdkAdvancedClientOption;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.retries.DefaultRetryStrategy;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClientBuilder;
+
+/**
+ * The SDK's client, and what must be closed with it. The client itself never retries. {@link Requests} does, because
+ * only it knows whether an earlier attempt may have been applied.
+ *
+ * <p>Apache's HTTP client is the smallest one that limits its pool and the wait for a connection. The smaller
+ * alternative uses the JDK's HttpURLConnection, which keeps five idle connections per host for any number of threads,
+ * and repeats a POST on its own.
+ */
+public final class DynamoDbClients implements AutoCloseable {
+
+    /** Longer than the interval at which brokers poll, and shorter than DynamoDB keeps an idle connection. */
+    private static final Duration IDLE = Duration.ofSeconds(45);
+
+    private static final int NAME_LENGTH = 50;
+
+    private final SdkHttpClient http;
+    private final DynamoDbCredentials credentials;
+    private final DynamoDbClient client;
+    private final CallTimers timers;
+
+    private DynamoDbClients(
+            SdkHttpClient http, DynamoDbCredentials credentials, DynamoDbClient client, CallTimers timers) {
+        this.timers = timers;
+        this.http = http;
+        this.credentials = credentials;
+        this.client = client;
+    }
+
+    public static DynamoDbClients of(
+            DynamoDbStoreConfig config, String applicationName, ExecutionInterceptor... interceptors) {
+        return PluginClassLoader.call(() -> connect(config, printable(applicationName), List.of(interceptors)));
+    }
+
+    private static DynamoDbClients connect(
+            DynamoDbStoreConfig config, String applicationName, List<ExecutionInterceptor> interceptors) {
+        SdkHttpClient http = Apache5HttpClient.builder()
+                .maxConnections(config.number(MAX_CONNECTIONS))
+                .connectionAcquisitionTimeout(config.duration(REQUEST_TIMEOUT))
+                .connectionTimeout(config.duration(CONNECT_TIMEOUT))
+                .socketTimeout(config.duration(REQUEST_TIMEOUT))
+                .connectionMaxIdleTime(IDLE)
+                .tcpKeepAlive(true)
+                .build();
+        CallTimers timers = new CallTimers();
+        ClientOverrideConfiguration.Builder limits = ClientOverrideConfiguration.builder()
+                .scheduledExecutorService(timers)
+                .apiCallTimeout(config.duration(REQUEST_TIMEOUT))
+                .retryStrategy(DefaultRetryStrategy.doNotRetry())
+                .putAdvancedOption(SdkAdvancedClientOption.USER_AGENT_SUFFIX, applicationName);
+        DynamoDbCredentials credentials = new DynamoDbCredentials(config, applicationName, http, limits.build());
+        // Interceptors receive responses in reverse order.
+        List<ExecutionInterceptor> all = new ArrayList<>(List.of(new EmptyResponseInterceptor()));
+        all.addAll(interceptors);
+        DynamoDbClientBuilder builder = DynamoDbClient.builder()
+                .region(Region.of(config.region()))
+                .credentialsProvider(credentials.provider())
+                .httpClient(http)
+                .overrideConfiguration(limits.executionInterceptors(all).build());
+        config.endpoint().ifPresent(builder::endpointOverride);
+        return new DynamoDbClients(http, credentials, builder.build(), timers);
+    }
+
+    public DynamoDbClient client() {
+        return client;
+    }
+
+    /** Makes a call with the plugin's class loader, and preserves interrupts. */
+    <T> T call(Function<DynamoDbClient, T> call) {
+        return timers.keepingInterrupts(() -> PluginClassLoader.call(() -> call.apply(client)));
+    }
+
+    /** Returns the name as role sessions and user agents allow it. */
+    private static String printable(String applicationName) {
+        String printable = applicationName.replaceAll("[^A-Za-z0-9=,.@-]", "-");
+        return printable.length() < 2 ? "shelfmark" : printable.substring(0, Math.min(printable.length(), NAME_LENGTH));
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        credentials.close();
+        http.close();
+        // Not shutdownNow(): calls under way still need their timeouts.
+        timers.shutdown();
+    }
+}

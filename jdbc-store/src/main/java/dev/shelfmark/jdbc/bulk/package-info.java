@@ -1,5 +1,0 @@
-/** Bulk loading for an import: {@code COPY} into the segment table, under a claim that only one loader holds. */
-@NullMarked
-package dev.shelfmark.jdbc.bulk;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,41 @@
+package dev.shelfmark.jdbc.connection;
+
+import java.sql.SQLException;
+
+/**
+ * Provides the login for each new connection, for example with a token that is valid for 15 minutes. The setting
+ * {@code jdbc.credentials.provider.class} names the implementation. The class must be public, have a public constructor
+ * without parameters, and be in the plugin's directory.
+ *
+ * <p>Called for each new connection, from several threads at once. Reuse a token that is still valid instead of
+ * fetching another one, and do not block for longer than {@code jdbc.login.timeout.ms}.
+ */
+@FunctionalInterface
+public interface CredentialsProvider {
+
+    /**
+     * Called once, before the first login. Does nothing by default.
+     *
+     * @param text the value of {@code jdbc.credentials.provider.config}, or an empty text
+     * @throws IllegalArgumentException if the text is invalid; the message must not contain secrets
+     */
+    default void configure(String text) {}
+
+    /**
+     * Returns the login for one new connection to {@code address}.
+     *
+     * @throws SQLException or any other exception if there is no login at the moment. The connection then fails as
+     *     unavailable, and the next one asks again. The message is logged, and must not contain secrets
+     */
+    Login login(Address address) throws Exception;
+
+    /**
+     * The server to connect to, as in {@code jdbc.url}; the first one if there are several.
+     *
+     * @param host name or IP address
+     * @param port TCP port
+     * @param database name of the database
+     * @param user {@code jdbc.user}, or the operating system's user
+     */
+    record Address(String host, int port, String database, String user) {}
+}
