@@ -1,7 +1,7 @@
 package dev.shelfmark.bench;
 
-import dev.shelfmark.tool.console.Column;
-import dev.shelfmark.tool.console.Table;
+import dev.shelfmark.tool.cli.console.Column;
+import dev.shelfmark.tool.cli.console.Table;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;

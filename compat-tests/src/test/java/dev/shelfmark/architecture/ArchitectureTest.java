@@ -196,7 +196,7 @@ final class ArchitectureTest {
         noClasses()
                 .that()
                 // The tool lists a bucket to find objects that no record names.
-                .resideOutsideOfPackages("dev.shelfmark.dynamodb..", "dev.shelfmark.tool.storage..")
+                .resideOutsideOfPackages("dev.shelfmark.dynamodb..", "dev.shelfmark.tool.bucket..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("software.amazon..")
@@ -256,13 +256,7 @@ final class ArchitectureTest {
         noClasses()
                 .that()
                 .resideInAnyPackage(
-                        "dev.shelfmark.tool.failure..",
-                        "dev.shelfmark.tool.config..",
-                        "dev.shelfmark.tool.kafka..",
-                        "dev.shelfmark.tool.command..",
-                        "dev.shelfmark.tool.console..",
-                        "dev.shelfmark.tool.cluster..",
-                        "dev.shelfmark.tool.storage..")
+                        "dev.shelfmark.tool.cli..", "dev.shelfmark.tool.kafka..", "dev.shelfmark.tool.bucket..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(

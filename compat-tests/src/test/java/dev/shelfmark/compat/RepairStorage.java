@@ -1,7 +1,7 @@
 package dev.shelfmark.compat;
 
-import dev.shelfmark.tool.storage.ObjectStorage;
-import dev.shelfmark.tool.storage.StoredObject;
+import dev.shelfmark.tool.bucket.ObjectStorage;
+import dev.shelfmark.tool.bucket.StoredObject;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,12 +2,12 @@ package dev.shelfmark.tool;
 
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.tool.audit.AuditCommands;
-import dev.shelfmark.tool.command.ToolContext;
-import dev.shelfmark.tool.console.FailureHandler;
-import dev.shelfmark.tool.console.StopSignal;
-import dev.shelfmark.tool.failure.ExitCode;
-import dev.shelfmark.tool.failure.OutputNotWritten;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.console.FailureHandler;
+import dev.shelfmark.tool.cli.console.StopSignal;
+import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.failure.OutputNotWritten;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.KafkaBrokers;
 import dev.shelfmark.tool.mend.rebuild.RebuildCommand;
 import dev.shelfmark.tool.mend.repair.RepairCommand;

@@ -9,7 +9,7 @@ import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
-import dev.shelfmark.tool.command.ToolContext;
+import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.kafka.LogRange;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
 import dev.shelfmark.tool.kafka.TopicInfo;

@@ -2,13 +2,13 @@ package dev.shelfmark.compat.layout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.tool.storage.DirectorySource;
-import dev.shelfmark.tool.storage.StoredObject;
-import dev.shelfmark.tool.storage.layout.ObjectName;
-import dev.shelfmark.tool.storage.layout.SegmentDescription;
-import dev.shelfmark.tool.storage.layout.SegmentLayout;
-import dev.shelfmark.tool.storage.layout.SegmentName;
-import dev.shelfmark.tool.storage.layout.StoredSegment;
+import dev.shelfmark.tool.bucket.DirectorySource;
+import dev.shelfmark.tool.bucket.ObjectName;
+import dev.shelfmark.tool.bucket.SegmentDescription;
+import dev.shelfmark.tool.bucket.SegmentLayout;
+import dev.shelfmark.tool.bucket.SegmentName;
+import dev.shelfmark.tool.bucket.StoredObject;
+import dev.shelfmark.tool.bucket.StoredSegment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,5 @@
 /**
- * What every {@link dev.shelfmark.tool.storage.layout.SegmentLayout} must do, checked with segments that its RemoteStorageManager uploads.
+ * What every {@link dev.shelfmark.tool.bucket.SegmentLayout} must do, checked with segments that its RemoteStorageManager uploads.
  */
 @NullMarked
 package dev.shelfmark.compat.layout;

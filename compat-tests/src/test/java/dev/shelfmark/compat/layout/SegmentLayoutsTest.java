@@ -2,10 +2,10 @@ package dev.shelfmark.compat.layout;
 
 import dev.shelfmark.compat.remote.AivenLayoutRemoteStorageManager;
 import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
-import dev.shelfmark.tool.storage.layout.AivenLayout;
-import dev.shelfmark.tool.storage.layout.DirectoryLayout;
-import dev.shelfmark.tool.storage.layout.LayoutSettings;
-import dev.shelfmark.tool.storage.layout.SegmentLayout;
+import dev.shelfmark.tool.bucket.AivenLayout;
+import dev.shelfmark.tool.bucket.DirectoryLayout;
+import dev.shelfmark.tool.bucket.LayoutSettings;
+import dev.shelfmark.tool.bucket.SegmentLayout;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

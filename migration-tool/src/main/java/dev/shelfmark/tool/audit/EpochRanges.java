@@ -2,7 +2,7 @@ package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.tool.console.Cell;
+import dev.shelfmark.tool.cli.console.Cell;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.audit;
 
-import dev.shelfmark.tool.console.Column;
-import dev.shelfmark.tool.console.Durations;
+import dev.shelfmark.tool.cli.console.Column;
+import dev.shelfmark.tool.cli.console.Durations;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

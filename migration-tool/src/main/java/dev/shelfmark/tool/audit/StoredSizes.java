@@ -2,11 +2,11 @@ package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.tool.failure.ToolFailure;
-import dev.shelfmark.tool.storage.TextListing;
-import dev.shelfmark.tool.storage.layout.AivenRemoteSize;
-import dev.shelfmark.tool.storage.naming.ObjectLayout;
-import dev.shelfmark.tool.storage.naming.ObjectOptions;
+import dev.shelfmark.tool.bucket.AivenRemoteSize;
+import dev.shelfmark.tool.bucket.ObjectLayout;
+import dev.shelfmark.tool.bucket.ObjectOptions;
+import dev.shelfmark.tool.bucket.TextListing;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.file.Path;

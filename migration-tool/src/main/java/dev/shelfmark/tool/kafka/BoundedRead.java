@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.kafka;
 
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.kafka;
 
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.kafka;
 
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -9,7 +9,7 @@ public interface MetadataWriter extends AutoCloseable {
     /**
      * Waits until all in-sync replicas have acknowledged every record sent.
      *
-     * @throws dev.shelfmark.tool.failure.ToolFailure if a record could not be written
+     * @throws dev.shelfmark.tool.cli.failure.ToolFailure if a record could not be written
      */
     void flush();
 

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.kafka;
 
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.TopicStatus.Presence;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.mend;
 
-import dev.shelfmark.tool.failure.ToolFailure;
-import dev.shelfmark.tool.storage.layout.LayoutSettings;
-import dev.shelfmark.tool.storage.layout.SegmentLayout;
+import dev.shelfmark.tool.bucket.LayoutSettings;
+import dev.shelfmark.tool.bucket.SegmentLayout;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

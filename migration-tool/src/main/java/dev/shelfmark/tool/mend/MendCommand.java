@@ -1,10 +1,10 @@
 package dev.shelfmark.tool.mend;
 
-import dev.shelfmark.tool.command.BrokerOptions;
-import dev.shelfmark.tool.command.ToolCommand;
-import dev.shelfmark.tool.command.ToolContext;
-import dev.shelfmark.tool.console.OutputOption;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.BrokerOptions;
+import dev.shelfmark.tool.cli.ToolCommand;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.console.OutputOption;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.Brokers;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;

@@ -1,13 +1,13 @@
 package dev.shelfmark.tool.mend;
 
-import dev.shelfmark.tool.failure.ToolFailure;
-import dev.shelfmark.tool.storage.BucketSource;
-import dev.shelfmark.tool.storage.DirectorySource;
-import dev.shelfmark.tool.storage.ListedSource;
-import dev.shelfmark.tool.storage.ObjectSource;
-import dev.shelfmark.tool.storage.ObjectStorage;
-import dev.shelfmark.tool.storage.S3Options;
-import dev.shelfmark.tool.storage.TextListing;
+import dev.shelfmark.tool.bucket.BucketSource;
+import dev.shelfmark.tool.bucket.DirectorySource;
+import dev.shelfmark.tool.bucket.ListedSource;
+import dev.shelfmark.tool.bucket.ObjectSource;
+import dev.shelfmark.tool.bucket.ObjectStorage;
+import dev.shelfmark.tool.bucket.S3Options;
+import dev.shelfmark.tool.bucket.TextListing;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.stream.Stream;

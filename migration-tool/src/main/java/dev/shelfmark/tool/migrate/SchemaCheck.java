@@ -2,7 +2,7 @@ package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 
 /** Fails a migration whose store has an old schema, before it changes anything. */
 final class SchemaCheck {

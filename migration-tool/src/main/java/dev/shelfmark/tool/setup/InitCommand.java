@@ -1,14 +1,14 @@
 package dev.shelfmark.tool.setup;
 
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.tool.cli.BrokerOptions;
+import dev.shelfmark.tool.cli.Target;
+import dev.shelfmark.tool.cli.ToolCommand;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Coverage;
-import dev.shelfmark.tool.command.BrokerOptions;
-import dev.shelfmark.tool.command.ToolCommand;
-import dev.shelfmark.tool.command.ToolContext;
-import dev.shelfmark.tool.config.Target;
-import dev.shelfmark.tool.failure.ExitCode;
-import dev.shelfmark.tool.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.KafkaConnection;
 import java.util.Optional;

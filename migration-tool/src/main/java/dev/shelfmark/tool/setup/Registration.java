@@ -2,9 +2,9 @@ package dev.shelfmark.tool.setup;
 
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.StateMeaning;
-import dev.shelfmark.tool.failure.ToolFailure;
 import java.util.List;
 import java.util.Optional;
 

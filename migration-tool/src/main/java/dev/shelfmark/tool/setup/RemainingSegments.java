@@ -1,14 +1,14 @@
 package dev.shelfmark.tool.setup;
 
-import dev.shelfmark.tool.storage.DirectorySource;
-import dev.shelfmark.tool.storage.ObjectListing;
-import dev.shelfmark.tool.storage.S3Bucket;
-import dev.shelfmark.tool.storage.S3Options;
-import dev.shelfmark.tool.storage.StoredObject;
-import dev.shelfmark.tool.storage.TextListing;
-import dev.shelfmark.tool.storage.naming.ObjectLayout;
-import dev.shelfmark.tool.storage.naming.ObjectLayout.ParsedKey;
-import dev.shelfmark.tool.storage.naming.ObjectOptions;
+import dev.shelfmark.tool.bucket.DirectorySource;
+import dev.shelfmark.tool.bucket.ObjectLayout;
+import dev.shelfmark.tool.bucket.ObjectLayout.ParsedKey;
+import dev.shelfmark.tool.bucket.ObjectListing;
+import dev.shelfmark.tool.bucket.ObjectOptions;
+import dev.shelfmark.tool.bucket.S3Bucket;
+import dev.shelfmark.tool.bucket.S3Options;
+import dev.shelfmark.tool.bucket.StoredObject;
+import dev.shelfmark.tool.bucket.TextListing;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;

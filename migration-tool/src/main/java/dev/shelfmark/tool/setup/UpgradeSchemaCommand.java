@@ -2,9 +2,9 @@ package dev.shelfmark.tool.setup;
 
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
-import dev.shelfmark.tool.command.ToolCommand;
-import dev.shelfmark.tool.command.ToolContext;
-import dev.shelfmark.tool.failure.ExitCode;
+import dev.shelfmark.tool.cli.ToolCommand;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.failure.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

@@ -13,7 +13,7 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.audit.orphans.OrphanKind;
-import dev.shelfmark.tool.storage.layout.Keys;
+import dev.shelfmark.tool.bucket.Keys;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

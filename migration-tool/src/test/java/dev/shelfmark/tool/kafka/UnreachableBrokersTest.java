@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.tool.failure.ExitCode;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,11 +1,11 @@
 package dev.shelfmark.tool.mend.rebuild;
 
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.tool.console.Json;
-import dev.shelfmark.tool.failure.FileErrors;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.bucket.SegmentDescription;
+import dev.shelfmark.tool.cli.console.Json;
+import dev.shelfmark.tool.cli.failure.FileErrors;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.mend.rebuild.plan.PlannedSegment;
-import dev.shelfmark.tool.storage.layout.SegmentDescription;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.mend.rebuild;
 
-import dev.shelfmark.tool.console.ProgressDisplay;
+import dev.shelfmark.tool.cli.console.ProgressDisplay;
 import dev.shelfmark.tool.mend.rebuild.plan.PlannedSegment;
 import dev.shelfmark.tool.mend.rebuild.plan.SegmentAction;
 import java.io.PrintWriter;

@@ -1,11 +1,11 @@
 package dev.shelfmark.tool.mend.rebuild;
 
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.tool.console.Column;
-import dev.shelfmark.tool.console.Table;
+import dev.shelfmark.tool.bucket.SegmentDescription;
+import dev.shelfmark.tool.cli.console.Column;
+import dev.shelfmark.tool.cli.console.Table;
 import dev.shelfmark.tool.mend.rebuild.plan.PlannedSegment;
 import dev.shelfmark.tool.mend.rebuild.plan.SegmentAction;
-import dev.shelfmark.tool.storage.layout.SegmentDescription;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;

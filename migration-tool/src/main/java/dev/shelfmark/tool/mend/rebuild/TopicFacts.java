@@ -7,7 +7,7 @@ import dev.shelfmark.store.admin.CatalogueListing.Listed;
 import dev.shelfmark.store.admin.CatalogueListing.Page;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.mend.rebuild.plan.KnownTopics;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.mend.repair;
 
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.mend.repair.plan.RepairKind;
 import dev.shelfmark.tool.mend.repair.plan.RepairSettings;
 import java.nio.file.Path;

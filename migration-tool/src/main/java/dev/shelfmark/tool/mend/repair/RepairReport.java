@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.mend.repair;
 
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.tool.console.OutputFormat;
-import dev.shelfmark.tool.console.ProgressDisplay;
-import dev.shelfmark.tool.console.RowWriter;
+import dev.shelfmark.tool.cli.console.OutputFormat;
+import dev.shelfmark.tool.cli.console.ProgressDisplay;
+import dev.shelfmark.tool.cli.console.RowWriter;
 import dev.shelfmark.tool.mend.repair.plan.RepairAction;
 import dev.shelfmark.tool.mend.repair.plan.RepairItem;
 import dev.shelfmark.tool.mend.repair.run.Outcome;

@@ -3,9 +3,9 @@ package dev.shelfmark.tool.migrate.cutover;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.StateMeaning;
-import dev.shelfmark.tool.failure.ToolFailure;
 import java.time.Clock;
 import java.util.Optional;
 

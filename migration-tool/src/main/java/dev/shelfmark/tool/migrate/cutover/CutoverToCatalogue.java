@@ -2,7 +2,7 @@ package dev.shelfmark.tool.migrate.cutover;
 
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import java.time.Duration;

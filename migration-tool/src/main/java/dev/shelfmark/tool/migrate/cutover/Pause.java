@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.migrate.cutover;
 
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.time.Duration;
 
 /** Sleeps between two polls. */

@@ -2,8 +2,8 @@ package dev.shelfmark.tool.migrate.cutover;
 
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.tool.console.ProgressListener;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.console.ProgressListener;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.MetadataReader;
 import dev.shelfmark.tool.kafka.MetadataTopic;

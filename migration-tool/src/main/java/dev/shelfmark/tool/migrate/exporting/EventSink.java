@@ -11,7 +11,7 @@ public interface EventSink extends AutoCloseable {
     /**
      * Returns when all events are durable.
      *
-     * @throws dev.shelfmark.tool.failure.ToolFailure if one could not be written
+     * @throws dev.shelfmark.tool.cli.failure.ToolFailure if one could not be written
      */
     void flush();
 

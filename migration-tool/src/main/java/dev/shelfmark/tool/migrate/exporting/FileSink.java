@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.migrate.exporting;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.shelfmark.tool.console.PrivateFile;
-import dev.shelfmark.tool.failure.FileErrors;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.console.PrivateFile;
+import dev.shelfmark.tool.cli.failure.FileErrors;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.migrate.importing;
 
-import dev.shelfmark.tool.console.ProgressListener;
+import dev.shelfmark.tool.cli.console.ProgressListener;
 import dev.shelfmark.tool.kafka.BoundedRead;
 import dev.shelfmark.tool.kafka.EventDecoder;
 import dev.shelfmark.tool.kafka.MetadataReader;

@@ -2,8 +2,8 @@ package dev.shelfmark.tool.migrate.importing;
 
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.tool.console.Column;
-import dev.shelfmark.tool.console.Table;
+import dev.shelfmark.tool.cli.console.Column;
+import dev.shelfmark.tool.cli.console.Table;
 import dev.shelfmark.tool.kafka.SkipReason;
 import dev.shelfmark.tool.migrate.importing.ImportCounters.TopicCounters;
 import java.util.Comparator;

@@ -12,7 +12,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.BulkLoader.Progress;
 import dev.shelfmark.store.admin.PartitionLoad;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.SkipReason;
 import dev.shelfmark.tool.kafka.TopicEvent;
 import dev.shelfmark.tool.migrate.importing.ImportCounters.TopicCounters;

@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.migrate.importing;
 
-import dev.shelfmark.tool.console.Json;
-import dev.shelfmark.tool.console.PrivateFile;
-import dev.shelfmark.tool.failure.FileErrors;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.console.Json;
+import dev.shelfmark.tool.cli.console.PrivateFile;
+import dev.shelfmark.tool.cli.failure.FileErrors;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.MetadataRecord;
 import dev.shelfmark.tool.kafka.SkipReason;
 import java.io.BufferedWriter;

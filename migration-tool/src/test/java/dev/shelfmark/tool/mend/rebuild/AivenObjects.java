@@ -2,7 +2,7 @@ package dev.shelfmark.tool.mend.rebuild;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.tool.storage.layout.Keys;
+import dev.shelfmark.tool.bucket.Keys;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.mend.rebuild;
 
-import dev.shelfmark.tool.console.Table;
+import dev.shelfmark.tool.cli.console.Table;
 import dev.shelfmark.tool.mend.rebuild.plan.SegmentAction;
 import java.util.ArrayList;
 import java.util.List;

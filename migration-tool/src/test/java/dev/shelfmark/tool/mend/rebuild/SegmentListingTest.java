@@ -2,11 +2,11 @@ package dev.shelfmark.tool.mend.rebuild;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.tool.bucket.LocalTieredStorageLayout;
+import dev.shelfmark.tool.bucket.SegmentLayout;
+import dev.shelfmark.tool.bucket.StoredObject;
 import dev.shelfmark.tool.mend.rebuild.read.FoundObjects;
 import dev.shelfmark.tool.mend.rebuild.read.SegmentListing;
-import dev.shelfmark.tool.storage.StoredObject;
-import dev.shelfmark.tool.storage.layout.LocalTieredStorageLayout;
-import dev.shelfmark.tool.storage.layout.SegmentLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

@@ -16,7 +16,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.memory.InMemoryCatalogueListing;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
-import dev.shelfmark.tool.console.ProgressListener;
+import dev.shelfmark.tool.cli.console.ProgressListener;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
 import dev.shelfmark.tool.kafka.MetadataReader;
 import dev.shelfmark.tool.kafka.MetadataTopic;

@@ -6,7 +6,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.PartitionLoad;
-import dev.shelfmark.tool.console.ProgressListener;
+import dev.shelfmark.tool.cli.console.ProgressListener;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
 import dev.shelfmark.tool.kafka.SkipReason;
 import dev.shelfmark.tool.migrate.importing.ImportFixture.Kept;

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.mend.rebuild.plan;
 
-import dev.shelfmark.tool.storage.layout.SegmentDescription;
-import dev.shelfmark.tool.storage.layout.SegmentName;
+import dev.shelfmark.tool.bucket.SegmentDescription;
+import dev.shelfmark.tool.bucket.SegmentName;
 import org.jspecify.annotations.Nullable;
 
 /**

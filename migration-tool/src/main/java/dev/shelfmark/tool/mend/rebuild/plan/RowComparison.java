@@ -2,7 +2,7 @@ package dev.shelfmark.tool.mend.rebuild.plan;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.tool.storage.layout.SegmentDescription;
+import dev.shelfmark.tool.bucket.SegmentDescription;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

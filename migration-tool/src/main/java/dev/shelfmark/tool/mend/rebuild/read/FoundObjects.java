@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.mend.rebuild.read;
 
-import dev.shelfmark.tool.storage.StoredObject;
-import dev.shelfmark.tool.storage.layout.ObjectName;
-import dev.shelfmark.tool.storage.layout.SegmentLayout;
-import dev.shelfmark.tool.storage.layout.SegmentName;
+import dev.shelfmark.tool.bucket.ObjectName;
+import dev.shelfmark.tool.bucket.SegmentLayout;
+import dev.shelfmark.tool.bucket.SegmentName;
+import dev.shelfmark.tool.bucket.StoredObject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

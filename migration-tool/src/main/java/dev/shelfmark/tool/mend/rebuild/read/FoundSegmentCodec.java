@@ -2,10 +2,10 @@ package dev.shelfmark.tool.mend.rebuild.read;
 
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.tool.bucket.SegmentDescription;
+import dev.shelfmark.tool.bucket.SegmentName;
 import dev.shelfmark.tool.mend.rebuild.plan.FoundSegment;
 import dev.shelfmark.tool.mend.rebuild.plan.SegmentAction;
-import dev.shelfmark.tool.storage.layout.SegmentDescription;
-import dev.shelfmark.tool.storage.layout.SegmentName;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.mend.rebuild.read;
 
-import dev.shelfmark.tool.storage.ObjectListing;
-import dev.shelfmark.tool.storage.StoredObject;
-import dev.shelfmark.tool.storage.layout.ObjectName;
-import dev.shelfmark.tool.storage.layout.SegmentLayout;
+import dev.shelfmark.tool.bucket.ObjectListing;
+import dev.shelfmark.tool.bucket.ObjectName;
+import dev.shelfmark.tool.bucket.SegmentLayout;
+import dev.shelfmark.tool.bucket.StoredObject;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;

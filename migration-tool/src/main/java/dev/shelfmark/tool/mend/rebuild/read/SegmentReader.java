@@ -1,17 +1,17 @@
 package dev.shelfmark.tool.mend.rebuild.read;
 
-import dev.shelfmark.tool.failure.FileErrors;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.bucket.ArchivedObjectException;
+import dev.shelfmark.tool.bucket.ObjectContents;
+import dev.shelfmark.tool.bucket.SegmentDescription;
+import dev.shelfmark.tool.bucket.SegmentLayout;
+import dev.shelfmark.tool.bucket.SegmentName;
+import dev.shelfmark.tool.bucket.StoredObject;
+import dev.shelfmark.tool.bucket.StoredSegment;
+import dev.shelfmark.tool.bucket.UnreadableSegmentException;
+import dev.shelfmark.tool.cli.failure.FileErrors;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.mend.rebuild.plan.FoundSegment;
 import dev.shelfmark.tool.mend.rebuild.plan.SegmentAction;
-import dev.shelfmark.tool.storage.ArchivedObjectException;
-import dev.shelfmark.tool.storage.ObjectContents;
-import dev.shelfmark.tool.storage.StoredObject;
-import dev.shelfmark.tool.storage.layout.SegmentDescription;
-import dev.shelfmark.tool.storage.layout.SegmentLayout;
-import dev.shelfmark.tool.storage.layout.SegmentName;
-import dev.shelfmark.tool.storage.layout.StoredSegment;
-import dev.shelfmark.tool.storage.layout.UnreadableSegmentException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;

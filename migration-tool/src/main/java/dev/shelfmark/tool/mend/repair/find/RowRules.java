@@ -2,6 +2,7 @@ package dev.shelfmark.tool.mend.repair.find;
 
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.audit.walk.StoredRow;
+import dev.shelfmark.tool.bucket.SegmentLayout;
 import dev.shelfmark.tool.cluster.Actor;
 import dev.shelfmark.tool.kafka.TopicStatus;
 import dev.shelfmark.tool.kafka.TopicStatus.Presence;
@@ -11,7 +12,6 @@ import dev.shelfmark.tool.mend.repair.plan.RepairAction;
 import dev.shelfmark.tool.mend.repair.plan.RepairItem;
 import dev.shelfmark.tool.mend.repair.plan.RepairKind;
 import dev.shelfmark.tool.mend.repair.plan.RepairSettings;
-import dev.shelfmark.tool.storage.layout.SegmentLayout;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

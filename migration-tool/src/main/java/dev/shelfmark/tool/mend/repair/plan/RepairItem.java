@@ -2,7 +2,7 @@ package dev.shelfmark.tool.mend.repair.plan;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.tool.storage.StoredObject;
+import dev.shelfmark.tool.bucket.StoredObject;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package dev.shelfmark.tool.mend.repair.plan;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.shelfmark.tool.failure.FileErrors;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.FileErrors;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;

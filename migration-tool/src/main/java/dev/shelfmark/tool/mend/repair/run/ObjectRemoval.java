@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.mend.repair.run;
 
 import dev.shelfmark.retry.Backoff;
-import dev.shelfmark.tool.failure.ExitCode;
-import dev.shelfmark.tool.failure.ToolFailure;
-import dev.shelfmark.tool.storage.ObjectStorage;
+import dev.shelfmark.tool.bucket.ObjectStorage;
+import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

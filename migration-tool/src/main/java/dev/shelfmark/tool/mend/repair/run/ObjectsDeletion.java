@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.mend.repair.run;
 
+import dev.shelfmark.tool.bucket.ObjectStorage;
+import dev.shelfmark.tool.bucket.SegmentName;
+import dev.shelfmark.tool.bucket.StoredObject;
 import dev.shelfmark.tool.mend.repair.plan.RepairItem;
-import dev.shelfmark.tool.storage.ObjectStorage;
-import dev.shelfmark.tool.storage.StoredObject;
-import dev.shelfmark.tool.storage.layout.SegmentName;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

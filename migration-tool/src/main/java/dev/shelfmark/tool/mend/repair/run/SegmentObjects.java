@@ -1,12 +1,12 @@
 package dev.shelfmark.tool.mend.repair.run;
 
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.tool.failure.ToolFailure;
+import dev.shelfmark.tool.bucket.ObjectStorage;
+import dev.shelfmark.tool.bucket.SegmentLayout;
+import dev.shelfmark.tool.bucket.SegmentName;
+import dev.shelfmark.tool.bucket.StoredObject;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.mend.repair.plan.RepairItem;
-import dev.shelfmark.tool.storage.ObjectStorage;
-import dev.shelfmark.tool.storage.StoredObject;
-import dev.shelfmark.tool.storage.layout.SegmentLayout;
-import dev.shelfmark.tool.storage.layout.SegmentName;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

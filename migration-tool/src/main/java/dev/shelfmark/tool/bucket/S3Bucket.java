@@ -1,0 +1,176 @@
+package dev.shelfmark.tool.bucket;
+
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
+import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
+import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/**
+ * An S3 bucket, or one of a storage with S3's API. Credentials come from the AWS SDK's default chain. Each request ends
+ * within a minute, including retries. Listing needs {@code s3:ListBucket}, reading {@code s3:GetObject}, and deleting
+ * {@code s3:GetObject} and {@code s3:DeleteObject}.
+ */
+public final class S3Bucket implements ObjectListing, AutoCloseable {
+
+    private static final Set<String> WEB = Set.of("http", "https");
+    private static final Duration CALL_LIMIT = Duration.ofMinutes(1);
+    private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(20);
+    /** The maximum number of concurrent requests. The SDK's default is lower than what an operator may ask for. */
+    public static final int MOST_CONNECTIONS = 256;
+
+    private static final int NOT_FOUND = 404;
+    private static final int FORBIDDEN = 403;
+
+    private final S3Client client;
+    private final String bucket;
+    private final String prefix;
+
+    /**
+     * Creates a client without connecting.
+     *
+     * @param prefix lists only objects whose keys begin with it
+     * @param region the bucket's region, or null for that of the environment
+     * @param endpoint the URL of a storage other than Amazon's, or null. Without any region its requests are signed for us-east-1
+     */
+    public S3Bucket(String bucket, String prefix, @Nullable String region, @Nullable URI endpoint) {
+        this.bucket = bucket;
+        this.prefix = prefix;
+        if (endpoint != null && (endpoint.getHost() == null || !WEB.contains(String.valueOf(endpoint.getScheme())))) {
+            throw ToolFailure.usage("--s3-endpoint '" + endpoint
+                    + "' is not a URL such as https://s3.example.com or http://localhost:9000");
+        }
+        try {
+            S3ClientBuilder builder = S3Client.builder()
+                    .httpClientBuilder(Apache5HttpClient.builder().maxConnections(MOST_CONNECTIONS))
+                    .overrideConfiguration(
+                            limits -> limits.apiCallTimeout(CALL_LIMIT).apiCallAttemptTimeout(ATTEMPT_LIMIT));
+            if (region != null || endpoint != null) {
+                builder.region(region != null ? Region.of(region) : configuredRegion());
+            }
+            if (endpoint != null) {
+                builder.endpointOverride(endpoint).forcePathStyle(true);
+            }
+            this.client = builder.build();
+        } catch (SdkException e) {
+            String hint = region == null ? "; does the environment say in which region it is? Give --s3-region" : "";
+            throw ToolFailure.usage("no client for bucket " + bucket + ": " + e.getMessage() + hint, e);
+        }
+    }
+
+    private static Region configuredRegion() {
+        try {
+            return new AwsRegionProviderChain(new SystemSettingsRegionProvider(), new AwsProfileRegionProvider())
+                    .getRegion();
+        } catch (SdkException none) {
+            return Region.US_EAST_1;
+        }
+    }
+
+    @Override
+    public void forEach(Consumer<StoredObject> objects) {
+        forEach(prefix, objects);
+    }
+
+    /** Lists the objects whose full keys begin with a prefix. The bucket's own prefix is ignored. */
+    public void forEach(String below, Consumer<StoredObject> objects) {
+        String next = null;
+        do {
+            ListObjectsV2Response page = list(below, next);
+            page.contents()
+                    .forEach(object ->
+                            objects.accept(new StoredObject(object.key(), object.size(), object.lastModified())));
+            next = page.nextContinuationToken();
+            if (next == null && Boolean.TRUE.equals(page.isTruncated())) {
+                throw ToolFailure.storage(
+                        "the listing of bucket " + bucket
+                                + " is cut short: the storage says that there is more, but not where",
+                        new IllegalStateException("truncated, without a continuation token"));
+            }
+        } while (next != null);
+    }
+
+    private ListObjectsV2Response list(String below, @Nullable String from) {
+        try {
+            return client.listObjectsV2(
+                    request -> request.bucket(bucket).prefix(below).continuationToken(from));
+        } catch (SdkException e) {
+            throw failure("list", e);
+        }
+    }
+
+    /** Returns the object's current size and time; empty if it does not exist. */
+    public Optional<StoredObject> find(String key) {
+        try {
+            HeadObjectResponse head =
+                    client.headObject(request -> request.bucket(bucket).key(key));
+            return Optional.of(new StoredObject(key, head.contentLength(), head.lastModified()));
+        } catch (NoSuchKeyException e) {
+            return Optional.empty();
+        } catch (S3Exception e) {
+            if (e.statusCode() == NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw failure("look at " + key, e);
+        } catch (SdkException e) {
+            throw failure("look at " + key, e);
+        }
+    }
+
+    /**
+     * Opens an object. Its connection is in use until the stream is read to its end or closed.
+     *
+     * @throws NoSuchFileException if it does not exist
+     * @throws ArchivedObjectException if it is archived
+     */
+    public InputStream open(String key) throws NoSuchFileException, ArchivedObjectException {
+        try {
+            return client.getObject(request -> request.bucket(bucket).key(key));
+        } catch (NoSuchKeyException e) {
+            throw new NoSuchFileException(key);
+        } catch (InvalidObjectStateException e) {
+            throw new ArchivedObjectException(key, e);
+        } catch (SdkException e) {
+            throw failure("read " + key, e);
+        }
+    }
+
+    /** Deletes an object. Does nothing if it does not exist. */
+    public void delete(String key) {
+        try {
+            client.deleteObject(request -> request.bucket(bucket).key(key));
+        } catch (SdkException e) {
+            throw failure("delete " + key, e);
+        }
+    }
+
+    private ToolFailure failure(String action, SdkException e) {
+        boolean denied = e instanceof S3Exception answer && answer.statusCode() == FORBIDDEN;
+        String hint = denied
+                ? "; the login needs s3:ListBucket, to read or delete objects s3:GetObject, and to delete them s3:DeleteObject"
+                : "; check --bucket, --s3-region and --s3-endpoint, and that the storage can be reached";
+        return ToolFailure.storage("can't " + action + " in bucket " + bucket + ": " + e.getMessage() + hint, e);
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

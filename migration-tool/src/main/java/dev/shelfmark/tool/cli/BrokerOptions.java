@@ -1,0 +1,42 @@
+package dev.shelfmark.tool.cli;
+
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.kafka.KafkaConnection;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that name a Kafka cluster, called as in Kafka's own tools. */
+public final class BrokerOptions {
+
+    @Option(
+            names = "--bootstrap-server",
+            paramLabel = "HOST:PORT",
+            description = "Brokers of the Kafka cluster, separated by commas.")
+    private @Nullable String bootstrapServer;
+
+    @Option(
+            names = "--command-config",
+            paramLabel = "FILE",
+            description = "Properties of the Kafka client, such as those for SASL and TLS.")
+    private @Nullable Path commandConfig;
+
+    /** The connection; empty if no brokers are named. */
+    public Optional<KafkaConnection> connection() {
+        if (bootstrapServer == null) {
+            if (commandConfig != null) {
+                throw ToolFailure.usage("--command-config needs --bootstrap-server HOST:PORT, too");
+            }
+            return Optional.empty();
+        }
+        Properties properties = commandConfig == null ? new Properties() : ConfigFile.properties(commandConfig);
+        return Optional.of(new KafkaConnection(bootstrapServer, properties));
+    }
+
+    /** The connection, for commands that need brokers. */
+    public KafkaConnection required() {
+        return connection().orElseThrow(() -> ToolFailure.usage("--bootstrap-server HOST:PORT is missing"));
+    }
+}

@@ -1,0 +1,46 @@
+package dev.shelfmark.tool.cli;
+
+import dev.shelfmark.tool.cli.console.ProgressDisplay;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** The base of the commands that use a store. */
+public abstract class ToolCommand implements Callable<Integer> {
+
+    @Mixin
+    private final TargetOptions target = new TargetOptions();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    protected final ToolContext context;
+    private @Nullable ProgressDisplay progress;
+
+    protected ToolCommand(ToolContext context) {
+        this.context = context;
+    }
+
+    /** Returns the store that the options name, without connecting. */
+    protected final Target target() {
+        return target.target(context);
+    }
+
+    protected final PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+
+    protected final PrintWriter err() {
+        return spec.commandLine().getErr();
+    }
+
+    protected final ProgressDisplay progress() {
+        if (progress == null) {
+            progress = new ProgressDisplay(err(), context.terminal(), System::nanoTime);
+        }
+        return progress;
+    }
+}

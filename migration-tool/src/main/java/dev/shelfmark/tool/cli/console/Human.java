@@ -1,0 +1,73 @@
+package dev.shelfmark.tool.cli.console;
+
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Formats sizes, numbers, times and durations for people. */
+public final class Human {
+
+    private static final long KIB = 1024;
+    private static final String[] UNITS = {"KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter DATE =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private Human() {}
+
+    /** Formats bytes as {@code 1.5 GiB}. */
+    public static String bytes(long bytes) {
+        if (bytes < KIB) {
+            return bytes + " B";
+        }
+        double value = bytes;
+        int unit = -1;
+        do {
+            value /= KIB;
+            unit++;
+        } while (value >= KIB - 0.05 && unit < UNITS.length - 1);
+        return String.format(Locale.ROOT, "%.1f %s", value, UNITS[unit]);
+    }
+
+    /** Formats a number as {@code 1,954}. */
+    public static String count(long number) {
+        return String.format(Locale.ROOT, "%,d", number);
+    }
+
+    /** Formats milliseconds with at most two units, as {@code 5 min 5 s}. */
+    public static String duration(long millis) {
+        long[] sizes = {86_400_000, 3_600_000, 60_000, 1_000, 1};
+        String[] names = {"d", "h", "min", "s", "ms"};
+        for (int i = 0; i < sizes.length; i++) {
+            long whole = millis / sizes[i];
+            if (whole > 0) {
+                long rest = i + 1 < sizes.length ? millis % sizes[i] / sizes[i + 1] : 0;
+                return whole + " " + names[i] + (rest > 0 ? " " + rest + " " + names[i + 1] : "");
+            }
+        }
+        return millis + " ms";
+    }
+
+    static String text(@Nullable Object value, Column.Form form) {
+        if (value instanceof Number number) {
+            return switch (form) {
+                case COUNT -> count(number.longValue());
+                case BYTES -> bytes(number.longValue());
+                case DURATION -> duration(number.longValue());
+                default -> number.toString();
+            };
+        }
+        if (value instanceof Instant instant) {
+            return (form == Column.Form.DATE ? DATE : TIME).format(instant);
+        }
+        return plain(value);
+    }
+
+    /** The exact value on one line: line breaks, such as those in a note, become spaces. */
+    static String plain(@Nullable Object value) {
+        return value == null ? "" : value.toString().replaceAll("\\R", " ");
+    }
+}

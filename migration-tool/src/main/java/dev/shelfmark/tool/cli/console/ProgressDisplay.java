@@ -1,0 +1,124 @@
+package dev.shelfmark.tool.cli.console;
+
+import java.io.PrintWriter;
+import java.util.Locale;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Shows a command's progress on a terminal, where it is redrawn in place. Elsewhere only messages are printed. */
+public final class ProgressDisplay implements ProgressListener {
+
+    private static final int WIDTH = 30;
+    private static final double NANOS = 1e9;
+    private static final long REDRAWN_NANOS = 200_000_000;
+
+    private final PrintWriter err;
+    private final boolean terminal;
+    private final LongSupplier nanoTime;
+    private long total;
+    private long done;
+    private long startedAt;
+    private long shownAt;
+    private boolean drawn;
+
+    public ProgressDisplay(PrintWriter err, boolean terminal, LongSupplier nanoTime) {
+        this.err = err;
+        this.terminal = terminal;
+        this.nanoTime = nanoTime;
+        this.startedAt = nanoTime.getAsLong();
+        this.shownAt = startedAt;
+    }
+
+    @Override
+    public void begins(long records) {
+        total = records;
+        done = 0;
+        startedAt = nanoTime.getAsLong();
+        shownAt = startedAt;
+        line("reading " + grouped(records) + " records");
+    }
+
+    @Override
+    public void read(long records) {
+        done += records;
+        if (due() || (terminal && done == total)) {
+            show(bar());
+        }
+    }
+
+    private String bar() {
+        double seconds = Math.max(1e-3, (nanoTime.getAsLong() - startedAt) / NANOS);
+        double share = total == 0 ? 1 : (double) done / total;
+        double rate = done / seconds;
+        int filled = (int) (share * WIDTH);
+        String left = done == 0 ? "?" : duration((total - done) / rate);
+        return String.format(
+                Locale.ROOT,
+                "[%s%s] %3.0f %%  %s of %s records  %s/s  %s left",
+                "#".repeat(filled),
+                "-".repeat(WIDTH - filled),
+                share * 100,
+                grouped(done),
+                grouped(total),
+                grouped((long) rate),
+                left);
+    }
+
+    private static String duration(double seconds) {
+        long whole = (long) Math.ceil(seconds);
+        return whole < 120 ? whole + " s" : (whole / 60) + " min";
+    }
+
+    @Override
+    public void caughtUp() {
+        line("read everything that was in the topic at the start");
+    }
+
+    @Override
+    public void behind(long records) {
+        if (due()) {
+            show("following: " + (records == 0 ? "up to date" : grouped(records) + " records behind"));
+        }
+    }
+
+    @Override
+    public void retries(String reason) {
+        line("no answer (" + reason + "); trying again");
+    }
+
+    /** Shows the progress of work of unknown length. Evaluates the text only when it is time to print. */
+    public void soFar(Supplier<String> text) {
+        if (due()) {
+            show(text.get());
+        }
+    }
+
+    private boolean due() {
+        return terminal && nanoTime.getAsLong() - shownAt >= REDRAWN_NANOS;
+    }
+
+    private void show(String text) {
+        shownAt = nanoTime.getAsLong();
+        err.print("\r" + text + "\u001b[K");
+        err.flush();
+        drawn = true;
+    }
+
+    /** Prints a message on a line of its own, below the progress bar. */
+    public void line(String text) {
+        end();
+        err.println(text);
+    }
+
+    /** Ends the line of the progress bar, if one is drawn. */
+    public void end() {
+        if (drawn) {
+            err.println();
+            drawn = false;
+        }
+    }
+
+    private static String grouped(long number) {
+        return String.format(Locale.ROOT, "%,d", number);
+    }
+}

@@ -1,0 +1,54 @@
+package dev.shelfmark.tool.cli.console;
+
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Handles Ctrl-C and SIGTERM: asks the command to stop, and delays the exit of the process by up to 30 s until it has.
+ */
+public final class StopSignal implements BooleanSupplier {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final Duration patience;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile boolean stopped;
+
+    public StopSignal() {
+        this(PATIENCE);
+    }
+
+    /** @param patience how long the exit of the process is delayed at most */
+    StopSignal(Duration patience) {
+        this.patience = patience;
+        Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "shelfmark-stop"));
+    }
+
+    private void stop() {
+        stopped = true;
+        if (ended.getCount() > 0) {
+            System.err.println(
+                    "stopping: finishing the work in progress, which takes at most " + patience.toSeconds() + " s");
+        }
+        try {
+            if (!ended.await(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+                System.err.println("shelfmark: error: stopped, but the work in progress did not end within "
+                        + patience.toSeconds() + " s; check 'shelfmark state', and run the same command again");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Lets the process exit. Call it when the command has ended. */
+    public void ended() {
+        ended.countDown();
+    }
+
+    @Override
+    public boolean getAsBoolean() {
+        return stopped;
+    }
+}

@@ -1,0 +1,39 @@
+package dev.shelfmark.tool.cli.failure;
+
+import dev.shelfmark.store.StoreException;
+
+/** The exit codes of the command. */
+public enum ExitCode {
+    OK(0, "Done, or nothing was to be done."),
+    REFUSED(1, "Refused, as the message says, or a check found something. A refusal changes nothing."),
+    USAGE(2, "The command line or the configuration is wrong."),
+    STORE(3, "The store can't be reached, denies access, or its schema does not fit this build."),
+    KAFKA(4, "The Kafka cluster can't be reached, denies access, or holds what can't be read."),
+    INTERNAL(5, "An internal error; --debug shows where."),
+    STORAGE(6, "The remote storage can't be reached or denies access.");
+
+    private final int code;
+    private final String meaning;
+
+    ExitCode(int code, String meaning) {
+        this.code = code;
+        this.meaning = meaning;
+    }
+
+    /** The exit code for an exception. */
+    public static ExitCode of(Exception failure) {
+        if (failure instanceof ToolFailure told) {
+            return told.exitCode();
+        }
+        return failure instanceof StoreException ? STORE : INTERNAL;
+    }
+
+    public int code() {
+        return code;
+    }
+
+    /** The meaning, as the help text shows it. */
+    public String meaning() {
+        return meaning;
+    }
+}

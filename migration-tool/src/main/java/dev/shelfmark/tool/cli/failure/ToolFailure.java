@@ -1,0 +1,58 @@
+package dev.shelfmark.tool.cli.failure;
+
+import org.jspecify.annotations.Nullable;
+
+/** A failure of the command. The message is one line for the operator: what failed, why, and the next step. */
+public final class ToolFailure extends RuntimeException {
+
+    private final ExitCode exitCode;
+
+    private ToolFailure(ExitCode exitCode, String message, @Nullable Throwable cause) {
+        super(message, cause);
+        this.exitCode = exitCode;
+    }
+
+    /** The command refuses, and an operator has to decide. */
+    public static ToolFailure refused(String message) {
+        return new ToolFailure(ExitCode.REFUSED, message, null);
+    }
+
+    /** The command line or a configuration file is wrong. */
+    public static ToolFailure usage(String message) {
+        return new ToolFailure(ExitCode.USAGE, message, null);
+    }
+
+    /** The command line or a configuration file is wrong. */
+    public static ToolFailure usage(String message, Throwable cause) {
+        return new ToolFailure(ExitCode.USAGE, message, cause);
+    }
+
+    /** The store failed. */
+    public static ToolFailure store(String message, @Nullable Throwable cause) {
+        return new ToolFailure(ExitCode.STORE, message, cause);
+    }
+
+    /** The remote storage failed. */
+    public static ToolFailure storage(String message, Throwable cause) {
+        return new ToolFailure(ExitCode.STORAGE, message, cause);
+    }
+
+    /** The Kafka cluster failed, or has data that cannot be read. */
+    public static ToolFailure kafka(String message, @Nullable Throwable cause) {
+        return new ToolFailure(ExitCode.KAFKA, message, cause);
+    }
+
+    /** The fault is in the command itself or in the machine that it runs on. */
+    public static ToolFailure internal(String message, Throwable cause) {
+        return new ToolFailure(ExitCode.INTERNAL, message, cause);
+    }
+
+    /** A failure with the exit code of another one and a more detailed message. */
+    public static ToolFailure as(Exception failure, String message) {
+        return new ToolFailure(ExitCode.of(failure), message, failure);
+    }
+
+    public ExitCode exitCode() {
+        return exitCode;
+    }
+}

@@ -1,0 +1,113 @@
+package dev.shelfmark.tool.cli.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.tool.mend.rebuild.RebuildTables;
+import dev.shelfmark.tool.migrate.importing.ImportReport;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class AlignedTextTest {
+
+    private static final List<Column> COLUMNS = List.of(
+            Column.group("cluster"),
+            Column.of("topic"),
+            Column.count("segments"),
+            Column.bytes("bytes").titled("SIZE"),
+            Column.time("at"),
+            Column.duration("leaseMs").titled("LEASE"),
+            Column.of("secret").onlyWide(),
+            Column.note("note"));
+
+    private static String print(View view, Object[]... rows) {
+        StringWriter out = new StringWriter();
+        try (RowWriter writer = new RowWriter(OutputFormat.TABLE, view, new PrintWriter(out), COLUMNS)) {
+            for (@Nullable Object[] row : rows) {
+                writer.row(row);
+            }
+            writer.complete();
+        }
+        return out.toString();
+    }
+
+    private static Object[] row(String cluster, String topic, long segments, String note) {
+        return new Object[] {
+            cluster, topic, segments, segments * 1536, Instant.EPOCH.plusSeconds(segments), 305_000L, "hidden", note
+        };
+    }
+
+    @Test
+    void peopleGetUnitsAndEachSharedValueOnce() {
+        assertThat(print(View.DEFAULT, row("one", "orders", 1_954, "a b"), row("one", "payments", 2, "")))
+                .isEqualToIgnoringNewLines("""
+                cluster: one   lease: 5 min 5 s
+                TOPIC     SEGMENTS     SIZE  AT (UTC)
+                orders       1,954  2.9 MiB  1970-01-01 00:32:34
+                    note: a b
+                payments         2  3.0 KiB  1970-01-01 00:00:02
+                """);
+    }
+
+    @Test
+    void anotherGroupBeginsAnotherSection() {
+        assertThat(print(View.DEFAULT, row("one", "orders", 1, ""), row("two", "orders", 1, ""))
+                        .lines())
+                .filteredOn(line -> line.startsWith("cluster: "))
+                .containsExactly("cluster: one", "cluster: two");
+    }
+
+    @Test
+    void laterRowsThatDifferBeginAnotherSection() {
+        Object[][] rows = new Object[1_001][];
+        for (int i = 0; i < rows.length; i++) {
+            rows[i] = row("one", i == 1_000 ? "payments" : "orders", i, "");
+        }
+        assertThat(print(View.DEFAULT, rows).lines())
+                .filteredOn(line -> line.contains("topic: ") || line.contains("payments"))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("topic: orders"),
+                        line -> assertThat(line).startsWith("payments"));
+    }
+
+    @Test
+    void wideHasAllOnOneLine() {
+        assertThat(print(new View(true, List.of(), true), row("one", "orders", 1_954, "a b")))
+                .isEqualToIgnoringNewLines("""
+                CLUSTER  TOPIC   SEGMENTS     SIZE  AT (UTC)               LEASE  SECRET  NOTE
+                one      orders      1954  3001344  1970-01-01T00:32:34Z  305000  hidden  a b
+                """);
+    }
+
+    @Test
+    void whatIsTooLongIsCutInTheMiddleAndNotesAreWrapped() {
+        String out = print(
+                View.DEFAULT,
+                row("one", "a".repeat(100) + "z".repeat(100), 1, "word ".repeat(100)),
+                row("one", "b", 2, ""));
+        assertThat(out.lines()).allSatisfy(line -> assertThat(line.length()).isLessThanOrEqualTo(120));
+        assertThat(out).contains("a…z");
+    }
+
+    @Test
+    void theOtherCommandsTablesFit() {
+        String topic = "prod.eu-west-1.payments.transaction-authorisations.v2";
+        Table imported = new Table(ImportReport.TOPICS);
+        imported.row(topic, "AAAAAAAAAAEAAAAAAAAAAQ", 100, 123_456_789L, 12_345_678L, 12, 3, 1_234, 5, true);
+        imported.row("b", "AAAAAAAAAAEAAAAAAAAAAg", 1, 1L, 1L, 1, 1, 1, 1, false);
+        assertFits(imported);
+        assertFits(RebuildTables.example(topic));
+    }
+
+    private static void assertFits(Table table) {
+        StringWriter out = new StringWriter();
+        OutputFormat.TABLE.print(table, new PrintWriter(out, true));
+        assertThat(out.toString().lines())
+                .as(out.toString())
+                .allSatisfy(line -> assertThat(line.length()).isLessThanOrEqualTo(120));
+        assertThat(out.toString()).doesNotContain("…");
+    }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.shelfmark.tool.storage.layout;
-
-import org.jspecify.annotations.NullMarked;
