@@ -1,5 +1,6 @@
 package dev.shelfmark.store;
 
+import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
@@ -139,6 +140,9 @@ public interface CatalogueStore extends AutoCloseable {
      * another database. Holds no secret.
      */
     String address();
+
+    /** Returns a listing that uses this store's connections. Closing either may close both. */
+    CatalogueListing listing();
 
     /**
      * Closes all connections and threads. Calls under way end with {@link StoreException.Unavailable}. Safe to call

@@ -26,5 +26,7 @@ public interface StoreProvider {
     StoreAdministration administration(StoreContext context);
 
     /** Opens the listings that need the rights of an auditor. Returns at once, like {@link #open}. */
-    CatalogueListing listing(StoreContext context);
+    default CatalogueListing listing(StoreContext context) {
+        return open(context).listing();
+    }
 }

@@ -11,6 +11,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.VersionReading;
+import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
@@ -188,6 +189,11 @@ class WatchedStore implements CatalogueStore {
     public void putPresence(String clusterId, int brokerId, Presence presence) {
         ensureUp();
         reference.putPresence(clusterId, brokerId, presence);
+    }
+
+    @Override
+    public CatalogueListing listing() {
+        return reference.listing();
     }
 
     @Override

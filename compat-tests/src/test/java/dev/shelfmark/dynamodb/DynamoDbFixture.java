@@ -3,7 +3,6 @@ package dev.shelfmark.dynamodb;
 import dev.shelfmark.compat.dynamodb.DynamoDbServer;
 import dev.shelfmark.dynamodb.connection.DynamoDbClients;
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
-import dev.shelfmark.dynamodb.listing.DynamoDbListing;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreContext;
@@ -58,8 +57,9 @@ final class DynamoDbFixture implements AutoCloseable {
     CatalogueListing listing(ExecutionInterceptor... interceptors) {
         StoreContext context = context(StoreListener.NONE, Map.of());
         DynamoDbStoreConfig config = new DynamoDbStoreConfig(context.config());
-        CatalogueListing listing =
-                DynamoDbListing.open(config, context, DynamoDbClients.of(config, "test", interceptors));
+        CatalogueListing listing = DynamoDbCatalogueStore.open(
+                        config, context, DynamoDbClients.of(config, "test", interceptors))
+                .listing();
         return closing(listing, listing::close);
     }
 

@@ -9,6 +9,7 @@ import dev.shelfmark.dynamodb.connection.DynamoDbTable;
 import dev.shelfmark.dynamodb.connection.Requests;
 import dev.shelfmark.dynamodb.connection.Transactions;
 import dev.shelfmark.dynamodb.items.ItemKeys;
+import dev.shelfmark.dynamodb.listing.DynamoDbListing;
 import dev.shelfmark.dynamodb.partition.ChangeActions;
 import dev.shelfmark.dynamodb.partition.FullyVisibleVersions;
 import dev.shelfmark.dynamodb.partition.PartitionReader;
@@ -24,6 +25,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
+import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
@@ -143,6 +145,11 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
     @Override
     public String address() {
         return address;
+    }
+
+    @Override
+    public CatalogueListing listing() {
+        return new DynamoDbListing(this, table, callTimeout);
     }
 
     @Override

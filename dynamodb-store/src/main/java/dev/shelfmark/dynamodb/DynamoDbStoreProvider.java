@@ -2,11 +2,9 @@ package dev.shelfmark.dynamodb;
 
 import dev.shelfmark.dynamodb.connection.DynamoDbClients;
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
-import dev.shelfmark.dynamodb.listing.DynamoDbListing;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreProvider;
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import org.apache.kafka.common.config.ConfigDef;
 
@@ -36,11 +34,5 @@ public final class DynamoDbStoreProvider implements StoreProvider {
     public StoreAdministration administration(StoreContext context) {
         DynamoDbStoreConfig config = new DynamoDbStoreConfig(context.config());
         return DynamoDbAdministration.open(config, context, DynamoDbClients.of(config, context.applicationName()));
-    }
-
-    @Override
-    public CatalogueListing listing(StoreContext context) {
-        DynamoDbStoreConfig config = new DynamoDbStoreConfig(context.config());
-        return DynamoDbListing.open(config, context, DynamoDbClients.of(config, context.applicationName()));
     }
 }

@@ -7,6 +7,7 @@ import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.connection.SchemaName;
+import dev.shelfmark.jdbc.listing.JdbcListing;
 import dev.shelfmark.jdbc.partition.CommitDao;
 import dev.shelfmark.jdbc.partition.PartitionDao;
 import dev.shelfmark.jdbc.partition.PartitionRow;
@@ -25,6 +26,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.VersionReading;
+import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
@@ -321,6 +323,11 @@ public final class JdbcCatalogueStore implements CatalogueStore, VersionReading 
     @Override
     public String address() {
         return address;
+    }
+
+    @Override
+    public CatalogueListing listing() {
+        return new JdbcListing(this, database, schema);
     }
 
     @Override

@@ -1,11 +1,9 @@
 package dev.shelfmark.jdbc;
 
 import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
-import dev.shelfmark.jdbc.listing.JdbcListing;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreProvider;
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import org.apache.kafka.common.config.ConfigDef;
 
@@ -30,10 +28,5 @@ public final class JdbcStoreProvider implements StoreProvider {
     @Override
     public StoreAdministration administration(StoreContext context) {
         return JdbcAdministration.open(JdbcStoreConfig.of(context.config()), context);
-    }
-
-    @Override
-    public CatalogueListing listing(StoreContext context) {
-        return JdbcListing.open(JdbcStoreConfig.of(context.config()), context);
     }
 }

@@ -1,18 +1,21 @@
 package dev.shelfmark.store.admin;
 
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lists everything that a store keeps, page by page, for audits, exports and comparisons. Brokers do not use it. It
- * needs the rights of an auditor and changes nothing. An auditor may also call {@link CatalogueStore#read} for a single
- * partition or segment.
+ * needs the rights of an auditor and changes nothing. The methods that return {@link Pages} go through all pages.
  *
  * <ul>
  *   <li><b>Pages</b>: each call makes one bounded request, or a small fixed number of them, whatever the size of the
@@ -53,6 +56,11 @@ public interface CatalogueListing extends AutoCloseable {
      */
     Page<PartitionSummary> partitions(String clusterId, @Nullable String after, int limit);
 
+    /** Returns all partitions of a cluster. */
+    default Pages<PartitionSummary> partitions(String clusterId) {
+        return Pages.of(after -> partitions(clusterId, after, MAX_PAGE));
+    }
+
     /**
      * Lists the segments of a partition. Live segments are ordered by start offset, then by id as an unsigned number.
      * Deleted segments are in the store's own order.
@@ -68,6 +76,11 @@ public interface CatalogueListing extends AutoCloseable {
      */
     Page<SegmentRecord> segments(PartitionKey key, Kept kept, @Nullable String after, int limit);
 
+    /** Returns all live or all deleted segments of a partition. */
+    default Pages<SegmentRecord> segments(PartitionKey key, Kept kept) {
+        return Pages.of(after -> segments(key, kept, after, MAX_PAGE));
+    }
+
     /**
      * Lists the history of a partition, oldest change first. Expired changes are left out even if they are not purged
      * yet. The history may have gaps, also at its beginning: it lacks changes that were imported or that were committed
@@ -78,6 +91,19 @@ public interface CatalogueListing extends AutoCloseable {
      * @param limit the maximum number of items, at least 1
      */
     Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit);
+
+    /** Returns the whole history of a partition. */
+    default Pages<RecordedChange> history(PartitionKey key) {
+        return Pages.of(after -> history(key, after, MAX_PAGE));
+    }
+
+    /** Same as {@link CatalogueStore#read}: one partition at one version. */
+    PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments);
+
+    /** Reads a partition's whole head, with the highest offsets. All segments of its version can be listed by then. */
+    default PartitionHead head(PartitionKey key) {
+        return read(key, new Selection.ById(Set.of()), segment -> {});
+    }
 
     /** Closes all connections. Safe to call twice. */
     @Override

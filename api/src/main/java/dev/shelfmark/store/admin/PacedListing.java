@@ -1,12 +1,15 @@
 package dev.shelfmark.store.admin;
 
+import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -106,6 +109,11 @@ public final class PacedListing implements CatalogueListing {
     private synchronized <T> Page<T> charged(Page<T> page) {
         nextAt += (long) (Math.max(0, page.items().size() - ROWS_OF_A_REQUEST) * nanosPerRow);
         return page;
+    }
+
+    @Override
+    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+        return listing.read(key, selection, segments);
     }
 
     @Override

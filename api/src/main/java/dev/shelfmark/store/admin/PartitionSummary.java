@@ -1,14 +1,12 @@
 package dev.shelfmark.store.admin;
 
-import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.Selection;
 
 /**
  * A partition's head without the highest offsets, which not every store keeps with the head. To get them, call
- * {@link CatalogueStore#read} with {@link Selection.HeadOnly}. For the other fields, see {@link PartitionHead}.
+ * {@link CatalogueListing#head}. For the other fields, see {@link PartitionHead}.
  *
  * @param key the partition
  */

@@ -1,7 +1,10 @@
 package dev.shelfmark.store.memory;
 
+import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.TextualId;
@@ -16,6 +19,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -120,6 +124,12 @@ public final class InMemoryCatalogueListing implements CatalogueListing {
         found.stream().limit(size).forEach(item -> items.add(new Found<>(item.value())));
         listener.requested(operation, items.size(), 0);
         return new Page<>(items, found.size() > size ? found.get(size - 1).position() : null);
+    }
+
+    @Override
+    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+        ensureOpen();
+        return new InMemoryCatalogueStore(database, Retention.NONE, listener).read(key, selection, segments);
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.BulkLoader;
+import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -348,6 +349,11 @@ public final class InMemoryCatalogueStore implements CatalogueStore {
     @Override
     public String address() {
         return "memory-" + System.identityHashCode(database);
+    }
+
+    @Override
+    public CatalogueListing listing() {
+        return new InMemoryCatalogueListing(database, listener);
     }
 
     @Override

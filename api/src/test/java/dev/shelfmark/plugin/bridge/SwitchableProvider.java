@@ -181,6 +181,11 @@ public final class SwitchableProvider implements StoreProvider {
         }
 
         @Override
+        public CatalogueListing listing() {
+            return store.listing();
+        }
+
+        @Override
         public String address() {
             return store.address();
         }

@@ -10,6 +10,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
@@ -137,6 +138,11 @@ final class FaultyInMemoryStore extends Faults implements CatalogueStore {
     @Override
     public void putPresence(String clusterId, int brokerId, Presence presence) {
         change("presence of broker " + brokerId, () -> store.putPresence(clusterId, brokerId, presence));
+    }
+
+    @Override
+    public CatalogueListing listing() {
+        return store.listing();
     }
 
     @Override

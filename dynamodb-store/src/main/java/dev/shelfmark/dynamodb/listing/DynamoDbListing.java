@@ -2,10 +2,7 @@ package dev.shelfmark.dynamodb.listing;
 
 import dev.shelfmark.dynamodb.cluster.ClusterTable;
 import dev.shelfmark.dynamodb.connection.Call;
-import dev.shelfmark.dynamodb.connection.DynamoDbClients;
-import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
-import dev.shelfmark.dynamodb.connection.Requests;
 import dev.shelfmark.dynamodb.items.HeadItem;
 import dev.shelfmark.dynamodb.items.HistoryItem;
 import dev.shelfmark.dynamodb.items.Item;
@@ -13,9 +10,11 @@ import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.SegmentItem;
 import dev.shelfmark.dynamodb.schema.TableSchema;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.StoreContext;
+import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
@@ -50,19 +49,16 @@ public final class DynamoDbListing implements CatalogueListing {
      */
     private static final int READS_OF_HEADS = 4;
 
+    private final CatalogueStore store;
     private final DynamoDbTable table;
     private final ClusterTable clusters;
     private final Duration callTimeout;
 
-    private DynamoDbListing(DynamoDbTable table, Duration callTimeout) {
+    public DynamoDbListing(CatalogueStore store, DynamoDbTable table, Duration callTimeout) {
+        this.store = store;
         this.table = table;
         this.clusters = new ClusterTable(table);
         this.callTimeout = callTimeout;
-    }
-
-    public static DynamoDbListing open(DynamoDbStoreConfig config, StoreContext context, DynamoDbClients clients) {
-        DynamoDbTable table = new DynamoDbTable(config.table(), new Requests(clients, config, context.listener()));
-        return new DynamoDbListing(table, config.duration(DynamoDbStoreConfig.CALL_TIMEOUT));
     }
 
     @Override
@@ -235,6 +231,11 @@ public final class DynamoDbListing implements CatalogueListing {
 
     private static int size(int limit) {
         return Math.min(limit, MAX_PAGE);
+    }
+
+    @Override
+    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+        return store.read(key, selection, segments);
     }
 
     @Override

@@ -1,18 +1,18 @@
 package dev.shelfmark.jdbc.listing;
 
 import dev.shelfmark.jdbc.cluster.ClusterDao;
-import dev.shelfmark.jdbc.connection.ConnectionPool;
 import dev.shelfmark.jdbc.connection.Database;
-import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.connection.SchemaName;
 import dev.shelfmark.jdbc.listing.ListingDao.Positioned;
 import dev.shelfmark.jdbc.schema.SchemaDao;
 import dev.shelfmark.jdbc.schema.SchemaVersion;
 import dev.shelfmark.jdbc.schema.ServerStatus;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.StoreContext;
+import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.RecordedChange;
@@ -20,26 +20,21 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /** Listings on PostgreSQL. Each page is one statement, so no snapshot or lock outlives a page. */
 public final class JdbcListing implements CatalogueListing {
 
-    private final ConnectionPool pool;
+    private final CatalogueStore store;
     private final Database database;
     private final SchemaName schema;
 
-    private JdbcListing(ConnectionPool pool, Database database, SchemaName schema) {
-        this.pool = pool;
+    public JdbcListing(CatalogueStore store, Database database, SchemaName schema) {
+        this.store = store;
         this.database = database;
         this.schema = schema;
-    }
-
-    public static JdbcListing open(JdbcStoreConfig config, StoreContext context) {
-        ConnectionPool pool = ConnectionPool.open(config, context.applicationName());
-        Database database = new Database(pool, config, context.listener());
-        return new JdbcListing(pool, database, config.schema());
     }
 
     @Override
@@ -110,7 +105,12 @@ public final class JdbcListing implements CatalogueListing {
     }
 
     @Override
+    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+        return store.read(key, selection, segments);
+    }
+
+    @Override
     public void close() {
-        pool.close();
+        store.close();
     }
 }
