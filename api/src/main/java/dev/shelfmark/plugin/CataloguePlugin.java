@@ -106,7 +106,7 @@ public final class CataloguePlugin implements MetadataService {
         this.metrics = new RlmmMetrics();
         this.store = config.provider()
                 .open(new StoreContext(
-                        config.storeValues(), config.retention(), "shelfmark-broker-" + config.brokerId(), metrics));
+                        config.storeValues(), config.retention(), StoreContext.BROKER + config.brokerId(), metrics));
         this.watch = new ClusterWatch(store, config, versions, trust);
         this.loads = new ThreadPoolExecutor(
                 1,

@@ -14,6 +14,9 @@ import java.util.Map;
 public record StoreContext(
         Map<String, Object> config, Retention retention, String applicationName, StoreListener listener) {
 
+    /** How the {@link #applicationName} of a broker begins. Some advice fits brokers only. */
+    public static final String BROKER = "shelfmark-broker-";
+
     /** Shows only the names of the settings, because values may be secrets. */
     @Override
     public String toString() {

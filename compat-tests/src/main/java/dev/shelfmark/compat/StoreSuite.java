@@ -14,6 +14,7 @@ import dev.shelfmark.compat.store.LoadingContract;
 import dev.shelfmark.compat.store.PurgingContract;
 import dev.shelfmark.compat.store.RacesContract;
 import dev.shelfmark.compat.store.ReadingContract;
+import dev.shelfmark.compat.store.RemovalContract;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,7 @@ public abstract class StoreSuite {
             CommittingContract.class,
             PurgingContract.class,
             ClustersContract.class,
+            RemovalContract.class,
             CostsContract.class,
             RacesContract.class,
             FaultsContract.class,

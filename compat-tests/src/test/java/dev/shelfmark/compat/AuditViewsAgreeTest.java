@@ -82,6 +82,9 @@ final class AuditViewsAgreeTest {
                 administration.migrate();
                 administration.putCluster(new ClusterRecord(CLUSTER, ClusterState.READY, 1, now, "test", ""));
             }
+            // Numbered from 1, so that a seed always damages the same partitions.
+            database.execute("alter table shelfmark.topic_partition alter partition_id drop default,"
+                    + " alter partition_id add generated always as identity");
             try (CatalogueStore store = provider.open(context(database.settings(PostgresDatabase.BROKER)))) {
                 for (int i = 0; i < PARTITIONS; i++) {
                     plant(TestPartition.of(store, CLUSTER), i == 0 ? 1_001 : 2 + random.nextInt(7));
@@ -89,10 +92,10 @@ final class AuditViewsAgreeTest {
             }
             database.execute("""
                     update shelfmark.segment set deleted_at = to_timestamp(event_timestamp_ms / 1000.0) where deleted_at is not null;
-                    update shelfmark.topic_partition set live_segments = live_segments + 1 where id % 20 = 3;
-                    update shelfmark.topic_partition set max_offset_span = 7 where id % 20 = 4;
-                    update shelfmark.topic_partition p set version = version - 1 where id % 20 = 5 and version > 1 and version in (
-                      select version from shelfmark.segment where partition_id = p.id and deleted_at is null);
+                    update shelfmark.topic_partition set live_segments = live_segments + 1 where partition_id % 20 = 3;
+                    update shelfmark.topic_partition set max_offset_span = 7 where partition_id % 20 = 4;
+                    update shelfmark.topic_partition p set version = version - 1 where partition_id % 20 = 5 and version > 1 and version in (
+                      select version from shelfmark.segment where partition_id = p.partition_id and deleted_at is null);
                     update shelfmark.epoch_highest_offset set highest_offset = highest_offset - 1 where partition_id % 20 = 6 and highest_offset > 0;
                     delete from shelfmark.epoch_highest_offset where partition_id % 20 = 7;
                     update shelfmark.segment s set state = 9 where partition_id % 20 = 8 and deleted_at is null and start_offset = (
@@ -108,6 +111,7 @@ final class AuditViewsAgreeTest {
                     .as("kinds that were there to be found")
                     .isEqualTo(EnumSet.complementOf(EnumSet.of(
                                     AnomalyKind.UNKNOWN_TOPIC,
+                                    AnomalyKind.FOREIGN_BROKER,
                                     AnomalyKind.COPY_LAG,
                                     AnomalyKind.NOT_COVERED,
                                     AnomalyKind.REFUSED_BY_BROKER))

@@ -12,9 +12,12 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -269,6 +272,9 @@ final class DynamoDbAdministrationTest {
         client.putItem(request -> request.tableName(table).item(new TableSchema(2, 2).toItem()));
         assertThatThrownBy(store::verify)
                 .isInstanceOf(StoreException.SchemaMismatch.class)
+                .hasMessageContaining("upgrade Shelfmark");
+        assertThatThrownBy(() -> administration.putCluster(
+                        new ClusterRecord("c", ClusterState.RESTORING, 1, Instant.EPOCH, "me", "")))
                 .hasMessageContaining("upgrade Shelfmark");
     }
 

@@ -261,7 +261,16 @@ final class DynamoDbFailuresTest {
 
         assertThatThrownBy(() -> store.commit(key, first))
                 .isInstanceOf(StoreException.Unavailable.class)
-                .hasMessageContaining("not reached");
+                .hasMessageContainingAll("not reached", "127.0.0.1:1");
+    }
+
+    @Test
+    void anAccountsEndpointThatIsUnknownIsNamed() {
+        String host = "111122223333.ddb.eu-west-1.invalid";
+        store = dynamoDb.store(dynamoDb.context(
+                StoreListener.NONE,
+                Map.of(DynamoDbStoreConfig.ENDPOINT, "https://" + host, DynamoDbStoreConfig.MAX_ATTEMPTS, "1")));
+        assertThatThrownBy(store::verify).hasMessageContainingAll(host, "AWS_ACCOUNT_ID_ENDPOINT_MODE=disabled");
     }
 
     @Test

@@ -3,10 +3,13 @@ package dev.shelfmark.dynamodb;
 import dev.shelfmark.dynamodb.cluster.ClusterTable;
 import dev.shelfmark.dynamodb.cluster.HeartbeatTable;
 import dev.shelfmark.dynamodb.cluster.ProgressTable;
+import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.DynamoDbClients;
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
 import dev.shelfmark.dynamodb.connection.Requests;
+import dev.shelfmark.dynamodb.items.Item;
+import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.load.DynamoDbBulkLoader;
 import dev.shelfmark.dynamodb.load.ImportLock;
 import dev.shelfmark.dynamodb.load.ImportProgress;
@@ -17,6 +20,7 @@ import dev.shelfmark.dynamodb.schema.TableLayout;
 import dev.shelfmark.dynamodb.schema.TableSchema;
 import dev.shelfmark.dynamodb.schema.TableSetting;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
@@ -24,6 +28,7 @@ import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -35,11 +40,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
 /** Creates and upgrades the table, and keeps the cluster records. */
 final class DynamoDbAdministration implements StoreAdministration {
+
+    private static final int DELETED_AT_ONCE = 100;
 
     private final DynamoDbStoreConfig config;
     private final Requests requests;
@@ -183,6 +194,7 @@ final class DynamoDbAdministration implements StoreAdministration {
 
     @Override
     public boolean putCluster(ClusterRecord next) {
+        TableSchema.require(table, callDeadline());
         return clusters.put(next, callDeadline());
     }
 
@@ -192,12 +204,62 @@ final class DynamoDbAdministration implements StoreAdministration {
     }
 
     @Override
+    public void forgetBroker(String clusterId, int brokerId) {
+        TableSchema.require(table, callDeadline());
+        progress.put(clusterId, brokerId, Presence.NONE, callDeadline());
+        Call call = Call.changing("forget.broker", "removal of broker " + brokerId, callDeadline());
+        table.delete(call, ItemKeys.brokers(clusterId), List.of(ItemKeys.broker(brokerId)));
+    }
+
+    @Override
+    public void deleteCluster(String clusterId, LongConsumer deleted) {
+        TableSchema.require(table, callDeadline());
+        AtomicLong partitions = new AtomicLong();
+        deleteAll(ItemKeys.registry(clusterId), registered -> {
+            PartitionKey key = ItemKeys.registered(clusterId, registered);
+            deleteAll(ItemKeys.partition(key), unused -> {});
+            deleteAll(ItemKeys.history(key), unused -> {});
+            deleted.accept(partitions.incrementAndGet());
+        });
+        deleteAll(ItemKeys.imports(clusterId), unused -> {});
+        deleteAll(ItemKeys.brokers(clusterId), unused -> {});
+        deleteAll(ItemKeys.progress(clusterId), unused -> {});
+        table.delete(deletion(clusterId), ItemKeys.CLUSTERS, List.of(ItemKeys.cluster(clusterId)));
+    }
+
+    /**
+     * Deletes the items of a partition key, a page at a time.
+     *
+     * @param first receives each sort key before its item is deleted
+     */
+    private void deleteAll(String pk, Consumer<String> first) {
+        Map<String, AttributeValue> after = Map.of();
+        do {
+            DynamoDbTable.Part page = table.part(
+                    Call.reading("delete.list", "items of " + pk, callDeadline()),
+                    DELETED_AT_ONCE,
+                    after,
+                    request -> request.keyConditionExpression("pk = :pk")
+                            .expressionAttributeValues(Map.of(":pk", AttributeValue.fromS(pk))));
+            List<String> sortKeys = page.items().stream().map(Item::sortKey).toList();
+            sortKeys.forEach(first);
+            table.delete(deletion(pk), pk, sortKeys);
+            after = page.last();
+        } while (!after.isEmpty());
+    }
+
+    private Call deletion(String of) {
+        return Call.changing("delete.cluster", "deletion of " + of, callDeadline());
+    }
+
+    @Override
     public Optional<CatalogueProgress> progress(String clusterId) {
         return progress.find(clusterId, callDeadline());
     }
 
     @Override
     public boolean accept(String clusterId, Optional<String> current, String next, Set<String> replaces) {
+        TableSchema.require(table, callDeadline());
         return progress.putId(clusterId, current.orElse(null), next, replaces, callDeadline());
     }
 
@@ -208,6 +270,7 @@ final class DynamoDbAdministration implements StoreAdministration {
 
     @Override
     public LoadClaim claimLoad(String clusterId, ClusterState during, String holder, Duration term) {
+        TableSchema.require(table, callDeadline());
         String token = UUID.randomUUID().toString();
         ImportLock claim = new ImportLock(table, clock, clusterId, token, term);
         return claim.take(holder, callDeadline())

@@ -3,6 +3,7 @@ package dev.shelfmark.jdbc;
 import dev.shelfmark.jdbc.cluster.ClusterDao;
 import dev.shelfmark.jdbc.cluster.HeartbeatDao;
 import dev.shelfmark.jdbc.cluster.ProgressDao;
+import dev.shelfmark.jdbc.cluster.RemovalDao;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.PostgresDataSource;
@@ -11,6 +12,7 @@ import dev.shelfmark.jdbc.load.ImportDao;
 import dev.shelfmark.jdbc.load.JdbcBulkLoader;
 import dev.shelfmark.jdbc.partition.StateCodes;
 import dev.shelfmark.jdbc.schema.Grants;
+import dev.shelfmark.jdbc.schema.SchemaDao;
 import dev.shelfmark.jdbc.schema.SchemaMigrator;
 import dev.shelfmark.jdbc.schema.SchemaVersion;
 import dev.shelfmark.store.StoreContext;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import javax.sql.DataSource;
 
 /**
@@ -103,7 +106,7 @@ final class JdbcAdministration implements StoreAdministration {
 
     @Override
     public boolean putCluster(ClusterRecord next) {
-        ensureOpen();
+        ensureSupported();
         String state = StateCodes.word(next.state());
         OffsetDateTime changedAt = next.changedAt().atOffset(ZoneOffset.UTC);
         return database.request(
@@ -126,6 +129,27 @@ final class JdbcAdministration implements StoreAdministration {
     }
 
     @Override
+    public void forgetBroker(String clusterId, int brokerId) {
+        ensureSupported();
+        database.request(
+                Request.ownersChange("forget.broker", clusterId),
+                rows -> rows,
+                handle -> handle.attach(RemovalDao.class).forgetBroker(clusterId, brokerId));
+    }
+
+    @Override
+    public void deleteCluster(String clusterId, LongConsumer deleted) {
+        ensureSupported();
+        migrationDatabase.request(Request.ownersChange("delete.cluster", clusterId), rows -> rows, handle -> {
+            RemovalDao dao = handle.attach(RemovalDao.class);
+            for (long partitions = 1; dao.deletePartition(clusterId); partitions++) {
+                deleted.accept(partitions);
+            }
+            return dao.deleteCluster(clusterId);
+        });
+    }
+
+    @Override
     public Optional<CatalogueProgress> progress(String clusterId) {
         ensureOpen();
         return database.run(
@@ -136,7 +160,7 @@ final class JdbcAdministration implements StoreAdministration {
 
     @Override
     public boolean accept(String clusterId, Optional<String> current, String next, Set<String> replaces) {
-        ensureOpen();
+        ensureSupported();
         return database.run(
                 Request.ownersChange("progress.accept", clusterId),
                 written -> written ? 1 : 0,
@@ -148,7 +172,7 @@ final class JdbcAdministration implements StoreAdministration {
 
     @Override
     public LoadClaim claimLoad(String clusterId, ClusterState during, String holder, Duration term) {
-        ensureOpen();
+        ensureSupported();
         return JdbcBulkLoader.claim(config.forMigrations(), context, clusterId, during, holder, term);
     }
 
@@ -164,6 +188,16 @@ final class JdbcAdministration implements StoreAdministration {
     @Override
     public void close() {
         closed = true;
+    }
+
+    /** Precedes every change: an older build does not know what a change means in a newer schema. */
+    private void ensureSupported() {
+        ensureOpen();
+        int found = database.request(
+                Request.read("verify", ""),
+                unused -> 1,
+                handle -> handle.attach(SchemaDao.class).version());
+        SchemaVersion.CURRENT.require(found, config.schema());
     }
 
     private void ensureOpen() {

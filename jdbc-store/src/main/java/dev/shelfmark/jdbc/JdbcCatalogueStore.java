@@ -20,7 +20,6 @@ import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
@@ -57,6 +56,7 @@ public final class JdbcCatalogueStore implements CatalogueStore, VersionReading 
 
     private final ConnectionPool pool;
     private final String address;
+    private final boolean broker;
     private final Database database;
     private final SchemaName schema;
     private final SchemaVersion version;
@@ -75,10 +75,11 @@ public final class JdbcCatalogueStore implements CatalogueStore, VersionReading 
             Database database,
             SchemaName schema,
             SchemaVersion version,
-            Retention retention,
+            StoreContext context,
             Duration statementTimeout) {
         this.pool = pool;
         this.address = address;
+        this.broker = context.applicationName().startsWith(StoreContext.BROKER);
         this.database = database;
         this.schema = schema;
         this.version = version;
@@ -87,8 +88,8 @@ public final class JdbcCatalogueStore implements CatalogueStore, VersionReading 
         this.purges = new PurgeDao(schema);
         this.startupChecks = new StartupChecksDao(schema);
         this.progress = new ProgressDao(schema);
-        this.deletedSegmentMillis = millis(retention.deletedSegments());
-        this.historyMillis = millis(retention.history());
+        this.deletedSegmentMillis = millis(context.retention().deletedSegments());
+        this.historyMillis = millis(context.retention().history());
         this.statementTimeoutMillis = statementTimeout.toMillis();
     }
 
@@ -106,7 +107,7 @@ public final class JdbcCatalogueStore implements CatalogueStore, VersionReading 
                 database,
                 config.schema(),
                 SchemaVersion.CURRENT,
-                context.retention(),
+                context,
                 config.statementTimeout());
     }
 
@@ -121,6 +122,14 @@ public final class JdbcCatalogueStore implements CatalogueStore, VersionReading 
                             + " must lead to the primary",
                     null);
         }
+        if (server.missing() != null && server.missing().contains("insert on segment, update on segment")) {
+            throw new StoreException.AccessDenied(
+                    "the role " + server.role() + " may only read the catalogue, as an auditor's does: "
+                            + (broker
+                                    ? "use the broker's role in " + JdbcStoreConfig.USER
+                                    : "log in as the owner (--user)"),
+                    null);
+        }
         if (server.missing() != null) {
             throw new StoreException.AccessDenied(
                     "the role " + server.role() + " lacks " + server.missing() + " in the schema " + schema.name()
@@ -130,6 +139,13 @@ public final class JdbcCatalogueStore implements CatalogueStore, VersionReading 
         }
         if (server.hidden() != null) {
             throw ServerStatus.hidden(server.hidden(), schema);
+        }
+        if (broker && server.owner()) {
+            LOG.warn(
+                    "The role {} has the owner's rights, so whoever reads this broker's settings can open, close or drop the"
+                            + " catalogue: use the broker's role in {}",
+                    server.role(),
+                    JdbcStoreConfig.USER);
         }
         if (server.synchronousCommit().equals("off")) {
             LOG.warn(

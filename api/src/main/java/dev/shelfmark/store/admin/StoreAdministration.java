@@ -11,10 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 
 /**
  * Administers a back end, with the rights of its owner. Brokers do not use it. Methods fail like those of
- * {@link CatalogueStore}.
+ * {@link CatalogueStore}. None changes a catalogue whose schema this build does not support, except {@link #migrate}.
  */
 public interface StoreAdministration extends AutoCloseable {
 
@@ -52,10 +53,24 @@ public interface StoreAdministration extends AutoCloseable {
     boolean putCluster(ClusterRecord next);
 
     /**
-     * Returns the last heartbeat of each broker that ever wrote one, by broker id. Sees every heartbeat that was
+     * Returns the last heartbeat of each broker that is not forgotten, by broker id. Sees every heartbeat that was
      * acknowledged before the call.
      */
     List<BrokerHeartbeat> heartbeats(String clusterId);
+
+    /**
+     * Removes a broker's heartbeat and clears its presence. Its counter stays: other brokers have seen it, and would take
+     * its absence for a database that went back. Safe to repeat.
+     */
+    void forgetBroker(String clusterId, int brokerId);
+
+    /**
+     * Removes everything of a cluster, its record last. Not atomic: the caller first sets a state in which no broker
+     * answers. A later call completes one that was interrupted.
+     *
+     * @param deleted is told now and then how many partitions this call has removed
+     */
+    void deleteCluster(String clusterId, LongConsumer deleted);
 
     /** Same as {@link CatalogueStore#progress}. */
     Optional<CatalogueProgress> progress(String clusterId);

@@ -4,6 +4,7 @@ import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 /** The administration of a database without a schema: nothing ever needs to be migrated. */
 public class InMemoryAdministration implements StoreAdministration {
@@ -63,6 +66,29 @@ public class InMemoryAdministration implements StoreAdministration {
     public List<BrokerHeartbeat> heartbeats(String clusterId) {
         connect();
         return database.heartbeats(clusterId);
+    }
+
+    @Override
+    public void forgetBroker(String clusterId, int brokerId) {
+        connect();
+        synchronized (database) {
+            database.heartbeats.getOrDefault(clusterId, new TreeMap<>()).remove(brokerId);
+            database.progress.getOrDefault(clusterId, new InMemoryProgress()).put(brokerId, Presence.NONE);
+        }
+    }
+
+    @Override
+    public void deleteCluster(String clusterId, LongConsumer deleted) {
+        connect();
+        synchronized (database) {
+            long before = database.partitions.size();
+            database.partitions.keySet().removeIf(key -> key.clusterId().equals(clusterId));
+            deleted.accept(before - database.partitions.size());
+            database.imports.remove(clusterId);
+            database.heartbeats.remove(clusterId);
+            database.progress.remove(clusterId);
+            database.clusters.remove(clusterId);
+        }
     }
 
     @Override

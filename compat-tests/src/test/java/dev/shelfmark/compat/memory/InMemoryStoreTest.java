@@ -13,6 +13,7 @@ import dev.shelfmark.compat.store.LoadingContract;
 import dev.shelfmark.compat.store.PurgingContract;
 import dev.shelfmark.compat.store.RacesContract;
 import dev.shelfmark.compat.store.ReadingContract;
+import dev.shelfmark.compat.store.RemovalContract;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -37,6 +38,9 @@ final class InMemoryStoreTest extends StoreSuite {
 
     @Nested
     final class Clusters extends ClustersContract {}
+
+    @Nested
+    final class Removal extends RemovalContract {}
 
     @Nested
     final class Costs extends CostsContract {}

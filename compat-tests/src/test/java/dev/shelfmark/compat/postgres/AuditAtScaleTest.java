@@ -66,12 +66,12 @@ final class AuditAtScaleTest {
                 insert into shelfmark.segment
                   (partition_id, segment_id, start_offset, end_offset, max_timestamp_ms, event_timestamp_ms, version,
                    finished_version, size_in_bytes, broker_id, state, txn_index_empty, leader_epochs, epoch_start_offsets)
-                select p.id, gen_random_uuid(), 100 * i, 100 * i + 99, 1700000000000, 1700000000000, i + 1, i + 1, 200000000, 1, 1,
+                select p.partition_id, gen_random_uuid(), 100 * i, 100 * i + 99, 1700000000000, 1700000000000, i + 1, i + 1, 200000000, 1, 1,
                        true, array[i / 1000], array[100 * i]
                 from shelfmark.topic_partition p cross join generate_series(0, %1$d - 1) i;
 
                 insert into shelfmark.epoch_highest_offset
-                select p.id, e, least(100 * 1000 * (e + 1), 100 * %1$d) - 1, %1$d
+                select p.partition_id, e, least(100 * 1000 * (e + 1), 100 * %1$d) - 1, %1$d
                 from shelfmark.topic_partition p cross join generate_series(0, (%1$d - 1) / 1000) e;
 
                 analyze;

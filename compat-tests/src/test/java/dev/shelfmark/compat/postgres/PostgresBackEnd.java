@@ -133,7 +133,7 @@ public final class PostgresBackEnd implements StoreBackEnd {
             String which = "cluster_id = '" + key.clusterId() + "' and topic_id = '" + key.topicId()
                     + "' and partition = " + key.partition();
             database.execute("delete from shelfmark.epoch_highest_offset where partition_id in"
-                    + " (select id from shelfmark.topic_partition where " + which + ")");
+                    + " (select partition_id from shelfmark.topic_partition where " + which + ")");
             database.execute("delete from shelfmark.topic_partition where " + which);
         }
 

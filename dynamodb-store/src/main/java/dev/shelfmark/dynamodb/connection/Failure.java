@@ -174,7 +174,7 @@ record Failure(Kind kind, String code) {
                 : refused.awsErrorDetails().errorCode();
     }
 
-    private static <T extends Throwable> @Nullable T find(Throwable thrown, Class<T> type) {
+    static <T extends Throwable> @Nullable T find(Throwable thrown, Class<T> type) {
         for (Throwable next = thrown; next != null; next = next.getCause()) {
             if (type.isInstance(next)) {
                 return type.cast(next);

@@ -1,6 +1,7 @@
 package dev.shelfmark.dynamodb.connection;
 
 import dev.shelfmark.store.StoreException;
+import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -45,10 +46,20 @@ record FailureMessages(String table, String region) {
                         cause);
             default ->
                 new StoreException.Unavailable(
-                        what + "not reached (" + code + ") after " + attempts
-                                + " attempts; check the network and dynamodb.endpoint",
+                        what + "not reached (" + code + ") after " + attempts + " attempts" + unreachable(cause),
                         cause);
         };
+    }
+
+    /** Names the host, which the SDK chooses: with credentials that name an account, it is not the region's usual one. */
+    private static String unreachable(Throwable cause) {
+        IOException network = Failure.find(cause, IOException.class);
+        String detail = network == null ? "" : ": " + network.getMessage();
+        return detail
+                + (detail.contains(".ddb.")
+                        ? "; this is the account's own endpoint: allow it in DNS and firewalls, or set the environment variable"
+                                + " AWS_ACCOUNT_ID_ENDPOINT_MODE=disabled"
+                        : "; check the network and dynamodb.endpoint");
     }
 
     StoreException notSent(Call call, boolean mayBeApplied, String why) {

@@ -20,9 +20,10 @@ final class ConnectAdvice {
     /**
      * Returns the cause and one hint that fits it, without the server's address.
      *
-     * @param withPassword whether a password was given
+     * @param password the password that was given, or null
+     * @param readOnce whether it may have changed since this process read it
      */
-    static String of(SQLException failure, boolean withPassword) {
+    static String of(SQLException failure, @Nullable String password, boolean readOnce) {
         UnknownHostException unknown = Causes.first(failure, UnknownHostException.class);
         if (unknown != null) {
             return "the host " + unknown.getMessage() + " is unknown; correct " + JdbcStoreConfig.URL
@@ -39,7 +40,9 @@ final class ConnectAdvice {
             return tls;
         }
         String state = failure.getSQLState() == null ? "" : failure.getSQLState();
-        String next = next(failure, state, withPassword);
+        String next = password != null && state.equals("28P01")
+                ? wrongPassword(password, readOnce)
+                : next(failure, state, password != null);
         if (GIVE_A_PASSWORD.equals(next)) {
             return GIVE_A_PASSWORD;
         }
@@ -48,12 +51,21 @@ final class ConnectAdvice {
                 + (next == null ? "" : "; " + next);
     }
 
+    private static String wrongPassword(String password, boolean readOnce) {
+        if (password.matches("[a-z.]*password *=.*")) {
+            return "the password looks like a line of a properties file; a password file holds the password alone";
+        }
+        String advice = "correct " + JdbcStoreConfig.USER + " or its password, or create the role";
+        return readOnce
+                ? advice + ". The broker read " + LoginSettings.PASSWORD
+                        + " once, at its start, even if it comes from a file; " + LoginSettings.PASSWORD_FILE
+                        + " is read for each connection"
+                : advice;
+    }
+
     private static @Nullable String next(SQLException failure, String state, boolean withPassword) {
         return switch (state) {
-            case "28P01" ->
-                withPassword
-                        ? "correct " + JdbcStoreConfig.USER + " or its password, or create the role"
-                        : GIVE_A_PASSWORD;
+            case "28P01" -> GIVE_A_PASSWORD;
             case "28000" ->
                 "check " + JdbcStoreConfig.USER + ", and that the server's pg_hba.conf lets this login in"
                         + " (for a client certificate: sslcert and sslkey in " + JdbcStoreConfig.URL + ")";

@@ -1,5 +1,6 @@
 package dev.shelfmark.jdbc.connection;
 
+import dev.shelfmark.store.StoreContext;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -40,6 +41,7 @@ public final class PostgresDataSource extends PlainDataSource {
     private final String defaultUser;
     private final CredentialsProvider credentials;
     private final Properties properties;
+    private final boolean readOnce;
 
     public PostgresDataSource(JdbcStoreConfig config, String applicationName) {
         this.url = config.url();
@@ -47,6 +49,7 @@ public final class PostgresDataSource extends PlainDataSource {
         String user = config.login().user();
         this.defaultUser = user == null ? System.getProperty("user.name", "") : user;
         this.credentials = config.login().provider();
+        this.readOnce = config.login().password() != null && applicationName.startsWith(StoreContext.BROKER);
         this.properties = properties(config, applicationName);
         if (!provesTheServer(url)) {
             PGProperty.REQUIRE_AUTH.set(properties, "!password");
@@ -125,7 +128,7 @@ public final class PostgresDataSource extends PlainDataSource {
         try {
             return connected(mine);
         } catch (SQLException e) {
-            throw new ConnectFailure(server, user, ConnectAdvice.of(e, login.password() != null), e.getSQLState(), e);
+            throw new ConnectFailure(server, user, ConnectAdvice.of(e, login.password(), readOnce), e.getSQLState(), e);
         }
     }
 

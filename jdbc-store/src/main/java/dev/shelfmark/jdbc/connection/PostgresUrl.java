@@ -2,8 +2,10 @@ package dev.shelfmark.jdbc.connection;
 
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
@@ -74,6 +76,7 @@ final class PostgresUrl {
             }
         });
         refuseUnknown(parsed);
+        refuseUnknownValues(parsed);
         // In simple mode, values are sent within the statement's text, and arrays lose their types. Only commits of
         // several segments would fail.
         if ("simple".equals(parsed.getProperty(PGProperty.PREFER_QUERY_MODE.getName()))) {
@@ -105,6 +108,20 @@ final class PostgresUrl {
                         .map(known -> "; did you mean " + known + "?")
                         .orElse("");
                 throw refused("pgjdbc knows no parameter " + name + ", and would ignore it" + meant);
+            }
+        }
+    }
+
+    /** The driver checks these only when it connects, where the failure looks like one of the network. */
+    private static void refuseUnknownValues(Properties parsed) {
+        for (PGProperty property : List.of(
+                PGProperty.SSL_MODE, PGProperty.SSL_NEGOTIATION, PGProperty.GSS_ENC_MODE, PGProperty.CHANNEL_BINDING)) {
+            String value = parsed.getProperty(property.getName());
+            String[] choices = Objects.requireNonNull(property.getChoices());
+            if (value != null && Arrays.stream(choices).noneMatch(value::equalsIgnoreCase)) {
+                // After a wrong separator, the value holds the next parameter, which may be a secret.
+                throw refused(property.getName() + "=" + value.replaceFirst("(?s)[^\\w-].*", "...") + " is none of "
+                        + String.join(", ", choices));
             }
         }
     }

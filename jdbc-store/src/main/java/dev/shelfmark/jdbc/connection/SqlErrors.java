@@ -29,6 +29,9 @@ public final class SqlErrors {
     /** SQLSTATE: the role lacks a privilege. */
     public static final String NO_RIGHT = "42501";
 
+    /** The page for a schema that has lost a table. */
+    public static final String DROPPED_TABLE = "docs/troubleshooting.md#a-table-was-dropped";
+
     /** SQLSTATE: the server accepts no changes. */
     static final String READ_ONLY = "25006";
 
@@ -155,7 +158,7 @@ public final class SqlErrors {
                 new StoreException.SchemaMismatch(
                         "found no catalogue, or one with an old schema, in " + database + ": " + what
                                 + "; run 'shelfmark upgrade-schema', or correct " + JdbcStoreConfig.URL + " or "
-                                + JdbcStoreConfig.SCHEMA,
+                                + JdbcStoreConfig.SCHEMA + "; if it worked before, see " + DROPPED_TABLE,
                         cause);
             case "42703", "42883", "42804", "42P10" ->
                 new StoreException.SchemaMismatch(

@@ -20,7 +20,7 @@ public interface ListingDao {
                    s.event_timestamp_ms, s.version, s.finished_version
             from <schema>.segment s
             where s.partition_id = (
-                select p.id
+                select p.partition_id as id
                 from <schema>.topic_partition p
                 where p.cluster_id = :clusterId and p.topic_id = :topicId and p.partition = :partition)
               and (s.start_offset, s.segment_id) > (:afterOffset, :afterId)
@@ -57,7 +57,7 @@ public interface ListingDao {
      */
     @SqlQuery("""
             with of_partition as materialized (
-              select p.id
+              select p.partition_id as id
               from <schema>.topic_partition p
               where p.cluster_id = :clusterId and p.topic_id = :topicId and p.partition = :partition
             ), of_page as materialized (

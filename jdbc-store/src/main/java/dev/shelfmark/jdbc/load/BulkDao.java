@@ -23,7 +23,7 @@ interface BulkDao {
             from unnest(:topicIds, :partitions, :topicNames, :versions, :liveSegments, :maxOffsetSpans, :deletions)
               as u (topic_id, partition, topic_name, version, live_segments, max_offset_span, deletion)
             on conflict (cluster_id, topic_id, partition) do nothing
-            returning id, topic_id, partition
+            returning partition_id as id, topic_id, partition
             """)
     List<Written> create(String clusterId, @BindMap Map<String, Object> heads);
 
@@ -37,7 +37,7 @@ interface BulkDao {
               as u (topic_id, partition, topic_name, version, live_segments, max_offset_span, deletion, expected_version)
             where p.cluster_id = :clusterId and p.topic_id = u.topic_id and p.partition = u.partition
               and p.version = u.expected_version
-            returning p.id, p.topic_id, p.partition
+            returning p.partition_id as id, p.topic_id, p.partition
             """)
     List<Written> update(String clusterId, @BindMap Map<String, Object> heads);
 

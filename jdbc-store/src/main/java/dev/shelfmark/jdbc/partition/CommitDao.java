@@ -46,9 +46,9 @@ public final class CommitDao {
                   select from unnest(:newSegments) as taken (segment_id)
                   where (
                     select true from <schema>.segment s
-                    where s.partition_id = topic_partition.id and s.segment_id = taken.segment_id
+                    where s.partition_id = topic_partition.partition_id and s.segment_id = taken.segment_id
                     limit 1))
-              returning id
+              returning partition_id as id
             ), created as (
               insert into <schema>.topic_partition (
                 cluster_id, topic_id, partition, topic_name, version, live_segments, max_offset_span, deletion)
@@ -56,7 +56,7 @@ public final class CommitDao {
                      cast(:deletionCode as smallint)
               where :expectedVersion = 0
               on conflict (cluster_id, topic_id, partition) do nothing
-              returning id
+              returning partition_id as id
             ), head as (
               select id from updated union all select id from created
             ), put as (
@@ -127,9 +127,9 @@ public final class CommitDao {
               where cluster_id = :clusterId and topic_id = :topicId and partition = :partition and version = :expectedVersion
                 and (not :isNew or (
                   select true from <schema>.segment s
-                  where s.partition_id = topic_partition.id and s.segment_id = :segmentId
+                  where s.partition_id = topic_partition.partition_id and s.segment_id = :segmentId
                   limit 1) is null)
-              returning id
+              returning partition_id as id
             ), put as (
               insert into <schema>.segment (
                 partition_id, segment_id, start_offset, end_offset, max_timestamp_ms, event_timestamp_ms, version,

@@ -25,13 +25,13 @@ public final class PartitionDao {
 
     public static final String HEAD = """
             with head as materialized (
-              select p.id, p.version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
+              select p.partition_id as id, p.version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
                      highest.epochs, highest.offsets
               from <schema>.topic_partition p
               cross join lateral (
                 select array_agg(e.leader_epoch) as epochs, array_agg(e.highest_offset) as offsets
                 from <schema>.epoch_highest_offset e
-                where e.partition_id = p.id and e.version > :since and p.version > :since
+                where e.partition_id = p.partition_id and e.version > :since and p.version > :since
               ) highest
               where p.cluster_id = :clusterId and p.topic_id = :topicId and p.partition = :partition
             )

@@ -24,6 +24,7 @@ public interface SchemaDao {
                    current_setting('transaction_read_only')::boolean as read_only,
                    current_setting('synchronous_commit') as synchronous_commit,
                    (1000 * extract(epoch from current_setting('statement_timeout')::interval))::bigint as statement_timeout_ms,
+                   has_table_privilege(format('%I.cluster', cast(:schemaName as text)), 'update') as owner,
                    current_user as role,
                    (select string_agg(privilege || ' on ' || table_name, ', ' order by table_name, privilege)
                     from (values

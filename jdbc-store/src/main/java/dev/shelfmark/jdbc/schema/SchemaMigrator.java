@@ -34,6 +34,21 @@ public final class SchemaMigrator {
 
     static final String HISTORY = "schema_history";
 
+    /** The tables of this build's schema version. */
+    static final List<String> TABLES = List.of(
+            "cluster",
+            "topic_partition",
+            "segment",
+            "epoch_highest_offset",
+            "import_claim",
+            "import_checkpoint",
+            "import_progress",
+            "broker_heartbeat",
+            "state_change",
+            "state_change_group",
+            "catalogue_id",
+            "broker_progress");
+
     private final DataSource dataSource;
     private final SchemaName schema;
     private final SchemaVersion version;
@@ -134,7 +149,11 @@ public final class SchemaMigrator {
                 }
             }
             if (tables.contains(HISTORY)) {
-                return history(connection);
+                int found = history(connection);
+                if (found == version.supported()) {
+                    requireAll(tables);
+                }
+                return found;
             }
             if (tables.isEmpty()) {
                 return 0;
@@ -142,6 +161,18 @@ public final class SchemaMigrator {
             throw new StoreException.SchemaMismatch(
                     "the schema " + schema.name() + " holds tables that are not Shelfmark's ("
                             + String.join(", ", tables) + "): choose another name with " + JdbcStoreConfig.SCHEMA,
+                    null);
+        }
+    }
+
+    private void requireAll(List<String> tables) {
+        List<String> missing =
+                TABLES.stream().filter(table -> !tables.contains(table)).toList();
+        if (!missing.isEmpty()) {
+            throw new StoreException.SchemaMismatch(
+                    "the schema " + schema.name() + " has lost the tables " + missing
+                            + ", and no upgrade brings them back." + " Do not create them by hand: see "
+                            + SqlErrors.DROPPED_TABLE,
                     null);
         }
     }

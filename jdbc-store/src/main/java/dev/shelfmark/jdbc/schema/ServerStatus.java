@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of the server, and the rights of the current role.
  *
+ * @param owner whether the role may change the state of a cluster, as the schema's owner may
  * @param missing privileges that a broker needs and this role lacks, such as {@code delete on segment}; null for none
  * @param hidden tables in which a policy hides rows from this role; null for none
  */
@@ -18,6 +19,7 @@ public record ServerStatus(
         String synchronousCommit,
         long statementTimeoutMillis,
         String role,
+        boolean owner,
         @Nullable String missing,
         @Nullable String hidden) {
 
@@ -28,6 +30,7 @@ public record ServerStatus(
                 row.getString("synchronous_commit"),
                 row.getLong("statement_timeout_ms"),
                 row.getString("role"),
+                row.getBoolean("owner"),
                 row.getString("missing"),
                 row.getString("hidden"));
     }

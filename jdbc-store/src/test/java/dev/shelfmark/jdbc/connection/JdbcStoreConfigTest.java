@@ -66,6 +66,9 @@ final class JdbcStoreConfigTest {
         "loginTimeout=2, jdbc.login.timeout.ms",
         "options=-c%20hunter2, jdbc.statement.timeout.ms",
         "preferQueryMode=simple, prepareThreshold=0",
+        "sslmode=verify_full, sslmode=verify_full is none of disable",
+        "sslmode=require;password=hunter2, sslmode=require... is none of",
+        "channelBinding=required, channelBinding=required is none of",
         "targetServerType=any, primary"
     })
     void whatHasASettingDoesNotBelongIntoTheUrl(String parameters, String instead) {

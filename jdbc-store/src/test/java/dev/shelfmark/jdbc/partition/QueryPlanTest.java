@@ -54,7 +54,7 @@ final class QueryPlanTest {
                   (partition_id, segment_id, start_offset, end_offset, max_timestamp_ms, event_timestamp_ms, version,
                    finished_version, size_in_bytes, broker_id, state, txn_index_empty, leader_epochs, epoch_start_offsets,
                    custom_metadata, deleted_at, deleted_from)
-                select p.id, gen_random_uuid(), 100 * i, 100 * i + 199, 0, 0, 2 * i + 1, 2 * i + 1, 1000, 1,
+                select p.partition_id, gen_random_uuid(), 100 * i, 100 * i + 199, 0, 0, 2 * i + 1, 2 * i + 1, 1000, 1,
                        case when i % 10 = 0 then 3 else 1 end, i % 100 <> 1, '{1}', array[100 * i], '\\x00010203',
                        case when i % 10 = 0 then now() - interval '1 day' * (i % 30) end,
                        case when i % 10 = 0 then 'c' end
@@ -62,11 +62,11 @@ final class QueryPlanTest {
                 cross join lateral generate_series(0, case when p.topic_name = 't1' then 49999 else 9 end) i;
 
                 insert into shelfmark.epoch_highest_offset
-                select id, e, 100, e from shelfmark.topic_partition cross join generate_series(1, 20) e where topic_name = 't1' or e = 1;
+                select partition_id, e, 100, e from shelfmark.topic_partition cross join generate_series(1, 20) e where topic_name = 't1' or e = 1;
                 """);
         database.execute("""
                 insert into shelfmark.state_change
-                select p.id, v, now() - interval '1 minute' * (30000 - v), now() + interval '1 minute' * (v - 500), 0,
+                select p.partition_id, v, now() - interval '1 minute' * (30000 - v), now() + interval '1 minute' * (v - 500), 0,
                        gen_random_uuid(), 1, null, 0
                 from shelfmark.topic_partition p
                 cross join lateral generate_series(1, case when p.topic_name = 't1' then 30000 else 19 end) v
@@ -74,24 +74,24 @@ final class QueryPlanTest {
                 """);
         database.execute("""
                 insert into shelfmark.state_change_group
-                select p.id, 30000 + 500 * g, now(), now() + interval '1 minute' * (g - 60), array_agg(30000 + 500 * (g - 1) + v),
+                select p.partition_id, 30000 + 500 * g, now(), now() + interval '1 minute' * (g - 60), array_agg(30000 + 500 * (g - 1) + v),
                        array_agg(0), array_agg(gen_random_uuid()), array_agg(1), array_agg(null::smallint), array_agg(0)
                 from shelfmark.topic_partition p
                 cross join generate_series(1, 120) g
                 cross join generate_series(1, 500) v
                 where p.topic_name in ('t1', 't7', 't17')
-                group by p.id, g
+                group by p.partition_id, g
                 """);
         // Nearly every partition has a small one, which is what a plan expects of each.
         database.execute("""
                 insert into shelfmark.state_change_group
-                select p.id, 50 * g, now(), now() + interval '1 day', array_agg(50 * (g - 1) + v), array_agg(0),
+                select p.partition_id, 50 * g, now(), now() + interval '1 day', array_agg(50 * (g - 1) + v), array_agg(0),
                        array_agg(gen_random_uuid()), array_agg(1), array_agg(null::smallint), array_agg(0)
                 from shelfmark.topic_partition p
                 cross join lateral generate_series(1, case when p.topic_name = 't13' then 300 else 1 end) g
                 cross join lateral generate_series(1, case when p.topic_name = 't13' then 50 else 2 end) v
                 where p.topic_name not in ('t1', 't7', 't17', 't27')
-                group by p.id, g
+                group by p.partition_id, g
                 """);
         database.execute("vacuum analyze");
     }
@@ -299,7 +299,7 @@ final class QueryPlanTest {
         return "'" + database.query("""
                         select segment_id
                         from shelfmark.segment
-                        where partition_id = (select id from shelfmark.topic_partition where topic_name = 't1') and start_offset = 5100
+                        where partition_id = (select partition_id from shelfmark.topic_partition where topic_name = 't1') and start_offset = 5100
                         """).get(0) + "'";
     }
 
@@ -310,7 +310,7 @@ final class QueryPlanTest {
         List<String> ids = database.query("""
                 select segment_id
                 from shelfmark.segment
-                where partition_id = (select id from shelfmark.topic_partition where topic_name = 't1') and deleted_at is null and start_offset > 1000000
+                where partition_id = (select partition_id from shelfmark.topic_partition where topic_name = 't1') and deleted_at is null and start_offset > 1000000
                 order by start_offset
                 limit 500
                 """);

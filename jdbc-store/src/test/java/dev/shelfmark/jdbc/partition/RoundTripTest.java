@@ -177,7 +177,8 @@ final class RoundTripTest {
         assertThat(Fixtures.read(store, key, new Selection.All())).containsExactlyInAnyOrderElementsOf(ended);
         assertThat(store.read(key, new Selection.HeadOnly(), unused -> {})).isEqualTo(commit.head());
         assertThat(database.query("select unnest(versions) from shelfmark.state_change_group where partition_id ="
-                        + " (select id from shelfmark.topic_partition where topic_id = '" + key.topicId() + "')"))
+                        + " (select partition_id from shelfmark.topic_partition where topic_id = '" + key.topicId()
+                        + "')"))
                 .containsExactly("4", "5", "6");
     }
 

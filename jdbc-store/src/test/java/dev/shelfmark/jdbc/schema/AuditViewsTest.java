@@ -189,21 +189,21 @@ final class AuditViewsTest {
             healthy(planted, "SMALL_SEGMENTS");
             other.execute("""
                     update shelfmark.epoch_highest_offset h set highest_offset = 555 from shelfmark.topic_partition p
-                    where p.id = h.partition_id and p.topic_name = 'HIGHEST_OFFSET_TOO_LOW' and h.leader_epoch = 3;
+                    where p.partition_id = h.partition_id and p.topic_name = 'HIGHEST_OFFSET_TOO_LOW' and h.leader_epoch = 3;
                     update shelfmark.topic_partition set live_segments = 17 where topic_name = 'HEAD_MISMATCH';
                     update shelfmark.segment s set state = 9 from shelfmark.topic_partition p
-                    where p.id = s.partition_id and p.topic_name = 'UNREADABLE_ROW' and s.start_offset = 600 and s.state = 1;
+                    where p.partition_id = s.partition_id and p.topic_name = 'UNREADABLE_ROW' and s.start_offset = 600 and s.state = 1;
                     update shelfmark.segment s set deleted_at = now() - interval '11 days' from shelfmark.topic_partition p
-                    where p.id = s.partition_id and p.topic_name = 'PURGE_BACKLOG' and s.deleted_at is not null;
+                    where p.partition_id = s.partition_id and p.topic_name = 'PURGE_BACKLOG' and s.deleted_at is not null;
                     insert into shelfmark.segment
                       (partition_id, segment_id, start_offset, end_offset, max_timestamp_ms, event_timestamp_ms, version,
                        finished_version, size_in_bytes, broker_id, state, txn_index_empty, leader_epochs, epoch_start_offsets)
-                    select p.id, gen_random_uuid(), 600 + i, 600 + i, 0, 0, 7, 7, 10, 1, 1, true, '{4}', array[600 + i]
+                    select p.partition_id, gen_random_uuid(), 600 + i, 600 + i, 0, 0, 7, 7, 10, 1, 1, true, '{4}', array[600 + i]
                     from shelfmark.topic_partition p cross join generate_series(0, 9999) i
                     where p.topic_name = 'SMALL_SEGMENTS';
                     update shelfmark.topic_partition set live_segments = 10006 where topic_name = 'SMALL_SEGMENTS';
                     update shelfmark.epoch_highest_offset h set highest_offset = 20000 from shelfmark.topic_partition p
-                    where p.id = h.partition_id and p.topic_name = 'SMALL_SEGMENTS' and h.leader_epoch = 4;
+                    where p.partition_id = h.partition_id and p.topic_name = 'SMALL_SEGMENTS' and h.leader_epoch = 4;
                     """);
         }
         List<String> found = other.query("select topic || ' is ' || kind from shelfmark_audit.anomalies order by 1");
@@ -223,7 +223,7 @@ final class AuditViewsTest {
                         "UNREADABLE_ROW is UNREADABLE_ROW");
         other.execute("""
                 update shelfmark.segment s set event_timestamp_ms = 0 from shelfmark.topic_partition p
-                where p.id = s.partition_id and p.topic_name = 'HEALTHY' and s.state = 2
+                where p.partition_id = s.partition_id and p.topic_name = 'HEALTHY' and s.state = 2
                 """);
         assertThat(other.query("select kind from shelfmark_audit.anomalies where topic = 'HEALTHY' order by 1"))
                 .containsExactly("DANGLING_DELETE", "LOG_START_NOT_READABLE");

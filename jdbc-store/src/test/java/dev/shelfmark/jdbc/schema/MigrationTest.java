@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.SchemaName;
+import dev.shelfmark.jdbc.fixture.Fixtures;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -17,14 +20,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /** The schema comes to be, stays, and is refused when it is not ours. */
@@ -121,6 +129,15 @@ final class MigrationTest {
                     .isInstanceOf(StoreException.SchemaMismatch.class)
                     .hasMessageContaining("version " + newer)
                     .hasMessageContaining("newer");
+            for (ThrowingCallable change : List.<ThrowingCallable>of(
+                    () -> administration.putCluster(
+                            new ClusterRecord("c", ClusterState.RESTORING, 1, Instant.EPOCH, "me", "")),
+                    () -> administration.accept("c", Optional.empty(), "next", Set.of()),
+                    () -> administration.claimLoad("c", "me", Duration.ofMinutes(1)),
+                    () -> administration.forgetBroker("c", 1),
+                    () -> administration.deleteCluster("c", unused -> {}))) {
+                assertThatThrownBy(change).hasMessageContaining("newer than this build");
+            }
             assertThat(administration.schema().current()).isEqualTo(newer);
         }
     }
@@ -203,7 +220,7 @@ final class MigrationTest {
         database.execute("""
                 insert into shelfmark.topic_partition (cluster_id, topic_id, partition, topic_name, version, live_segments, max_offset_span)
                   values ('cluster', gen_random_uuid(), 0, 'orders', 2, 1, 9);
-                insert into shelfmark.epoch_highest_offset select id, 0, 9, 2 from shelfmark.topic_partition;
+                insert into shelfmark.epoch_highest_offset select partition_id, 0, 9, 2 from shelfmark.topic_partition;
                 """);
         assertThatThrownBy(() -> database.execute("delete from shelfmark.topic_partition"))
                 .rootCause()
@@ -211,6 +228,41 @@ final class MigrationTest {
         assertThatThrownBy(() -> database.execute("truncate shelfmark.topic_partition"))
                 .rootCause()
                 .hasMessageContaining("foreign key");
+    }
+
+    @Test
+    void aDroppedTableLeadsToItsPage() {
+        TestDatabase database = TestServer.shared().database();
+        assertThat(
+                        database.query(
+                                "select tablename from pg_tables where schemaname = 'shelfmark' and tablename <> 'schema_history'"))
+                .containsExactlyInAnyOrderElementsOf(SchemaMigrator.TABLES);
+        database.execute("drop table shelfmark.segment cascade");
+        try (CatalogueStore store = database.store()) {
+            assertThatThrownBy(store::verify).hasMessageContaining("#a-table-was-dropped");
+        }
+        assertThatThrownBy(database::migrate)
+                .hasMessageContainingAll("has lost the tables [segment]", "#a-table-was-dropped")
+                .message()
+                .doesNotContain("upgrade-schema");
+    }
+
+    @Test
+    void noSequenceCanBeSetBackAndASubqueryMeansWhatItSays() {
+        TestDatabase database = TestServer.shared().database();
+        assertThat(database.query("select sequencename from pg_sequences")).isEmpty();
+        try (CatalogueStore store = database.store()) {
+            for (String cluster : List.of("gone", "living")) {
+                Fixtures.commit(
+                        store,
+                        new PartitionKey(cluster, UUID.randomUUID(), 0),
+                        0,
+                        Fixtures.segment(0, SegmentState.COPY_SEGMENT_STARTED, 1));
+            }
+        }
+        assertThat(database.query("select segment_id from shelfmark.segment where partition_id in"
+                        + " (select partition_id from shelfmark.topic_partition where cluster_id = 'gone')"))
+                .hasSize(1);
     }
 
     @Test

@@ -174,8 +174,7 @@ final class RightsTest {
                     .isInstanceOf(StoreException.AccessDenied.class);
             assertThatThrownBy(store::verify)
                     .isInstanceOf(StoreException.AccessDenied.class)
-                    .hasMessageContainingAll("auditor lacks insert on", "insert on epoch_highest_offset")
-                    .hasMessageContaining("jdbc.grant.broker");
+                    .hasMessageContaining("auditor may only read");
         }
     }
 

@@ -131,7 +131,7 @@ public final class JdbcCatalogue implements CatalogueServer {
         server.execute(
                 DATABASE,
                 "delete from shelfmark.epoch_highest_offset where partition_id in"
-                        + " (select id from shelfmark.topic_partition where " + which + ");"
+                        + " (select partition_id from shelfmark.topic_partition where " + which + ");"
                         + " delete from shelfmark.topic_partition where " + which);
     }
 

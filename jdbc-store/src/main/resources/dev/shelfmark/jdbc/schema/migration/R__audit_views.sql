@@ -89,7 +89,7 @@ select p.cluster_id,
        s.finished_version,
        s.deleted_at
 from segment s
-join topic_partition p on p.id = s.partition_id;
+join topic_partition p on p.partition_id = s.partition_id;
 comment on view segments is 'Every segment, deleted ones included until they are purged. changed_at is the broker''s clock, deleted_at the database''s.';
 
 create or replace view partitions as
@@ -110,8 +110,8 @@ select p.cluster_id,
        time_of(max(s.event_timestamp_ms)) as changed_at,
        deletion_state(p.deletion) as deletion
 from topic_partition p
-left join segment s on s.partition_id = p.id and s.deleted_at is null
-group by p.id;
+left join segment s on s.partition_id = p.partition_id and s.deleted_at is null
+group by p.partition_id;
 comment on view partitions is 'Each partition with what is live in it.';
 
 create or replace view topics as
@@ -144,9 +144,9 @@ select p.cluster_id,
        s.finished_version,
        h.highest_offset
 from segment s
-join topic_partition p on p.id = s.partition_id
+join topic_partition p on p.partition_id = s.partition_id
 cross join lateral epoch_ranges(s.leader_epochs, s.epoch_start_offsets, s.end_offset) e
-left join epoch_highest_offset h on h.partition_id = p.id and h.leader_epoch = e.leader_epoch
+left join epoch_highest_offset h on h.partition_id = p.partition_id and h.leader_epoch = e.leader_epoch
 where s.deleted_at is null;
 comment on view epoch_coverage is 'What each live segment holds of each leader epoch, and the highest offset of the epoch that was ever uploaded.';
 
@@ -232,13 +232,13 @@ with finished as (
   from topic_partition p
   cross join in_flight
   cross join lateral (
-    select * from segment s where s.partition_id = p.id and s.deleted_at is null
+    select * from segment s where s.partition_id = p.partition_id and s.deleted_at is null
     order by s.start_offset, s.segment_id limit 1) lowest
   where lowest.state in (0, 2) and lowest.event_timestamp_ms < in_flight.since_ms
-    and exists (select from segment s where s.partition_id = p.id and s.deleted_at is null and s.state = 1)
+    and exists (select from segment s where s.partition_id = p.partition_id and s.deleted_at is null and s.state = 1)
     and not exists (
       select from segment s
-      where s.partition_id = p.id and s.deleted_at is null and s.state = 1 and s.start_offset <= lowest.start_offset)
+      where s.partition_id = p.partition_id and s.deleted_at is null and s.state = 1 and s.start_offset <= lowest.start_offset)
   union all
   select 'EPOCHS_OUTSIDE_SEGMENT', s.partition_id, s.segment_id, s.start_offset, s.end_offset, null, s.event_timestamp_ms,
          'the leader epochs do not cover the segment'
@@ -257,12 +257,12 @@ with finished as (
   group by f.partition_id, f.leader_epoch, h.highest_offset
   having coalesce(h.highest_offset, -1) < max(f.end_offset)
   union all
-  select 'HEAD_MISMATCH', p.id, null, null, null, null, null,
+  select 'HEAD_MISMATCH', p.partition_id, null, null, null, null, null,
          'the head counts ' || p.live_segments || ' live segments, there are ' || count(s.segment_id)
          || '; its span is ' || p.max_offset_span || ', the widest segment''s ' || coalesce(max(s.end_offset - s.start_offset), 0)
   from topic_partition p
-  left join segment s on s.partition_id = p.id and s.deleted_at is null
-  group by p.id
+  left join segment s on s.partition_id = p.partition_id and s.deleted_at is null
+  group by p.partition_id
   having p.live_segments <> count(s.segment_id) or p.max_offset_span < max(s.end_offset - s.start_offset)
       or p.version < max(s.version)
   union all
@@ -297,7 +297,7 @@ select f.kind,
        time_of(f.since_ms) as since,
        f.detail
 from found f
-join topic_partition p on p.id = f.partition_id;
+join topic_partition p on p.partition_id = f.partition_id;
 comment on view anomalies is 'What contradicts itself, as `shelfmark check` names it. Reads every live segment: for a look now and then, not for a dashboard.';
 
 -- The partition is looked up within each of the two: what a query asks of it gets no further than to where rows are put together, and all groups
@@ -320,13 +320,13 @@ from (
   select p.cluster_id, p.topic_name, p.topic_id, p.partition, o.partition_id, o.version, o.recorded_at, o.event_timestamp_ms,
          o.segment_id, o.broker_id, o.from_state, o.to_state
   from topic_partition p
-  join state_change o on o.partition_id = p.id
+  join state_change o on o.partition_id = p.partition_id
   where o.expires_at > now()
   union all
   select p.cluster_id, p.topic_name, p.topic_id, p.partition, g.partition_id, e.version, g.recorded_at, e.event_timestamp_ms,
          e.segment_id, e.broker_id, e.from_state, e.to_state
   from topic_partition p
-  join state_change_group g on g.partition_id = p.id
+  join state_change_group g on g.partition_id = p.partition_id
   cross join unnest(g.versions, g.event_timestamps_ms, g.segment_ids, g.broker_ids, g.from_states, g.to_states)
     as e (version, event_timestamp_ms, segment_id, broker_id, from_state, to_state)
   where g.expires_at > now()

@@ -4,6 +4,10 @@
 -- keeps the millions of segment rows and their indexes narrow. Cluster ids and topic names are collated "C": their order
 -- is then bytewise, cheap to compare, and no upgrade of the operating system's locales can damage an index on them.
 --
+-- That bigint is called partition_id in every table: in a subquery, a name that the inner table lacks means the outer table's column.
+-- It is the time in microseconds and three random digits, so it ascends like a sequence. A sequence itself is set back by a dump that is
+-- loaded over a living catalogue, and left behind by logical replication; new partitions would then collide with old ones.
+--
 -- No foreign key leads from topic_partition to cluster: the catalogue reads the cluster's record before it speaks for it,
 -- and a row lock on one cluster row from every new partition would make that row a meeting point of all writers.
 --
@@ -35,7 +39,8 @@ create table cluster (
 comment on table cluster is 'Whether the catalogue may speak for a Kafka cluster: importing, draining_to_ready, ready, draining_to_bridged, bridged or restoring. No row: unknown, not empty.';
 
 create table topic_partition (
-  id              bigint generated always as identity primary key,
+  partition_id    bigint primary key
+                  default (extract(epoch from clock_timestamp()) * 1000000)::bigint * 1000 + floor(random() * 1000)::bigint,
   cluster_id      text collate "C" not null,
   topic_id        uuid not null,
   partition       integer not null,

@@ -1,0 +1,65 @@
+package dev.shelfmark.jdbc.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.shelfmark.jdbc.JdbcStoreProvider;
+import dev.shelfmark.jdbc.fixture.TestDatabase;
+import dev.shelfmark.jdbc.fixture.TestServer;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.StoreContext;
+import dev.shelfmark.store.StoreListener;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a broker says about a login that is not the right one. */
+final class BrokerLoginTest {
+
+    private final TestDatabase database = TestServer.shared().database();
+
+    private static void start(Map<String, String> settings) {
+        JdbcStoreProvider provider = new JdbcStoreProvider();
+        StoreContext context = new StoreContext(
+                provider.configDef().parse(settings), Retention.NONE, StoreContext.BROKER + 1, StoreListener.NONE);
+        try (CatalogueStore store = provider.open(context)) {
+            store.verify();
+        }
+    }
+
+    @Test
+    void aRefusedPasswordIsExplainedByWhereItCameFrom(@TempDir Path directory) throws IOException {
+        Map<String, String> settings = database.settings("broker", "jdbc.password", "hunter2");
+        assertThatThrownBy(() -> start(settings)).hasMessageContainingAll("once, at its start", "jdbc.password.file");
+
+        settings.remove("jdbc.password");
+        settings.put(
+                "jdbc.password.file",
+                Files.writeString(directory.resolve("secret"), "password=hunter2\n")
+                        .toString());
+        assertThatThrownBy(() -> start(settings))
+                .message()
+                .contains("a line of a properties file")
+                .doesNotContain("hunter2");
+    }
+
+    @Test
+    void theOtherRolesLeadToTheBrokers() {
+        assertThatThrownBy(() -> start(database.settings("auditor")))
+                .message()
+                .contains("use the broker's role")
+                .doesNotContain("jdbc.grant");
+        try (CapturedLog log = new CapturedLog()) {
+            start(database.settings("broker"));
+            start(database.settings("owner"));
+            assertThat(log.lines("use the broker's role"))
+                    .singleElement()
+                    .asString()
+                    .contains("The role owner");
+        }
+    }
+}
