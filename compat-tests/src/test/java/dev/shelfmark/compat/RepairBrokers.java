@@ -6,9 +6,11 @@ import dev.shelfmark.tool.kafka.LogRange;
 import dev.shelfmark.tool.kafka.MetadataReader;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import dev.shelfmark.tool.kafka.MetadataWriter;
+import dev.shelfmark.tool.kafka.PartitionLog;
 import dev.shelfmark.tool.kafka.TopicInfo;
 import dev.shelfmark.tool.kafka.TopicStatus;
 import dev.shelfmark.tool.kafka.TopicStatus.Presence;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -72,6 +74,16 @@ final class RepairBrokers implements Brokers {
     @Override
     public Map<TopicIdPartition, Long> localStarts() {
         return Map.of();
+    }
+
+    @Override
+    public Map<TopicIdPartition, PartitionLog> logs(Collection<String> names) {
+        return Map.of();
+    }
+
+    @Override
+    public long firstTimestampSince(TopicPartition partition, long timestampMs) {
+        return -1;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.kafka;
 
 import dev.shelfmark.retry.Deadline;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -38,6 +39,15 @@ public interface Brokers extends AutoCloseable {
      * start and it is in the remote storage only. Fails if a partition has no leader.
      */
     Map<TopicIdPartition, Long> localStarts();
+
+    /** The logs of all partitions of these topics, without topics that do not exist. Works while the catalogue is closed. */
+    Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics);
+
+    /**
+     * The timestamp of the first record that is not older than a time, in milliseconds since 1970; -1 if there is none,
+     * or if the leader does not answer.
+     */
+    long firstTimestampSince(TopicPartition partition, long timestampMs);
 
     /** Where the logs of partitions begin and end, without those of partitions that do not exist any more. */
     Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions);

@@ -4,6 +4,7 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ public final class KafkaBrokers implements Brokers {
     private final KafkaConnection connection;
     private final Admin admin;
     private final CallLimit limit;
+    private final PartitionLogs logs;
 
     /** @param notices receives a message for the user when the brokers are slow to answer */
     public KafkaBrokers(KafkaConnection connection, Consumer<String> notices) {
@@ -51,6 +53,7 @@ public final class KafkaBrokers implements Brokers {
         } catch (RuntimeException e) {
             throw BrokerErrors.untried(connection, e);
         }
+        this.logs = new PartitionLogs(admin, limit, notices);
     }
 
     @Override
@@ -95,18 +98,45 @@ public final class KafkaBrokers implements Brokers {
         Map<String, Config> configs =
                 configs(listed.stream().map(TopicListing::name).toList());
         Map<Uuid, TopicInfo> topics = new HashMap<>();
-        for (TopicListing topic : listed) {
-            Config config = configs.get(topic.name());
-            topics.put(
-                    topic.topicId(),
-                    new TopicInfo(
-                            topic.name(),
-                            Boolean.parseBoolean(text(config, TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)),
-                            number(config, TopicConfig.RETENTION_MS_CONFIG),
-                            Boolean.parseBoolean(text(config, TopicConfig.REMOTE_LOG_COPY_DISABLE_CONFIG)),
-                            copyLagMs(config)));
-        }
+        listed.forEach(topic -> topics.put(topic.topicId(), info(topic.name(), configs.get(topic.name()))));
         return topics;
+    }
+
+    private static TopicInfo info(String name, @Nullable Config config) {
+        long internalSegmentBytes = number(config, "internal.segment.bytes");
+        return new TopicInfo(
+                name,
+                Boolean.parseBoolean(text(config, TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)),
+                number(config, TopicConfig.RETENTION_MS_CONFIG),
+                Boolean.parseBoolean(text(config, TopicConfig.REMOTE_LOG_COPY_DISABLE_CONFIG)),
+                copyLagMs(config),
+                new TopicInfo.Limits(
+                        number(config, TopicConfig.SEGMENT_MS_CONFIG),
+                        internalSegmentBytes > 0
+                                ? internalSegmentBytes
+                                : number(config, TopicConfig.SEGMENT_BYTES_CONFIG),
+                        number(config, TopicConfig.RETENTION_BYTES_CONFIG),
+                        number(config, TopicConfig.LOCAL_LOG_RETENTION_MS_CONFIG),
+                        number(config, TopicConfig.LOCAL_LOG_RETENTION_BYTES_CONFIG),
+                        text(config, TopicConfig.CLEANUP_POLICY_CONFIG)));
+    }
+
+    @Override
+    public Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics) {
+        List<TopicDescription> described = new ArrayList<>();
+        admin.describeTopics(topics)
+                .topicNameValues()
+                .forEach((name, answer) -> description(name, answer).ifPresent(described::add));
+        Map<String, Config> configs =
+                configs(described.stream().map(TopicDescription::name).toList());
+        Map<TopicDescription, TopicInfo> infos = new HashMap<>();
+        described.forEach(topic -> infos.put(topic, info(topic.name(), configs.get(topic.name()))));
+        return logs.of(infos);
+    }
+
+    @Override
+    public long firstTimestampSince(TopicPartition partition, long timestampMs) {
+        return logs.firstTimestampSince(partition, timestampMs);
     }
 
     /** As the broker decides: one limit of 0 means at once, and -1 means the local retention. */
@@ -296,8 +326,11 @@ public final class KafkaBrokers implements Brokers {
     }
 
     private Optional<TopicDescription> description(String topic) {
-        KafkaFuture<TopicDescription> described =
-                admin.describeTopics(List.of(topic)).topicNameValues().get(topic);
+        return description(
+                topic, admin.describeTopics(List.of(topic)).topicNameValues().get(topic));
+    }
+
+    private Optional<TopicDescription> description(String topic, @Nullable KafkaFuture<TopicDescription> described) {
         try {
             return described == null ? Optional.empty() : Optional.of(get("describe the topic " + topic, described));
         } catch (ToolFailure e) {

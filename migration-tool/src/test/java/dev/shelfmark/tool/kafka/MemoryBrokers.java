@@ -5,14 +5,17 @@ import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.MetadataTopic.Offsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -40,6 +43,10 @@ public final class MemoryBrokers implements Brokers {
     public final Map<TopicPartition, LogRange> logRanges = new HashMap<>();
     /** For partitions of topics: the first offset that is as new as each time; the last entry is the end. */
     public final Map<TopicPartition, NavigableMap<Long, Long>> offsets = new HashMap<>();
+
+    public final Map<TopicIdPartition, PartitionLog> logs = new HashMap<>();
+    /** The timestamps of each partition's records. */
+    public final Map<TopicPartition, NavigableSet<Long>> timestamps = new HashMap<>();
     /** Names of topics that this login may not see. */
     public final Set<String> hidden = new HashSet<>();
     /** The leader of every partition, or null for none. */
@@ -160,6 +167,19 @@ public final class MemoryBrokers implements Brokers {
             throw ToolFailure.kafka("a partition has no leader", null);
         }
         return localStarts;
+    }
+
+    @Override
+    public Map<TopicIdPartition, PartitionLog> logs(Collection<String> names) {
+        Map<TopicIdPartition, PartitionLog> asked = new HashMap<>(logs);
+        asked.keySet().removeIf(partition -> !names.contains(partition.topic()));
+        return asked;
+    }
+
+    @Override
+    public long firstTimestampSince(TopicPartition partition, long timestampMs) {
+        Long first = timestamps.getOrDefault(partition, new TreeSet<>()).ceiling(timestampMs);
+        return first == null ? -1 : first;
     }
 
     @Override

@@ -1,0 +1,5 @@
+/** The commands that answer questions about the catalogue. They need an auditor's rights and change nothing. */
+@NullMarked
+package dev.shelfmark.tool.inspect;
+
+import org.jspecify.annotations.NullMarked;
