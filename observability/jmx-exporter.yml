@@ -4,7 +4,17 @@
 lowercaseOutputName: true
 includeObjectNames:
   - "dev.shelfmark:type=catalogue,*"
+  - "dev.shelfmark:type=partitions,*"
 rules:
+  # Partitions that the broker leads
+  - pattern: "dev.shelfmark<type=partitions, broker=(.+), key=(.+)><>RemoteBytes"
+    name: shelfmark_topic_remote_bytes
+    type: GAUGE
+    labels: {broker: "$1", topic: "$2"}
+  - pattern: "dev.shelfmark<type=partitions, broker=(.+), key=(.+)-([0-9]+)><>UploadPendingSeconds"
+    name: shelfmark_upload_pending_seconds
+    type: GAUGE
+    labels: {broker: "$1", topic: "$2", partition: "$3"}
   # Counters
   - pattern: "dev.shelfmark<type=catalogue, broker=(.+), operation=(.+), reason=(.+)><>([^:]+)-total"
     name: shelfmark_$4_total

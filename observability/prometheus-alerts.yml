@@ -48,12 +48,12 @@ groups:
         annotations:
           summary: "Broker {{ $labels.broker }} keeps losing commits to another writer"
           description: "Two brokers write one partition: one of them is a stale leader. Nothing is written wrongly."
-      - alert: ShelfmarkDanglingUpload
-        expr: time() - shelfmark_oldest_anomaly_timestamp_seconds{kind="DANGLING_COPY"} > 86400
-        labels: {severity: warning}
+      - alert: ShelfmarkUploadStalled
+        expr: shelfmark_upload_pending_seconds > 600
+        labels: {severity: critical}
         annotations:
-          summary: "Cluster {{ $labels.cluster }}: an upload began more than a day ago and never ended"
-          description: "Its broker died or lost the partition. 'shelfmark check --only DANGLING_COPY' names it."
+          summary: "Broker {{ $labels.broker }} has not finished an upload of {{ $labels.topic }}-{{ $labels.partition }} for ten minutes"
+          description: "'shelfmark explain {{ $labels.topic }}' says why. If the upload hangs, restart the broker or move the leader."
       - alert: ShelfmarkPurgeBehind
         expr: shelfmark_anomalies{kind="PURGE_BACKLOG"} > 0
         labels: {severity: warning}

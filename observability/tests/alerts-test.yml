@@ -89,26 +89,32 @@ tests:
             exp_annotations:
               summary: "Broker 1 keeps losing commits to another writer"
               description: "Two brokers write one partition: one of them is a stale leader. Nothing is written wrongly."
+  - name: an upload that does not finish, and slow ones that do
+    interval: 1m
+    input_series:
+      - series: shelfmark_upload_pending_seconds{broker="1",topic="orders",partition="7"}
+        values: 30+60x12
+      - series: shelfmark_upload_pending_seconds{broker="2",topic="orders",partition="8"}
+        values: 30+60x6 30+60x6
+    alert_rule_test:
+      - {eval_time: 9m, alertname: ShelfmarkUploadStalled, exp_alerts: []}
+      - eval_time: 11m
+        alertname: ShelfmarkUploadStalled
+        exp_alerts:
+          - exp_labels: {severity: critical, broker: "1", topic: orders, partition: "7"}
+            exp_annotations:
+              summary: "Broker 1 has not finished an upload of orders-7 for ten minutes"
+              description: "'shelfmark explain orders' says why. If the upload hangs, restart the broker or move the leader."
   - name: what the check found, and a check that no longer runs
     interval: 1h
     input_series:
-      - series: shelfmark_oldest_anomaly_timestamp_seconds{cluster="c",kind="DANGLING_COPY"}
-        values: 0x48
       - series: shelfmark_anomalies{cluster="c",kind="PURGE_BACKLOG"}
         values: _x20 3x28
       - series: shelfmark_check_completed_timestamp_seconds
         values: 0+3600x20 72000x28
     alert_rule_test:
-      - {eval_time: 20h, alertname: ShelfmarkDanglingUpload, exp_alerts: []}
       - {eval_time: 19h, alertname: ShelfmarkPurgeBehind, exp_alerts: []}
       - {eval_time: 20h, alertname: ShelfmarkCheckStale, exp_alerts: []}
-      - eval_time: 26h
-        alertname: ShelfmarkDanglingUpload
-        exp_alerts:
-          - exp_labels: {severity: warning, cluster: c, kind: DANGLING_COPY}
-            exp_annotations:
-              summary: "Cluster c: an upload began more than a day ago and never ended"
-              description: "Its broker died or lost the partition. 'shelfmark check --only DANGLING_COPY' names it."
       - eval_time: 26h
         alertname: ShelfmarkPurgeBehind
         exp_alerts:

@@ -2,7 +2,9 @@ package dev.shelfmark.plugin;
 
 import dev.shelfmark.catalogue.ReadPatience;
 import dev.shelfmark.plugin.config.RlmmConfig;
+import dev.shelfmark.store.DeletionReason;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The kind of broker thread that calls the plugin. Kafka's interface does not say, and different threads call the same
@@ -68,6 +70,16 @@ public enum BrokerThread {
             return RETENTION;
         }
         return name.contains("rlm-") || name.startsWith("shelfmark-") ? TIERING : OTHER;
+    }
+
+    /** Returns why such a thread deletes segments, or null if that is not known. */
+    @Nullable
+    DeletionReason deletionReason() {
+        return switch (this) {
+            case RETENTION -> DeletionReason.EXPIRATION;
+            case METADATA -> DeletionReason.TOPIC_DELETION;
+            default -> null;
+        };
     }
 
     /** Returns how long such a thread may wait for the store. */

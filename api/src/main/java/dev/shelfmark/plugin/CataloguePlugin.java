@@ -14,12 +14,14 @@ import dev.shelfmark.plugin.cluster.ClusterWatch;
 import dev.shelfmark.plugin.config.PluginThreads;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.metrics.FailureLog;
+import dev.shelfmark.plugin.metrics.LedPartitions;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.plugin.writes.WriteQueues;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import java.time.Duration;
@@ -94,6 +96,7 @@ public final class CataloguePlugin implements MetadataService {
     private final DeletionWrites deletions;
     private final Map<TopicIdPartition, Assigned> assigned = new ConcurrentHashMap<>();
     private final EarlyRetention earlyRetention = EarlyRetention.ofThisBroker();
+    private final LedPartitions led = new LedPartitions(System::nanoTime);
     private final FailureLog failures = new FailureLog();
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -231,6 +234,7 @@ public final class CataloguePlugin implements MetadataService {
 
     private void publishMetrics() {
         metrics.publishAsJmx(config.brokerId());
+        led.publish(config.brokerId());
         metrics.gauge("ready", "1 when the catalogue answers, else 0", () -> ready() ? 1 : 0);
         metrics.gauge("led-partitions", "partitions that this broker leads", catalogue::ledPartitions);
         metrics.gauge("cached-segments", "segments held in memory", catalogue::cachedSegments);
@@ -266,6 +270,7 @@ public final class CataloguePlugin implements MetadataService {
     public CompletableFuture<Void> addRemoteLogSegmentMetadata(RemoteLogSegmentMetadata segment) {
         Objects.requireNonNull(segment, "segment");
         TopicIdPartition partition = segment.remoteLogSegmentId().topicIdPartition();
+        led.uploadStarted(partition);
         return write("add", partition, KafkaMapping.event(segment));
     }
 
@@ -273,7 +278,10 @@ public final class CataloguePlugin implements MetadataService {
     public CompletableFuture<Void> updateRemoteLogSegmentMetadata(RemoteLogSegmentMetadataUpdate update) {
         Objects.requireNonNull(update, "update");
         TopicIdPartition partition = update.remoteLogSegmentId().topicIdPartition();
-        return write("update", partition, KafkaMapping.event(update));
+        return write(
+                "update",
+                partition,
+                KafkaMapping.event(update).because(BrokerThread.current().deletionReason()));
     }
 
     @Override
@@ -298,6 +306,10 @@ public final class CataloguePlugin implements MetadataService {
             metrics.call(call).record(System.nanoTime() - began);
             if (failure == null) {
                 watch.committed();
+                if (event instanceof MetadataEvent.UpdateSegment update
+                        && update.state() == SegmentState.COPY_SEGMENT_FINISHED) {
+                    led.uploadFinished(partition);
+                }
             } else {
                 metrics.failed(call);
                 if (deletesTopic) {
@@ -348,7 +360,7 @@ public final class CataloguePlugin implements MetadataService {
             if (BrokerThread.current() == BrokerThread.RETENTION && segments.hasNext()) {
                 earlyRetention.check(partition);
             }
-            return segments;
+            return led.measured(partition, segments);
         } catch (ReplicaNotAvailableException e) {
             if (BrokerThread.current() == BrokerThread.METADATA) {
                 deletions.givenUp(partition, String.valueOf(e.getMessage()));
@@ -446,6 +458,8 @@ public final class CataloguePlugin implements MetadataService {
         assign(followers);
         earlyRetention.leads(leaders);
         earlyRetention.leadsNoMore(followers);
+        led.leads(leaders);
+        led.leadsNoMore(followers);
         catalogue.leads(keys(leaders));
         catalogue.follows(keys(followers));
         try {
@@ -468,6 +482,7 @@ public final class CataloguePlugin implements MetadataService {
     @Override
     public void onStopPartitions(Set<TopicIdPartition> partitions) {
         earlyRetention.leadsNoMore(partitions);
+        led.leadsNoMore(partitions);
         catalogue.stops(keys(partitions));
         partitions.forEach(assigned::remove);
     }
@@ -518,6 +533,7 @@ public final class CataloguePlugin implements MetadataService {
         close("readers", readers::shutdownNow);
         close("store", store::close);
         close("metrics", metrics::close);
+        close("metrics of partitions", led::close);
     }
 
     /** A part that cannot be closed must not keep the others open, because close is called only once. */

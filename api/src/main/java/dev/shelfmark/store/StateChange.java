@@ -29,6 +29,7 @@ public sealed interface StateChange {
      * @param from the state before, or null if the segment was unknown. Equal to {@code to} if a repeated report
      *     changed something else
      * @param to the state after
+     * @param reason why the segment is deleted; null for other changes, or if it is not known
      */
     record OfSegment(
             long version,
@@ -36,8 +37,21 @@ public sealed interface StateChange {
             @Nullable SegmentState from,
             SegmentState to,
             int brokerId,
-            long eventTimestampMs)
+            long eventTimestampMs,
+            @Nullable DeletionReason reason)
             implements StateChange {
+
+        /** A change without a reason. */
+        public OfSegment(
+                long version,
+                UUID segmentId,
+                @Nullable SegmentState from,
+                SegmentState to,
+                int brokerId,
+                long eventTimestampMs) {
+            this(version, segmentId, from, to, brokerId, eventTimestampMs, null);
+        }
+
         public OfSegment {
             Objects.requireNonNull(segmentId, "segmentId");
             Objects.requireNonNull(to, "to");

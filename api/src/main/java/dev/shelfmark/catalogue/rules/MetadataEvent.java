@@ -1,6 +1,7 @@
 package dev.shelfmark.catalogue.rules;
 
 import dev.shelfmark.store.CustomMetadata;
+import dev.shelfmark.store.DeletionReason;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -33,14 +34,32 @@ public sealed interface MetadataEvent {
      * @param customMetadata the RemoteStorageManager's bytes, or null
      * @param brokerId the broker that reports the update
      * @param eventTimestampMs that broker's clock, in milliseconds since 1970
+     * @param reason why the segment is deleted, for the history only; or null
      */
     record UpdateSegment(
             UUID segmentId,
             SegmentState state,
             @Nullable CustomMetadata customMetadata,
             int brokerId,
-            long eventTimestampMs)
+            long eventTimestampMs,
+            @Nullable DeletionReason reason)
             implements MetadataEvent {
+
+        /** An update without a reason. */
+        public UpdateSegment(
+                UUID segmentId,
+                SegmentState state,
+                @Nullable CustomMetadata customMetadata,
+                int brokerId,
+                long eventTimestampMs) {
+            this(segmentId, state, customMetadata, brokerId, eventTimestampMs, null);
+        }
+
+        /** Returns this update with another reason. */
+        public UpdateSegment because(@Nullable DeletionReason why) {
+            return new UpdateSegment(segmentId, state, customMetadata, brokerId, eventTimestampMs, why);
+        }
+
         public UpdateSegment {
             if (state == SegmentState.COPY_SEGMENT_STARTED) {
                 throw new IllegalArgumentException("an update never leads to COPY_SEGMENT_STARTED: add the segment");

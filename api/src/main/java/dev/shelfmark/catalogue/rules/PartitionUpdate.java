@@ -4,6 +4,7 @@ import dev.shelfmark.catalogue.rules.MetadataEvent.AddSegment;
 import dev.shelfmark.catalogue.rules.MetadataEvent.DeletePartition;
 import dev.shelfmark.catalogue.rules.MetadataEvent.UpdateSegment;
 import dev.shelfmark.catalogue.rules.SegmentLifecycle.Decision;
+import dev.shelfmark.store.DeletionReason;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
@@ -64,7 +65,7 @@ public final class PartitionUpdate {
         if (event instanceof AddSegment add) {
             outcome = add(add);
         } else if (event instanceof UpdateSegment update) {
-            outcome = put(SegmentLifecycle.decide(current(update.segmentId()), update, version + 1));
+            outcome = put(SegmentLifecycle.decide(current(update.segmentId()), update, version + 1), update.reason());
         } else {
             outcome = delete((DeletePartition) event);
         }
@@ -79,7 +80,7 @@ public final class PartitionUpdate {
         if (deletion == PartitionDeletion.DELETE_PARTITION_FINISHED) {
             return new WriteOutcome.Refused(false, "the partition is deleted: it takes no more segments");
         }
-        return put(SegmentLifecycle.decide(current(add.segment().segmentId()), add, version + 1));
+        return put(SegmentLifecycle.decide(current(add.segment().segmentId()), add, version + 1), null);
     }
 
     private WriteOutcome delete(DeletePartition event) {
@@ -98,12 +99,12 @@ public final class PartitionUpdate {
         return new WriteOutcome.Done(change);
     }
 
-    private WriteOutcome put(Decision decision) {
-        decision.next().ifPresent(this::put);
+    private WriteOutcome put(Decision decision, @Nullable DeletionReason reason) {
+        decision.next().ifPresent(next -> put(next, reason));
         return decision.outcome();
     }
 
-    private void put(SegmentRecord next) {
+    private void put(SegmentRecord next, @Nullable DeletionReason reason) {
         SegmentRecord before = current(next.segmentId());
         liveSegments += (next.state().live() ? 1 : 0)
                 - (before != null && before.state().live() ? 1 : 0);
@@ -116,7 +117,8 @@ public final class PartitionUpdate {
                 before == null ? null : before.state(),
                 next.state(),
                 next.brokerId(),
-                next.eventTimestampMs()));
+                next.eventTimestampMs(),
+                reason));
         if (next.state() == SegmentState.COPY_SEGMENT_FINISHED) {
             raiseHighestOffsets(next);
         }

@@ -23,6 +23,7 @@ import dev.shelfmark.compat.harness.FaultyStore;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
+import dev.shelfmark.store.DeletionReason;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
@@ -145,7 +146,13 @@ public abstract class HistoryContract extends StoreContract {
         long version = 7_000_000_000L;
         List<StateChange> changes = List.of(
                 new StateChange.OfSegment(
-                        version - 2, new UUID(-1, -1), null, DELETE_SEGMENT_FINISHED, -1, Long.MIN_VALUE),
+                        version - 2,
+                        new UUID(-1, -1),
+                        null,
+                        DELETE_SEGMENT_FINISHED,
+                        -1,
+                        Long.MIN_VALUE,
+                        DeletionReason.TOPIC_DELETION),
                 new StateChange.OfSegment(
                         version - 1, new UUID(0, 0), COPY_SEGMENT_FINISHED, COPY_SEGMENT_FINISHED, 0, Long.MAX_VALUE),
                 new StateChange.OfPartition(version, NONE, DELETE_PARTITION_MARKED, Integer.MIN_VALUE, -1));
@@ -232,7 +239,7 @@ public abstract class HistoryContract extends StoreContract {
         catalogue.write(
                 key,
                 "orders",
-                List.of(new UpdateSegment(id, DELETE_SEGMENT_STARTED, null, 5, 8)),
+                List.of(new UpdateSegment(id, DELETE_SEGMENT_STARTED, null, 5, 8, DeletionReason.EXPIRATION)),
                 Deadline.in(Duration.ofSeconds(30)));
         assertThat(history(listing(), key, 10))
                 .containsExactly(
@@ -241,7 +248,8 @@ public abstract class HistoryContract extends StoreContract {
                         new StateChange.OfSegment(2, id, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED, 2, 3),
                         new StateChange.OfSegment(3, id, COPY_SEGMENT_FINISHED, COPY_SEGMENT_FINISHED, 3, 5),
                         new StateChange.OfPartition(4, NONE, DELETE_PARTITION_MARKED, 4, 6),
-                        new StateChange.OfSegment(5, id, COPY_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED, 5, 8));
+                        new StateChange.OfSegment(
+                                5, id, COPY_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED, 5, 8, DeletionReason.EXPIRATION));
     }
 
     @Test

@@ -62,7 +62,9 @@ final class Prometheus implements AutoCloseable {
         try {
             Files.writeString(
                     directory.resolve("rules.yml"),
-                    Files.readString(rules).replaceAll("(\\[|for: |offset )([0-9]+)m\\b", "$1$2s"));
+                    Files.readString(rules)
+                            .replaceAll("(\\[|for: |offset )([0-9]+)m\\b", "$1$2s")
+                            .replace("_seconds > 600", "_seconds > 10"));
             Path config = Files.writeString(directory.resolve("prometheus.yml"), """
                     global: {scrape_interval: 1s, evaluation_interval: 1s}
                     rule_files: [rules.yml]

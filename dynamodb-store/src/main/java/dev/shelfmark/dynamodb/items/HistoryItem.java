@@ -1,5 +1,6 @@
 package dev.shelfmark.dynamodb.items;
 
+import dev.shelfmark.store.DeletionReason;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StateChange;
@@ -27,6 +28,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * </pre>
  *
  * <p>A change of the partition's deletion has no {@code segment}. The change that adds a segment has no {@code from}.
+ * A deletion may have a {@code reason}.
  */
 public final class HistoryItem {
 
@@ -36,6 +38,7 @@ public final class HistoryItem {
     private static final String SEGMENT = "segment";
     private static final String FROM = "from";
     private static final String TO = "to";
+    private static final String REASON = "reason";
     private static final String BROKER = "broker";
     private static final String AT = "atMs";
 
@@ -72,6 +75,9 @@ public final class HistoryItem {
                 attributes.put(FROM, AttributeValue.fromS(ofSegment.from().name()));
             }
             attributes.put(TO, AttributeValue.fromS(ofSegment.to().name()));
+            if (ofSegment.reason() != null) {
+                attributes.put(REASON, AttributeValue.fromS(ofSegment.reason().name()));
+            }
         } else if (change instanceof StateChange.OfPartition ofPartition) {
             attributes.put(FROM, AttributeValue.fromS(ofPartition.from().name()));
             attributes.put(TO, AttributeValue.fromS(ofPartition.to().name()));
@@ -107,7 +113,8 @@ public final class HistoryItem {
                             change.has(FROM) ? change.constant(FROM, SegmentState.class) : null,
                             change.constant(TO, SegmentState.class),
                             change.integer(BROKER),
-                            change.number(AT))
+                            change.number(AT),
+                            change.has(REASON) ? change.constant(REASON, DeletionReason.class) : null)
                     : new StateChange.OfPartition(
                             change.number(CHANGE_VERSION),
                             change.constant(FROM, PartitionDeletion.class),

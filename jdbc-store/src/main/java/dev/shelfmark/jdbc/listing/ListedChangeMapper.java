@@ -2,6 +2,7 @@ package dev.shelfmark.jdbc.listing;
 
 import dev.shelfmark.jdbc.listing.ListingDao.Positioned;
 import dev.shelfmark.jdbc.partition.StateCodes;
+import dev.shelfmark.store.DeletionReason;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
@@ -43,6 +44,7 @@ public final class ListedChangeMapper implements RowMapper<Positioned<RecordedCh
         int to = row.getInt("to_state");
         int brokerId = row.getInt("broker_id");
         long eventTimestampMs = row.getLong("event_timestamp_ms");
+        String reason = row.getString("reason");
         return segmentId == null
                 ? new StateChange.OfPartition(
                         version,
@@ -51,7 +53,13 @@ public final class ListedChangeMapper implements RowMapper<Positioned<RecordedCh
                         brokerId,
                         eventTimestampMs)
                 : new StateChange.OfSegment(
-                        version, segmentId, segmentState(from), SegmentState.ofCode(to), brokerId, eventTimestampMs);
+                        version,
+                        segmentId,
+                        segmentState(from),
+                        SegmentState.ofCode(to),
+                        brokerId,
+                        eventTimestampMs,
+                        reason == null ? null : DeletionReason.valueOf(reason));
     }
 
     private static @Nullable SegmentState segmentState(@Nullable Integer code) {

@@ -74,7 +74,7 @@ public interface ListingDao {
                 limit :limit) enough
             )
             (
-              select c.version, c.recorded_at, c.event_timestamp_ms, c.segment_id, c.broker_id, c.from_state, c.to_state
+              select c.version, c.recorded_at, c.event_timestamp_ms, c.segment_id, c.broker_id, c.from_state, c.to_state, c.reason
               from <schema>.state_change c
               where c.partition_id = (select id from of_partition)
                 and c.version > :afterVersion
@@ -84,10 +84,10 @@ public interface ListingDao {
             )
             union all
             (
-              select e.version, g.recorded_at, e.event_timestamp_ms, e.segment_id, e.broker_id, e.from_state, e.to_state
+              select e.version, g.recorded_at, e.event_timestamp_ms, e.segment_id, e.broker_id, e.from_state, e.to_state, e.reason
               from <schema>.state_change_group g
-              cross join unnest(g.versions, g.event_timestamps_ms, g.segment_ids, g.broker_ids, g.from_states, g.to_states)
-                as e (version, event_timestamp_ms, segment_id, broker_id, from_state, to_state)
+              cross join unnest(g.versions, g.event_timestamps_ms, g.segment_ids, g.broker_ids, g.from_states, g.to_states, g.reasons)
+                as e (version, event_timestamp_ms, segment_id, broker_id, from_state, to_state, reason)
               where g.partition_id = (select id from of_partition)
                 and g.version between (select first_group from of_page) and (select last_group from of_page)
                 and g.expires_at > now()

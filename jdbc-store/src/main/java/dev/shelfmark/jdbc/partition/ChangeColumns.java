@@ -16,12 +16,19 @@ final class ChangeColumns {
             new Column<>("changeSegment", ChangeColumns::segmentId, UUID[]::new),
             new Column<>("changeBroker", StateChange::brokerId, Integer[]::new),
             new Column<>("changeFrom", ChangeColumns::from, Integer[]::new),
-            new Column<>("changeTo", ChangeColumns::to, Integer[]::new)));
+            new Column<>("changeTo", ChangeColumns::to, Integer[]::new),
+            new Column<>("changeReason", ChangeColumns::reason, String[]::new)));
 
     private ChangeColumns() {}
 
     private static @Nullable UUID segmentId(StateChange change) {
         return change instanceof StateChange.OfSegment segment ? segment.segmentId() : null;
+    }
+
+    private static @Nullable String reason(StateChange change) {
+        return change instanceof StateChange.OfSegment segment && segment.reason() != null
+                ? segment.reason().name()
+                : null;
     }
 
     private static @Nullable Integer from(StateChange change) {

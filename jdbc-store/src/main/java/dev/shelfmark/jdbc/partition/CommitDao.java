@@ -94,21 +94,21 @@ public final class CommitDao {
             ), kept as (
               insert into <schema>.state_change (
                 partition_id, version, recorded_at, expires_at, event_timestamp_ms, segment_id, broker_id, from_state,
-                to_state)
+                to_state, reason)
               select head.id, c.version, now(), now() + :historyMillis * interval '1 millisecond', c.event_timestamp,
-                     c.segment_id, c.broker_id, c.from_state, c.to_state
+                     c.segment_id, c.broker_id, c.from_state, c.to_state, c.reason
               from head cross join unnest(
-                  :changeVersion, :changeTimestamp, :changeSegment, :changeBroker, :changeFrom, :changeTo)
-                as c (version, event_timestamp, segment_id, broker_id, from_state, to_state)
+                  :changeVersion, :changeTimestamp, :changeSegment, :changeBroker, :changeFrom, :changeTo, :changeReason)
+                as c (version, event_timestamp, segment_id, broker_id, from_state, to_state, reason)
               where :historyMillis > 0 and cardinality(:changeVersion) = 1
               on conflict do nothing
             ), kept_together as (
               insert into <schema>.state_change_group (
                 partition_id, version, recorded_at, expires_at, versions, event_timestamps_ms, segment_ids, broker_ids,
-                from_states, to_states)
+                from_states, to_states, reasons)
               select head.id, :version, now(), now() + :historyMillis * interval '1 millisecond', :changeVersion,
                      :changeTimestamp, :changeSegment, :changeBroker,
-                     cast(:changeFrom as smallint[]), cast(:changeTo as smallint[])
+                     cast(:changeFrom as smallint[]), cast(:changeTo as smallint[]), :changeReason
               from head
               where :historyMillis > 0 and cardinality(:changeVersion) > 1
               on conflict do nothing
@@ -159,9 +159,10 @@ public final class CommitDao {
             ), kept as (
               insert into <schema>.state_change (
                 partition_id, version, recorded_at, expires_at, event_timestamp_ms, segment_id, broker_id, from_state,
-                to_state)
+                to_state, reason)
               select head.id, :changeVersion, now(), now() + :historyMillis * interval '1 millisecond', :changeTimestamp,
-                     cast(:changeSegment as uuid), :changeBroker, cast(:changeFrom as int), :changeTo
+                     cast(:changeSegment as uuid), :changeBroker, cast(:changeFrom as int), :changeTo,
+                     cast(:changeReason as text)
               from head
               where :historyMillis > 0
               on conflict do nothing

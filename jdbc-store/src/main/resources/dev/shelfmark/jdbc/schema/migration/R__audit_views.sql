@@ -315,20 +315,21 @@ select c.cluster_id,
        s.start_offset,
        s.end_offset,
        case when c.segment_id is null then deletion_state(c.from_state) else segment_state(c.from_state) end as from_state,
-       case when c.segment_id is null then deletion_state(c.to_state) else segment_state(c.to_state) end as to_state
+       case when c.segment_id is null then deletion_state(c.to_state) else segment_state(c.to_state) end as to_state,
+       c.reason
 from (
   select p.cluster_id, p.topic_name, p.topic_id, p.partition, o.partition_id, o.version, o.recorded_at, o.event_timestamp_ms,
-         o.segment_id, o.broker_id, o.from_state, o.to_state
+         o.segment_id, o.broker_id, o.from_state, o.to_state, o.reason
   from topic_partition p
   join state_change o on o.partition_id = p.partition_id
   where o.expires_at > now()
   union all
   select p.cluster_id, p.topic_name, p.topic_id, p.partition, g.partition_id, e.version, g.recorded_at, e.event_timestamp_ms,
-         e.segment_id, e.broker_id, e.from_state, e.to_state
+         e.segment_id, e.broker_id, e.from_state, e.to_state, e.reason
   from topic_partition p
   join state_change_group g on g.partition_id = p.partition_id
-  cross join unnest(g.versions, g.event_timestamps_ms, g.segment_ids, g.broker_ids, g.from_states, g.to_states)
-    as e (version, event_timestamp_ms, segment_id, broker_id, from_state, to_state)
+  cross join unnest(g.versions, g.event_timestamps_ms, g.segment_ids, g.broker_ids, g.from_states, g.to_states, g.reasons)
+    as e (version, event_timestamp_ms, segment_id, broker_id, from_state, to_state, reason)
   where g.expires_at > now()
 ) c
 left join segment s on s.partition_id = c.partition_id and s.segment_id = c.segment_id;

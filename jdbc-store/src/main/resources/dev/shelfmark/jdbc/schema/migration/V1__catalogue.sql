@@ -208,6 +208,7 @@ create table state_change (
   broker_id          integer not null,
   from_state         smallint,
   to_state           smallint not null,
+  reason             text,
   primary key (partition_id, version)
 ) with (
   autovacuum_vacuum_scale_factor = 0.02,
@@ -217,6 +218,7 @@ comment on table state_change is 'The history of state changes. Holds what broke
 comment on column state_change.version is 'The partition''s version that the change made. Versions order the changes.';
 comment on column state_change.segment_id is 'The segment, or null for a change of the deletion of the whole partition.';
 comment on column state_change.from_state is 'Of a segment: as segment.state, null for one that was not there. Of a partition: as topic_partition.deletion, null for none.';
+comment on column state_change.reason is 'Why a broker deleted the segment: EXPIRATION (retention or delete-records), TOPIC_DELETION, or null.';
 comment on column state_change.expires_at is 'From when on nobody is shown the row, and any broker may remove it.';
 
 -- What may be purged.
@@ -238,6 +240,7 @@ create table state_change_group (
   broker_ids          integer[] not null,
   from_states         smallint[] not null,
   to_states           smallint[] not null,
+  reasons             text[],
   primary key (partition_id, version)
 ) with (
   autovacuum_vacuum_scale_factor = 0.02,

@@ -1,0 +1,165 @@
+package dev.shelfmark.plugin.metrics;
+
+import java.lang.management.ManagementFactory;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import javax.management.JMException;
+import javax.management.ObjectName;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sizes and unfinished uploads of the partitions that this broker leads. It only watches Kafka's calls, and never asks
+ * the store. A partition's figures go with its leadership, so a sum over all brokers counts each partition once.
+ */
+public final class LedPartitions implements LedPartitionsMXBean, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LedPartitions.class);
+    private static final int MAX_TOPICS = 500;
+    private static final int MAX_UPLOADS = 20;
+    private static final long USUAL_UPLOAD_SECONDS = 20;
+
+    private final Map<TopicIdPartition, Led> led = new ConcurrentHashMap<>();
+    private final LongSupplier nanos;
+    private @Nullable ObjectName published;
+    private boolean closed;
+
+    private static final class Led {
+        /** -1 until Kafka has listed the partition. */
+        volatile long bytes = -1;
+
+        volatile @Nullable Long uploadingSinceNanos;
+    }
+
+    /** @param nanos a clock like {@link System#nanoTime()} */
+    public LedPartitions(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
+
+    /** Keeps the figures of partitions that were led before, because Kafka keeps their tasks. */
+    public void leads(Set<TopicIdPartition> partitions) {
+        partitions.forEach(partition -> led.putIfAbsent(partition, new Led()));
+    }
+
+    public void leadsNoMore(Set<TopicIdPartition> partitions) {
+        partitions.forEach(led::remove);
+    }
+
+    /** The time runs from the first attempt, so that uploads that keep failing count like one that hangs. */
+    public void uploadStarted(TopicIdPartition partition) {
+        Led known = led.get(partition);
+        if (known != null && known.uploadingSinceNanos == null) {
+            known.uploadingSinceNanos = nanos.getAsLong();
+        }
+    }
+
+    public void uploadFinished(TopicIdPartition partition) {
+        Led known = led.get(partition);
+        if (known != null) {
+            known.uploadingSinceNanos = null;
+        }
+    }
+
+    /**
+     * Returns the same segments, and notes their size once the caller has read them all. Kafka's retention does so
+     * when the broker becomes leader, and every 30 seconds from then on.
+     */
+    public Iterator<RemoteLogSegmentMetadata> measured(
+            TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> segments) {
+        Led known = led.get(partition);
+        if (known == null) {
+            return segments;
+        }
+        return new Iterator<>() {
+            private long bytes;
+
+            @Override
+            public boolean hasNext() {
+                boolean more = segments.hasNext();
+                if (!more) {
+                    known.bytes = bytes;
+                }
+                return more;
+            }
+
+            @Override
+            public RemoteLogSegmentMetadata next() {
+                RemoteLogSegmentMetadata segment = segments.next();
+                if (segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
+                    bytes += segment.segmentSizeInBytes();
+                }
+                return segment;
+            }
+        };
+    }
+
+    @Override
+    public Map<String, Long> getRemoteBytes() {
+        Map<String, Long> topics = new HashMap<>();
+        led.forEach((partition, known) -> {
+            if (known.bytes >= 0) {
+                topics.merge(partition.topic(), known.bytes, Long::sum);
+            }
+        });
+        Map<String, Long> shown = largest(topics, MAX_TOPICS);
+        topics.keySet().removeAll(shown.keySet());
+        topics.values().forEach(bytes -> shown.merge("(other)", bytes, Long::sum));
+        return shown;
+    }
+
+    @Override
+    public Map<String, Long> getUploadPendingSeconds() {
+        Map<String, Long> pending = new HashMap<>();
+        led.forEach((partition, known) -> {
+            Long since = known.uploadingSinceNanos;
+            long seconds = since == null ? 0 : TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong() - since);
+            if (seconds > USUAL_UPLOAD_SECONDS) {
+                pending.put(partition.topicPartition().toString(), seconds);
+            }
+        });
+        return largest(pending, MAX_UPLOADS);
+    }
+
+    private static Map<String, Long> largest(Map<String, Long> values, int limit) {
+        Map<String, Long> largest = new HashMap<>();
+        values.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .limit(limit)
+                .forEach(entry -> largest.put(entry.getKey(), entry.getValue()));
+        return largest;
+    }
+
+    /** Registers the bean. A failure is only logged. */
+    public synchronized void publish(int brokerId) {
+        try {
+            if (!closed) {
+                ObjectName name = new ObjectName("dev.shelfmark:type=partitions,broker=" + brokerId);
+                ManagementFactory.getPlatformMBeanServer().registerMBean(this, name);
+                published = name;
+            }
+        } catch (JMException e) {
+            LOG.warn("The metrics of partitions can't be published: {}", e.toString());
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        try {
+            if (published != null) {
+                ManagementFactory.getPlatformMBeanServer().unregisterMBean(published);
+            }
+        } catch (JMException e) {
+            LOG.warn("The metrics of partitions can't be withdrawn: {}", e.toString());
+        }
+    }
+}

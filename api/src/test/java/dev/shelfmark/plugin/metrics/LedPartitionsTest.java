@@ -1,0 +1,84 @@
+package dev.shelfmark.plugin.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+import org.junit.jupiter.api.Test;
+
+final class LedPartitionsTest {
+
+    private long seconds;
+    private final LedPartitions metrics = new LedPartitions(() -> TimeUnit.SECONDS.toNanos(seconds));
+
+    @Test
+    void aPartitionCountsWithItsFinishedSegmentsWhileItIsLed() {
+        TopicIdPartition moved = led("orders", 100);
+        led("orders", 30);
+        assertThat(metrics.getRemoteBytes()).isEqualTo(Map.of("orders", 130L));
+
+        metrics.leadsNoMore(Set.of(moved));
+        list(moved, 100);
+        assertThat(metrics.getRemoteBytes()).isEqualTo(Map.of("orders", 30L));
+    }
+
+    @Test
+    void theNumberOfSeriesIsBounded() {
+        for (int i = 1; i <= 503; i++) {
+            metrics.uploadStarted(led("t" + i, i));
+            seconds++;
+        }
+        assertThat(metrics.getRemoteBytes()).hasSize(501).containsEntry("(other)", 1L + 2 + 3);
+        assertThat(metrics.getUploadPendingSeconds()).hasSize(20).containsEntry("t1-0", 503L);
+    }
+
+    @Test
+    void anUploadIsPendingFromItsFirstAttemptUntilOneFinishes() {
+        TopicIdPartition partition = led("orders", 1);
+        metrics.uploadStarted(partition);
+        assertThat(metrics.getUploadPendingSeconds()).isEmpty();
+
+        seconds = 700;
+        metrics.leads(Set.of(partition));
+        metrics.uploadStarted(partition);
+        assertThat(metrics.getUploadPendingSeconds()).isEqualTo(Map.of("orders-0", 700L));
+
+        metrics.uploadFinished(partition);
+        assertThat(metrics.getUploadPendingSeconds()).isEmpty();
+    }
+
+    private TopicIdPartition led(String topic, int bytes) {
+        TopicIdPartition partition = new TopicIdPartition(Uuid.randomUuid(), 0, topic);
+        metrics.leads(Set.of(partition));
+        list(partition, bytes);
+        return partition;
+    }
+
+    private void list(TopicIdPartition partition, int bytes) {
+        List<RemoteLogSegmentMetadata> segments = Stream.of(RemoteLogSegmentState.values())
+                .map(state -> new RemoteLogSegmentMetadata(
+                        RemoteLogSegmentId.generateNew(partition),
+                        0,
+                        9,
+                        1,
+                        1,
+                        1,
+                        bytes,
+                        Optional.empty(),
+                        state,
+                        Map.of(0, 0L)))
+                .toList();
+        assertThat(metrics.measured(partition, segments.iterator()))
+                .toIterable()
+                .isEqualTo(segments);
+    }
+}
