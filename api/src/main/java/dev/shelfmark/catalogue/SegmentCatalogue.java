@@ -183,7 +183,7 @@ public final class SegmentCatalogue {
         if (held != null) {
             return exists(key, held).lookup(epoch, offset, as);
         }
-        PartitionIndex holding = readOnly(key, new Selection.Holding(offset));
+        PartitionIndex holding = readOnly(key, new Selection.Holding(offset, true));
         loadAhead(key, holding.head());
         Optional<T> found = exists(key, holding).lookup(epoch, offset, as);
         if (found.isPresent() || !wasTiered(holding.head(), epoch, offset)) {

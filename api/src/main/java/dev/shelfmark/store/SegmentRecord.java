@@ -48,6 +48,11 @@ public record SegmentRecord(
         }
     }
 
+    /** Whether the segment is COPY_SEGMENT_FINISHED, the only state in which it can be read. */
+    public boolean finished() {
+        return state == SegmentState.COPY_SEGMENT_FINISHED;
+    }
+
     /** Whether the offset is between the segment's start and end offset, in any epoch. */
     public boolean holds(long offset) {
         return startOffset <= offset && offset <= endOffset;

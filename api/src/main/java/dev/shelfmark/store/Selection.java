@@ -40,13 +40,20 @@ public sealed interface Selection {
      * partition.
      *
      * @param offset the offset
+     * @param finishedOnly whether to read only those that are COPY_SEGMENT_FINISHED. The cost must then not depend on
+     *     the others: a broker whose upload keeps failing leaves a record of the same offsets every 30 seconds
      */
-    record Holding(long offset) implements Selection {}
+    record Holding(long offset, boolean finishedOnly) implements Selection {
+        /** Selects segments in any live state. */
+        public Holding(long offset) {
+            this(offset, false);
+        }
+    }
 
     /**
-     * The first live segments that end at or after an offset and may have a transaction index ({@code txnIndexEmpty} is
-     * false). They are ordered by start offset, then by id as {@link SegmentIdOrder} compares them. The cost must not
-     * depend on the size of the partition.
+     * The first COPY_SEGMENT_FINISHED segments that end at or after an offset and may have a transaction index
+     * ({@code txnIndexEmpty} is false). They are ordered by start offset, then by id as {@link SegmentIdOrder} compares
+     * them. The cost must depend neither on the size of the partition nor on its unfinished segments.
      *
      * @param offset the lowest end offset
      * @param limit the maximum number of segments, at least 1

@@ -57,16 +57,16 @@ final class DynamoDbCapacityTest {
 
         commit(store, key, Commits.commit(0, 1, Map.of(), Commits.segment(1, 0, SegmentState.COPY_SEGMENT_STARTED, 1)));
         assertThat(meter.take())
-                .as("the partition's first: head 2, registry 2, segment 2, three index entries 3; history 2")
-                .isEqualTo(new Cost(1, 0, 9 + history));
+                .as("the partition's first: head 2, registry 2, segment 2, two index entries 2; history 2")
+                .isEqualTo(new Cost(1, 0, 8 + history));
 
         commit(
                 store,
                 key,
                 Commits.commit(1, 2, Map.of(), Commits.segment(2, 100, SegmentState.COPY_SEGMENT_STARTED, 2)));
         assertThat(meter.take())
-                .as("upload begins: head 2, segment 2, three index entries 3; history 2")
-                .isEqualTo(new Cost(1, 0, 7 + history));
+                .as("upload begins: head 2, segment 2, two index entries 2; history 2")
+                .isEqualTo(new Cost(1, 0, 6 + history));
 
         commit(
                 store,
@@ -78,33 +78,33 @@ final class DynamoDbCapacityTest {
                         Commits.segment(2, 100, SegmentState.COPY_SEGMENT_FINISHED, 3)));
         assertThat(meter.take())
                 .as("the partition's first upload ends: head 2, segment 2, highest offsets 2; moved in changes 2, new"
-                        + " in it 1, replaced in two more 2; history 2")
-                .isEqualTo(new Cost(1, 0, 11 + history));
+                        + " in it 1, three more entries 3; history 2")
+                .isEqualTo(new Cost(1, 0, 12 + history));
 
         commit(
                 store,
                 key,
                 Commits.commit(3, 2, Map.of(), Commits.segment(2, 100, SegmentState.DELETE_SEGMENT_STARTED, 4)));
         assertThat(meter.take())
-                .as("deletion begins: head 2, segment 2; moved in changes 2, replaced in two more 2; history 2")
-                .isEqualTo(new Cost(1, 0, 8 + history));
+                .as("deletion begins: head 2, segment 2; moved in changes 2, three more entries 3; history 2")
+                .isEqualTo(new Cost(1, 0, 9 + history));
 
         commit(
                 store,
                 key,
                 Commits.commit(4, 1, Map.of(), Commits.segment(2, 100, SegmentState.DELETE_SEGMENT_FINISHED, 5)));
         assertThat(meter.take())
-                .as("deletion ends: head 2, segment 2; moved in changes 2, taken out of two more 2; history 2")
-                .isEqualTo(new Cost(1, 0, 8 + history));
+                .as("deletion ends: head 2, segment 2; moved in changes 2, taken out of live 1; history 2")
+                .isEqualTo(new Cost(1, 0, 7 + history));
 
         commit(
                 store,
                 key,
                 Commits.commit(5, 1, Map.of(5, 299L), Commits.segment(1, 0, SegmentState.COPY_SEGMENT_FINISHED, 6)));
         assertThat(meter.take())
-                .as("upload ends: head 2, segment 2, highest offsets 2; both moved in changes 4, replaced in two more"
-                        + " 2; history 2")
-                .isEqualTo(new Cost(1, 0, 12 + history));
+                .as("upload ends: head 2, segment 2, highest offsets 2; both moved in changes 4, three more entries"
+                        + " 3; history 2")
+                .isEqualTo(new Cost(1, 0, 13 + history));
     }
 
     @Test
@@ -115,8 +115,8 @@ final class DynamoDbCapacityTest {
         }
         commit(Commits.partition(), Commits.commit(0, 6, Map.of(), six));
         assertThat(meter.take())
-                .as("head 2, registry 2, six segments 12, their index entries 18, history 2")
-                .isEqualTo(new Cost(1, 0, 36));
+                .as("head 2, registry 2, six segments 12, their index entries 12, history 2")
+                .isEqualTo(new Cost(1, 0, 30));
     }
 
     @Test

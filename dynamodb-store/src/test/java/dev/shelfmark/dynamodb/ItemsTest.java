@@ -55,7 +55,7 @@ final class ItemsTest {
         Map<String, AttributeValue> item = SegmentItem.of(PARTITION, segment, 1_767_830_400);
 
         assertThat(item.containsKey(ItemKeys.POSITION)).isEqualTo(state.live());
-        assertThat(item.containsKey(ItemKeys.TXN_POSITION)).isEqualTo(state.live() && !segment.txnIndexEmpty());
+        assertThat(item.containsKey(ItemKeys.TXN_POSITION)).isEqualTo(segment.finished() && !segment.txnIndexEmpty());
         assertThat(item.get(ItemKeys.EXPIRES_AT)).isEqualTo(state.live() ? null : AttributeValue.fromN("1767830400"));
     }
 

@@ -192,7 +192,11 @@ public final class JdbcCatalogueStore implements CatalogueStore, VersionReading 
             return read("read.ids", key, rows, connection -> partitions.byId(connection, key, ids, rows));
         } else if (selection instanceof Selection.Holding holding) {
             long offset = Math.max(-1, holding.offset());
-            return read("read.holding", key, rows, connection -> partitions.holding(connection, key, offset, rows));
+            return read(
+                    "read.holding",
+                    key,
+                    rows,
+                    connection -> partitions.holding(connection, key, offset, holding.finishedOnly(), rows));
         } else if (selection instanceof Selection.WithTxnIndex page) {
             Selection.Position after = page.after() == null ? new Selection.Position(-1, LOWEST_ID) : page.after();
             long offset = Math.max(-1, page.offset());

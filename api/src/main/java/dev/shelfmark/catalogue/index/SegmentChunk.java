@@ -92,7 +92,9 @@ final class SegmentChunk implements SegmentColumns {
             custom[i] = segment.customMetadata();
             anyCustom |= segment.customMetadata() != null;
             txnIndex |= finishedWithTxnIndex(i);
-            maxEnd = Math.max(maxEnd, segment.endOffset());
+            if (finished(i)) {
+                maxEnd = Math.max(maxEnd, segment.endOffset());
+            }
             lowestEpoch = Math.min(lowestEpoch, of.epoch(0));
             highestEpoch = Math.max(highestEpoch, of.epoch(of.size() - 1));
         }
@@ -121,6 +123,7 @@ final class SegmentChunk implements SegmentColumns {
         return startOffset[startOffset.length - 1];
     }
 
+    /** Returns the highest end offset of the finished segments, so that a lookup skips chunks of failed uploads. */
     long maxEndOffset() {
         return maxEndOffset;
     }

@@ -194,9 +194,12 @@ public final class InMemoryCatalogueStore implements CatalogueStore {
                     .map(byIds::get)
                     .toList();
         } else if (selection instanceof Selection.Holding holding) {
-            return live.filter(segment -> segment.holds(holding.offset())).toList();
+            return live.filter(segment -> segment.holds(holding.offset()))
+                    .filter(segment -> segment.finished() || !holding.finishedOnly())
+                    .toList();
         } else if (selection instanceof Selection.WithTxnIndex page) {
-            return live.filter(segment -> !segment.txnIndexEmpty() && segment.endOffset() >= page.offset())
+            return live.filter(SegmentRecord::finished)
+                    .filter(segment -> !segment.txnIndexEmpty() && segment.endOffset() >= page.offset())
                     .filter(segment -> page.after() == null || position(segment).compareTo(page.after()) > 0)
                     .sorted(Comparator.comparing(InMemoryCatalogueStore::position))
                     .limit(page.limit())

@@ -7,6 +7,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +51,22 @@ public abstract class CostsContract extends StoreContract {
                 assertThat(many.requests()).as("requests of %s", selection).isLessThanOrEqualTo(few.requests());
                 assertThat(many.rows()).as("rows of %s", selection).isLessThanOrEqualTo(few.rows() + SLACK);
             }
+        }
+    }
+
+    @Test
+    @DisplayName("A lookup reads no unfinished uploads, however many have the same offsets")
+    void failedUploads() {
+        CountingListener counted = new CountingListener();
+        TestPartition partition = newPartition().through(open(LONG_RETENTION, counted));
+        partition.put(Stream.generate(() -> Segments.started(0, 9)).limit(MANY).toArray(SegmentRecord[]::new));
+        SegmentRecord expired = partition.putOne(Segments.finished(0, 9));
+        partition.put(Segments.in(SegmentState.DELETE_SEGMENT_STARTED, expired));
+        SegmentRecord finished = partition.putOne(Segments.finished(0, 9));
+        for (Selection selection : List.of(new Selection.Holding(5, true), new Selection.WithTxnIndex(5, 2, null))) {
+            CountingListener.Cost cost = counted.costOf(
+                    () -> assertThat(partition.read(selection).segments()).containsExactly(finished));
+            assertThat(cost.rows()).as("rows of %s", selection).isLessThanOrEqualTo(1 + SLACK);
         }
     }
 

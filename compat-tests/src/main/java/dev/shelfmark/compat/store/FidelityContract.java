@@ -79,7 +79,7 @@ public abstract class FidelityContract extends StoreContract {
         assertThat(elsewhere
                         .read(new Selection.WithTxnIndex(segment.endOffset(), 5, null))
                         .segments())
-                .isEqualTo(segment.txnIndexEmpty() ? List.of() : ifLive);
+                .isEqualTo(segment.txnIndexEmpty() || !segment.finished() ? List.of() : ifLive);
     }
 
     @TestFactory

@@ -188,7 +188,9 @@ public abstract class ReadingContract extends StoreContract {
         List<SegmentRecord> changes = new ArrayList<>();
         for (long high : List.of(0L, 1L, Long.MAX_VALUE, Long.MIN_VALUE, -1L)) {
             for (long low : List.of(1L, Long.MIN_VALUE, -1L)) {
-                changes.add(Segments.started(new UUID(high, low), 10, 19, LeaderEpochs.of(1, 10)));
+                changes.add(Segments.in(
+                        SegmentState.COPY_SEGMENT_FINISHED,
+                        Segments.started(new UUID(high, low), 10, 19, LeaderEpochs.of(1, 10))));
             }
         }
         LongStream.range(0, 8).forEach(i -> changes.add(Segments.finished(i, 30 - i)));
@@ -198,7 +200,7 @@ public abstract class ReadingContract extends StoreContract {
         List<SegmentRecord> written = partition.put(changes.toArray(new SegmentRecord[0]));
         for (long offset : new long[] {0, 18, 19, 20, 23, 26, 27, 30, 31}) {
             List<SegmentRecord> expected = written.stream()
-                    .filter(segment -> segment.state().live() && !segment.txnIndexEmpty())
+                    .filter(segment -> segment.finished() && !segment.txnIndexEmpty())
                     .filter(segment -> segment.endOffset() >= offset)
                     .sorted(BY_POSITION)
                     .toList();

@@ -129,7 +129,7 @@ public final class DynamoDbTable {
                 request.exclusiveStartKey(after);
             }
             QueryResponse response = client.query(request.build());
-            return new Answer<>(response, response.count(), units(response.consumedCapacity()), 0);
+            return new Answer<>(response, response.scannedCount(), units(response.consumedCapacity()), 0);
         });
     }
 

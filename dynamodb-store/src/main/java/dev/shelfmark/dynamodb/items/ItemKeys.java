@@ -38,6 +38,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * local index  sort key                          contents
  * changes      version                           segments and highest offsets, by the version of their last change
  * live         position: start offset and id     segments that are not DELETE_SEGMENT_FINISHED
+ * finished     finishedPosition: the same        segments that are COPY_SEGMENT_FINISHED
  * txn-index    txnPosition: start offset and id  of those, the ones that may have a transaction index
  * }</pre>
  *
@@ -52,12 +53,14 @@ public final class ItemKeys {
     public static final String SK = "sk";
     public static final String VERSION = "version";
     public static final String POSITION = "position";
+    public static final String FINISHED_POSITION = "finishedPosition";
     public static final String TXN_POSITION = "txnPosition";
     /** In seconds since 1970, for DynamoDB's time to live. */
     public static final String EXPIRES_AT = "expiresAt";
 
     public static final String CHANGES_INDEX = "changes";
     public static final String LIVE_INDEX = "live";
+    public static final String FINISHED_INDEX = "finished";
     public static final String TXN_INDEX = "txn-index";
 
     public static final String SHELFMARK = "shelfmark";

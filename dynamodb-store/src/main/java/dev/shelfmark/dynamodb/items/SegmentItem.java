@@ -31,7 +31,8 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * version          12      the key of the index "changes"
  * finishedVersion  12
  * position         "0000000000000001000#0000000000000000000000000000002a"   live only
- * txnPosition      the same                                                 live with a transaction index only
+ * finishedPosition the same                                                 finished only
+ * txnPosition      the same                                                 finished with a transaction index only
  * expiresAt        1767830400                                               deleted only
  * </pre>
  */
@@ -85,7 +86,10 @@ public final class SegmentItem {
         }
         AttributeValue position = AttributeValue.fromS(ItemKeys.position(segment));
         item.put(ItemKeys.POSITION, position);
-        if (!segment.txnIndexEmpty()) {
+        if (segment.finished()) {
+            item.put(ItemKeys.FINISHED_POSITION, position);
+        }
+        if (segment.finished() && !segment.txnIndexEmpty()) {
             item.put(ItemKeys.TXN_POSITION, position);
         }
         return item;

@@ -73,7 +73,7 @@ public final class PartitionReader {
         } else if (selection instanceof Selection.ById byId) {
             return together(unused -> byId(byId.segmentIds()), segments);
         } else if (selection instanceof Selection.Holding holding) {
-            return together(head -> holding(head, holding.offset()), segments);
+            return together(head -> holding(head, holding.offset(), holding.finishedOnly()), segments);
         } else if (selection instanceof Selection.WithTxnIndex page) {
             return together(head -> withTxnIndex(head, page), segments);
         }
@@ -193,15 +193,16 @@ public final class PartitionReader {
                 call("read.ids"), partition, ids.stream().map(ItemKeys::segment).toList());
     }
 
-    private List<Item> holding(HeadItem head, long offset) {
+    private List<Item> holding(HeadItem head, long offset, boolean finishedOnly) {
+        String position = finishedOnly ? ItemKeys.FINISHED_POSITION : ItemKeys.POSITION;
         List<Item> found = new ArrayList<>();
         if (offset >= 0) {
             table.query(
                     call("read.holding"),
-                    request -> request.indexName(ItemKeys.LIVE_INDEX)
+                    request -> request.indexName(finishedOnly ? ItemKeys.FINISHED_INDEX : ItemKeys.LIVE_INDEX)
                             .keyConditionExpression("pk = :pk AND #position BETWEEN :first AND :last")
                             .filterExpression("endOffset >= :offset")
-                            .expressionAttributeNames(Map.of("#position", ItemKeys.POSITION))
+                            .expressionAttributeNames(Map.of("#position", position))
                             .expressionAttributeValues(Map.of(
                                     ":pk", text(partition),
                                     ":first", text(ItemKeys.before(offset - head.maxOffsetSpan())),

@@ -23,15 +23,21 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 public final class TableLayout {
 
     private static final Map<String, String> SORT_KEY_BY_INDEX = Map.of(
-            ItemKeys.CHANGES_INDEX, ItemKeys.VERSION,
-            ItemKeys.LIVE_INDEX, ItemKeys.POSITION,
-            ItemKeys.TXN_INDEX, ItemKeys.TXN_POSITION);
+            ItemKeys.CHANGES_INDEX,
+            ItemKeys.VERSION,
+            ItemKeys.LIVE_INDEX,
+            ItemKeys.POSITION,
+            ItemKeys.FINISHED_INDEX,
+            ItemKeys.FINISHED_POSITION,
+            ItemKeys.TXN_INDEX,
+            ItemKeys.TXN_POSITION);
 
     private static final List<AttributeDefinition> ATTRIBUTES = List.of(
             attribute(ItemKeys.PK, ScalarAttributeType.S),
             attribute(ItemKeys.SK, ScalarAttributeType.S),
             attribute(ItemKeys.VERSION, ScalarAttributeType.N),
             attribute(ItemKeys.POSITION, ScalarAttributeType.S),
+            attribute(ItemKeys.FINISHED_POSITION, ScalarAttributeType.S),
             attribute(ItemKeys.TXN_POSITION, ScalarAttributeType.S));
 
     private TableLayout() {}

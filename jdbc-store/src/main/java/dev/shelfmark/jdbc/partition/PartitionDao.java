@@ -81,12 +81,14 @@ public final class PartitionDao {
              and s.start_offset between :offset - h.max_offset_span and :offset and s.end_offset >= :offset
             """;
 
+    public static final String FINISHED_HOLDING = HOLDING + " and s.state = 1";
+
     /** The page starts after a position, which need not exist. */
     public static final String WITH_TXN_INDEX = HEAD + SEGMENTS + """
             cross join lateral (
               select *
               from <schema>.segment t
-              where t.partition_id = h.id and t.deleted_at is null and not t.txn_index_empty
+              where t.partition_id = h.id and t.state = 1 and not t.txn_index_empty
                 and t.start_offset >= :offset - h.max_offset_span and t.end_offset >= :offset
                 and (t.start_offset, t.segment_id) > (:afterOffset, :afterId)
               order by t.start_offset, t.segment_id
@@ -117,6 +119,7 @@ public final class PartitionDao {
     private final NamedStatement changes;
     private final NamedStatement byId;
     private final NamedStatement holding;
+    private final NamedStatement finishedHolding;
     private final NamedStatement withTxnIndex;
     private final NamedStatement versions;
 
@@ -126,6 +129,7 @@ public final class PartitionDao {
         changes = NamedStatement.of(schema, CHANGES);
         byId = NamedStatement.of(schema, BY_ID);
         holding = NamedStatement.of(schema, HOLDING);
+        finishedHolding = NamedStatement.of(schema, FINISHED_HOLDING);
         withTxnIndex = NamedStatement.of(schema, WITH_TXN_INDEX);
         versions = NamedStatement.of(schema, VERSIONS);
     }
@@ -162,11 +166,12 @@ public final class PartitionDao {
         query(connection, byId, values, rows);
     }
 
-    public void holding(Connection connection, PartitionKey key, long offset, Consumer<PartitionRow> rows)
+    public void holding(
+            Connection connection, PartitionKey key, long offset, boolean finishedOnly, Consumer<PartitionRow> rows)
             throws SQLException {
         Map<String, Object> values = values(key, ANY_VERSION);
         values.put("offset", offset);
-        query(connection, holding, values, rows);
+        query(connection, finishedOnly ? finishedHolding : holding, values, rows);
     }
 
     public void withTxnIndex(

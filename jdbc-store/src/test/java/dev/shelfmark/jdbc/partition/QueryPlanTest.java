@@ -173,9 +173,33 @@ final class QueryPlanTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void holding(boolean generic) {
-        Explained explained = explain(PartitionDao.HOLDING, generic, "offset", "2500050::bigint");
+        Explained explained = explain(PartitionDao.FINISHED_HOLDING, generic, "offset", "2500050::bigint");
         assertThat(explained.toString()).contains("segment_live_start");
         assertThat(explained.pages()).as(explained.toString()).isLessThan(20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lookupAmongFailedUploads(boolean generic) {
+        TestDatabase failing = TestServer.shared().database();
+        failing.execute("""
+                insert into shelfmark.topic_partition
+                  (cluster_id, topic_id, partition, topic_name, version, live_segments, max_offset_span)
+                values ('c', '00000000-0000-0000-0000-000000000001', 0, 't', 100000, 100000, 199);
+
+                insert into shelfmark.segment
+                  (partition_id, segment_id, start_offset, end_offset, max_timestamp_ms, event_timestamp_ms, version,
+                   finished_version, size_in_bytes, broker_id, state, txn_index_empty, leader_epochs, epoch_start_offsets)
+                select 1, lpad(to_hex(i), 32, '0')::uuid, 0, 199, 0, 0, i, i / 100000, 1000, 1, i / 100000, false, '{1}', '{0}'
+                from generate_series(1, 100000) i;
+
+                analyze;
+                """);
+        for (String sql : List.of(PartitionDao.FINISHED_HOLDING, PartitionDao.WITH_TXN_INDEX)) {
+            Explained explained = Explained.of(failing, sql, generic, withDefaults());
+            // The rows fill 2,000 pages.
+            assertThat(explained.pages()).as(explained.toString()).isLessThan(120);
+        }
     }
 
     @ParameterizedTest

@@ -17,7 +17,7 @@
 -- segment from being deleted by hand, and topic_partition from being truncated.
 --
 -- Codes. segment.state and topic_partition.deletion hold Kafka's own ids of the states; the views (R__audit_views.sql) spell them out.
--- "Live" is deleted_at is null, so that neither queries nor index predicates repeat a code. deleted_at is the database's clock,
+-- "Live" is deleted_at is null, so that only the search for finished segments repeats a code. deleted_at is the database's clock,
 -- because it decides when a row may be purged and brokers' clocks differ.
 --
 -- Storage.
@@ -93,11 +93,12 @@ comment on column segment.deleted_at is 'When it became delete finished, by the 
 comment on column segment.deleted_from is 'The cluster id again, in deleted rows only: the purge of one cluster then never walks over the rows of another.';
 
 -- Which segments hold an offset: those starting between offset - max_offset_span and offset.
-create index segment_live_start on segment (partition_id, start_offset) where deleted_at is null;
+-- With the state in the index, a lookup skips failed uploads without reading their rows. Their equal entries are stored as one list.
+create index segment_live_start on segment (partition_id, start_offset, state) where deleted_at is null;
 -- What changed since a version.
 create index segment_version on segment (partition_id, version);
 -- The next segments that may hold a transaction index; few segments do, so the index is small.
-create index segment_live_txn on segment (partition_id, start_offset, segment_id) where deleted_at is null and not txn_index_empty;
+create index segment_live_txn on segment (partition_id, start_offset, segment_id) where state = 1 and not txn_index_empty;
 -- Deleted segments in the order of a listing, for pages of bounded cost. Only deleted rows have an entry, so it costs one insertion in a
 -- segment's life and stays as small as the retention of deleted rows keeps it. The live ones are listed by segment_live_start.
 create index segment_deleted_start on segment (partition_id, start_offset, segment_id) where deleted_at is not null;
