@@ -129,6 +129,9 @@ public final class S3Server implements AutoCloseable {
             if (denying) {
                 throw new S3ProxyException(S3ErrorCode.ACCESS_DENIED);
             }
+            if (request.delimiter() != null) {
+                return super.list(request);
+            }
             ListObjectsV2Request whole =
                     request.toBuilder().maxKeys(null).continuationToken(null).build();
             String after = request.continuationToken();

@@ -172,6 +172,8 @@ final class AuditViewsTest {
         TestDatabase other = TestServer.shared().database();
         try (CatalogueStore planted = other.store()) {
             healthy(planted, "HEALTHY");
+            healthy(planted, "RECORDS_DELETED_BEFORE_THE_UPLOAD")
+                    .put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 600, 699, Map.of(4, 650L), MONTH));
             healthy(planted, "GAP").put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 800, 899));
             healthy(planted, "GAP").put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(6, 750, 799));
             healthy(planted, "OVERLAP").put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 650, 749));

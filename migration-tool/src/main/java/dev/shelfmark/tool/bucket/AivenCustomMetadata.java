@@ -1,13 +1,18 @@
 package dev.shelfmark.tool.bucket;
 
 import dev.shelfmark.store.CustomMetadata;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.types.Field;
 import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.protocol.types.Type;
@@ -17,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The fields of custom metadata that Aiven's RemoteStorageManager can be configured to keep with each segment, in the
  * order of their tags.
  */
-enum AivenCustomMetadata {
+public enum AivenCustomMetadata {
     REMOTE_SIZE(0),
     OBJECT_PREFIX(1),
     OBJECT_KEY(2);
@@ -36,25 +41,44 @@ enum AivenCustomMetadata {
         this.tag = tag;
     }
 
-    /** @throws IllegalArgumentException if there is no such field */
-    static AivenCustomMetadata of(String name) {
+    /** Parses {@code --aiven-custom-metadata}: names separated by commas, or {@code none}. */
+    static Set<AivenCustomMetadata> parse(String names) {
         try {
-            return valueOf(name.strip().toUpperCase(Locale.ROOT));
+            return Stream.of(names.toUpperCase(Locale.ROOT).split(","))
+                    .map(String::strip)
+                    .filter(name -> !name.isEmpty() && !name.equals("NONE"))
+                    .map(AivenCustomMetadata::valueOf)
+                    .collect(Collectors.toSet());
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "'" + name + "' is not one of " + Arrays.toString(values()).replaceAll("[\\[\\]]", ""), e);
+            throw ToolFailure.usage(
+                    "--aiven-custom-metadata '" + names + "': give none, or some of " + List.of(values()), e);
         }
     }
 
-    /** Reads REMOTE_SIZE from custom metadata; empty if it is missing or if another plugin made the bytes. */
-    static OptionalLong remoteSize(CustomMetadata metadata) {
+    /** The total size of a segment's objects in bytes, if the metadata has it. */
+    public static OptionalLong remoteSize(CustomMetadata metadata) {
+        return decode(metadata).get(REMOTE_SIZE.tag) instanceof Long size && size >= 0
+                ? OptionalLong.of(size)
+                : OptionalLong.empty();
+    }
+
+    /** The plugin's {@code key.prefix} at the time of the upload, if the metadata has it. */
+    static Optional<String> prefix(CustomMetadata metadata) {
+        return Optional.ofNullable((String) decode(metadata).get(OBJECT_PREFIX.tag));
+    }
+
+    static Set<AivenCustomMetadata> fieldsOf(CustomMetadata metadata) {
+        Set<Integer> tags = decode(metadata).keySet();
+        return Stream.of(values()).filter(field -> tags.contains(field.tag)).collect(Collectors.toSet());
+    }
+
+    /** The values by tag; none if another plugin made the bytes. */
+    private static Map<Integer, Object> decode(CustomMetadata metadata) {
         try {
-            return FIELDS.read(ByteBuffer.wrap(metadata.bytes())).get(REMOTE_SIZE.tag) instanceof Long size && size >= 0
-                    ? OptionalLong.of(size)
-                    : OptionalLong.empty();
+            return FIELDS.read(ByteBuffer.wrap(metadata.bytes()));
         } catch (RuntimeException e) {
             // Kafka's parser throws various exceptions for bytes in another format.
-            return OptionalLong.empty();
+            return Map.of();
         }
     }
 

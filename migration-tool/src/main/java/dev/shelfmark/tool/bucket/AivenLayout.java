@@ -2,17 +2,17 @@ package dev.shelfmark.tool.bucket;
 
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.ZeroPadded;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The layout of Aiven's RemoteStorageManager, version 1. Each segment has three objects,
@@ -21,32 +21,31 @@ import java.util.stream.Collectors;
  */
 public final class AivenLayout implements SegmentLayout {
 
-    static final String LOG = "log";
-    static final String INDEXES = "indexes";
-    static final String MANIFEST = "rsm-manifest";
+    private static final String MANIFEST = "rsm-manifest";
+    private static final Set<String> FILES =
+            Collections.unmodifiableSet(new LinkedHashSet<>(List.of("log", "indexes", MANIFEST)));
 
-    private static final List<String> FILES = List.of(LOG, INDEXES, MANIFEST);
-
-    /**
-     * Matched from the right: ids may contain the separator "-", and nothing separates the prefix from the topic's
-     * name.
-     */
+    /** Ids may contain the separator "-", and nothing separates the prefix from the topic's name. */
     private static final Pattern KEY = Pattern.compile(
-            "[^/]*-([A-Za-z0-9_-]{22})/([0-9]{1,10})/[0-9]{20}-([A-Za-z0-9_-]{22})\\.(log|indexes|rsm-manifest)");
+            "[^/]*-" + ObjectName.ID + "/([0-9]{1,9})/[0-9]{20}-" + ObjectName.ID + "\\.(log|indexes|rsm-manifest)");
 
     private static final int KEY_PARTS = 3;
+    private static final int OFFSET_DIGITS = 20;
 
-    /** A manifest has a few hundred bytes per thousand chunks. A larger object is not a manifest. */
-    private static final int MOST_MANIFEST_BYTES = 32 * 1024 * 1024;
+    private final @Nullable Set<AivenCustomMetadata> fields;
 
-    private final Set<AivenCustomMetadata> kept;
-
+    /** Creates a layout that describes segments without custom metadata. No object says whether they had any. */
     public AivenLayout() {
-        this(EnumSet.noneOf(AivenCustomMetadata.class));
+        this.fields = null;
     }
 
-    private AivenLayout(Set<AivenCustomMetadata> kept) {
-        this.kept = kept;
+    /** Creates the layout of a plugin with these fields in its {@code custom.metadata.fields.include}. */
+    public AivenLayout(Set<AivenCustomMetadata> fields) {
+        this.fields = Set.copyOf(fields);
+    }
+
+    boolean knowsFields() {
+        return fields != null;
     }
 
     @Override
@@ -56,72 +55,52 @@ public final class AivenLayout implements SegmentLayout {
 
     @Override
     public SegmentLayout with(LayoutSettings settings) {
-        return new AivenLayout(settings.customMetadata().stream()
-                .map(AivenCustomMetadata::of)
-                .collect(Collectors.toCollection(() -> EnumSet.noneOf(AivenCustomMetadata.class))));
+        return new AivenLayout(AivenCustomMetadata.parse(String.join(",", settings.customMetadata())));
     }
 
     @Override
     public Optional<ObjectName> parse(String key) {
-        Matcher matcher = Keys.lastParts(KEY, key, KEY_PARTS);
-        if (!matcher.matches()) {
-            return Optional.empty();
-        }
-        return Keys.name(matcher.group(1), matcher.group(2), matcher.group(3), matcher.group(4));
+        return ObjectName.match(KEY, KEY_PARTS, key);
     }
 
     @Override
     public Set<String> required() {
-        return Set.copyOf(FILES);
+        return FILES;
     }
 
     @Override
-    public Set<String> optional() {
-        return Set.of();
+    public String topicPrefix(String topic, UUID topicId) {
+        return topic + "-" + TextualId.of(topicId) + "/";
     }
 
     @Override
-    public List<String> keys(
-            String prefix, String topic, UUID topicId, int partition, long startOffset, UUID segmentId) {
-        List<String> keys = new ArrayList<>();
-        for (String file : FILES) {
-            keys.add(prefix + mainPath(topic, topicId, partition, startOffset, segmentId) + "." + file);
-        }
-        return keys;
-    }
-
-    private static String mainPath(String topic, UUID topicId, int partition, long startOffset, UUID segmentId) {
-        return topic + "-" + TextualId.of(topicId) + "/" + partition + "/" + Keys.offset(startOffset) + "-"
-                + TextualId.of(segmentId);
+    public String segmentPrefix(String topic, SegmentName segment, long startOffset) {
+        return topicPrefix(topic, segment.topicId()) + segment.partition() + "/"
+                + ZeroPadded.of(startOffset, OFFSET_DIGITS) + "-" + TextualId.of(segment.segmentId()) + ".";
     }
 
     @Override
     public SegmentDescription describe(StoredSegment segment, ObjectContents contents)
             throws UnreadableSegmentException, IOException {
-        StoredObject object = segment.object(MANIFEST);
-        AivenManifest manifest;
-        try (InputStream in = contents.open(object.key())) {
-            manifest = AivenManifest.parse(in.readNBytes(MOST_MANIFEST_BYTES));
+        StoredObject object = segment.object(MANIFEST, AivenManifest.MOST_BYTES);
+        String key = object.key();
+        try (InputStream in = contents.open(key)) {
+            AivenManifest manifest = AivenManifest.read(in);
+            String path = segmentPrefix(manifest.topic(), manifest.name(), manifest.startOffset());
+            if (!key.endsWith(path + MANIFEST)) {
+                throw new UnreadableSegmentException(
+                        "its manifest describes the segment " + path + "*, which is not the one that its key names");
+            }
+            String prefix = key.substring(0, key.length() - path.length() - MANIFEST.length());
+            CustomMetadata custom = fields == null
+                    ? null
+                    : AivenCustomMetadata.encode(fields, segment.size(), prefix, path.substring(0, path.length() - 1));
+            return manifest.description(
+                    custom,
+                    object.lastModified() == null ? -1 : object.lastModified().toEpochMilli());
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw new UnreadableSegmentException(
+                    "its manifest contradicts itself or lacks a field: " + e.getMessage(), e);
         }
-        if (!manifest.name().equals(segment.name())) {
-            throw new UnreadableSegmentException("the manifest " + object.key() + " describes the segment "
-                    + manifest.name() + ", which is not the one that its key names");
-        }
-        String mainPath = mainPath(
-                manifest.topic(),
-                segment.name().topicId(),
-                segment.name().partition(),
-                manifest.startOffset(),
-                segment.name().segmentId());
-        String log = segment.object(LOG).key();
-        if (!log.endsWith(mainPath + "." + LOG)) {
-            throw new UnreadableSegmentException("the manifest " + object.key() + " is of topic " + manifest.topic()
-                    + " and start offset " + manifest.startOffset() + ", but the log is " + log);
-        }
-        String prefix = log.substring(0, log.length() - mainPath.length() - LOG.length() - 1);
-        CustomMetadata custom = AivenCustomMetadata.encode(kept, segment.size(), prefix, mainPath);
-        long modified =
-                object.lastModified() == null ? -1 : object.lastModified().toEpochMilli();
-        return manifest.description(custom, modified);
     }
 }

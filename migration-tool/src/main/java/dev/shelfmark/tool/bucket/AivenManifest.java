@@ -1,143 +1,142 @@
 package dev.shelfmark.tool.bucket;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.filter.FilteringParserDelegate;
+import com.fasterxml.jackson.core.filter.TokenFilter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.TextualId;
+import java.io.CharConversionException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The manifest of Aiven's RemoteStorageManager, version 1. Unknown fields are ignored. */
-record AivenManifest(
-        SegmentName name,
-        String topic,
-        long startOffset,
-        long endOffset,
-        LeaderEpochs leaderEpochs,
-        long maxTimestampMs,
-        int sizeInBytes,
-        boolean txnIndexEmpty,
-        int brokerId,
-        long eventTimestampMs) {
+/**
+ * The manifest of Aiven's RemoteStorageManager, version 1. Methods throw {@link IllegalArgumentException} or
+ * {@link ArithmeticException} if a field is missing or out of range.
+ */
+record AivenManifest(JsonNode root) {
 
-    private static final String VERSION = "1";
-    private static final ObjectMapper MAPPER = new ObjectMapper();
+    /** A manifest grows by a few bytes per chunk. A larger object is not one. */
+    static final int MOST_BYTES = 32 * 1024 * 1024;
 
-    static AivenManifest parse(byte[] json) throws UnreadableSegmentException {
+    private static final String METADATA = "/remoteLogSegmentMetadata";
+    private static final String PARTITION = METADATA + "/remoteLogSegmentId/topicIdPartition";
+
+    /** With these limits a manifest takes a few megabytes at most. The longest text that is kept is a topic's name. */
+    private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxDocumentLength(MOST_BYTES)
+                    .maxTokenCount(10_000)
+                    .maxNestingDepth(20)
+                    .maxNameLength(100)
+                    .maxNumberLength(100)
+                    .maxStringLength(256)
+                    .build())
+            .build());
+
+    /** Skips the list of chunks, which may be long, and the encryption key. */
+    private static final TokenFilter NEEDED = new TokenFilter() {
+        @Override
+        public @Nullable TokenFilter includeProperty(String name) {
+            return switch (name) {
+                case "version", "originalFileSize", "segmentIndexes", "remoteLogSegmentMetadata" -> INCLUDE_ALL;
+                case "chunkIndex" -> this;
+                default -> null;
+            };
+        }
+    };
+
+    static AivenManifest read(InputStream in) throws UnreadableSegmentException, IOException {
         JsonNode root;
-        try {
-            root = MAPPER.readTree(json);
-        } catch (IOException e) {
-            throw new UnreadableSegmentException(
-                    "its manifest of " + json.length + " bytes is cut short or no JSON", e);
+        try (JsonParser parser = MAPPER.createParser(in)) {
+            root = MAPPER.readTree(
+                    new FilteringParserDelegate(parser, NEEDED, TokenFilter.Inclusion.INCLUDE_ALL_AND_PATH, true));
+        } catch (StreamConstraintsException e) {
+            throw new UnreadableSegmentException("its manifest has too many or too long values", e);
+        } catch (JsonProcessingException | CharConversionException e) {
+            throw new UnreadableSegmentException("its manifest is cut short or not JSON", e);
         }
         if (root == null || !root.isObject()) {
-            throw new UnreadableSegmentException(
-                    "its manifest of " + json.length + " bytes is empty or no JSON object");
+            throw new UnreadableSegmentException("its manifest is empty or has none of the known fields");
         }
         String version = root.path("version").asText();
-        if (!version.equals(VERSION)) {
-            throw new UnreadableSegmentException("its manifest is of version '" + version
-                    + "', and this build knows version '" + VERSION + "' only");
-        }
-        try {
-            return of(root);
-        } catch (IllegalArgumentException e) {
+        if (!version.equals("1")) {
             throw new UnreadableSegmentException(
-                    "its manifest contradicts itself or lacks a field: " + e.getMessage(), e);
+                    "its manifest is of version '" + version + "', and this build knows version '1' only");
         }
+        return new AivenManifest(root);
     }
 
-    private static AivenManifest of(JsonNode root) {
-        JsonNode metadata = object(root, "remoteLogSegmentMetadata");
-        JsonNode id = object(metadata, "remoteLogSegmentId");
-        JsonNode topicIdPartition = object(id, "topicIdPartition");
-        JsonNode topicPartition = object(topicIdPartition, "topicPartition");
-        return new AivenManifest(
-                new SegmentName(
-                        TextualId.parse(text(topicIdPartition, "topicId")),
-                        Math.toIntExact(number(topicPartition, "partition")),
-                        TextualId.parse(text(id, "id"))),
-                text(topicPartition, "topic"),
-                number(metadata, "startOffset"),
-                number(metadata, "endOffset"),
-                epochs(object(metadata, "segmentLeaderEpochs")),
-                number(metadata, "maxTimestampMs"),
-                size(number(object(root, "chunkIndex"), "originalFileSize")),
-                txnIndexEmpty(root, metadata),
-                Math.toIntExact(number(metadata, "brokerId")),
-                number(metadata, "eventTimestampMs"));
+    SegmentName name() {
+        return new SegmentName(
+                TextualId.parse(text(PARTITION + "/topicId")),
+                Math.toIntExact(number(PARTITION + "/topicPartition/partition")),
+                TextualId.parse(text(METADATA + "/remoteLogSegmentId/id")));
+    }
+
+    String topic() {
+        return text(PARTITION + "/topicPartition/topic");
+    }
+
+    long startOffset() {
+        return number(METADATA + "/startOffset");
+    }
+
+    /** @param finishedMs when the upload ended, or -1 if unknown */
+    SegmentDescription description(@Nullable CustomMetadata custom, long finishedMs) {
+        return new SegmentDescription(
+                topic(),
+                startOffset(),
+                number(METADATA + "/endOffset"),
+                epochs(),
+                number(METADATA + "/maxTimestampMs"),
+                Math.toIntExact(number("/chunkIndex/originalFileSize")),
+                txnIndexEmpty(),
+                custom,
+                Math.toIntExact(number(METADATA + "/brokerId")),
+                number(METADATA + "/eventTimestampMs"),
+                finishedMs);
     }
 
     /** True if the broker reported it, or if the manifest lists no transaction index. */
-    private static boolean txnIndexEmpty(JsonNode root, JsonNode metadata) {
-        if (metadata.path("txnIdxEmpty").asBoolean(false)) {
-            return true;
-        }
-        JsonNode transaction = object(root, "segmentIndexes").path("transaction");
-        return transaction.isMissingNode() || transaction.isNull() || number(transaction, "size") == 0;
+    private boolean txnIndexEmpty() {
+        return root.at(METADATA + "/txnIdxEmpty").asBoolean(false)
+                || !field("/segmentIndexes", JsonNode::isObject).hasNonNull("transaction")
+                || number("/segmentIndexes/transaction/size") == 0;
     }
 
-    private static LeaderEpochs epochs(JsonNode node) {
+    private LeaderEpochs epochs() {
+        String path = METADATA + "/segmentLeaderEpochs";
         TreeMap<Integer, Long> epochs = new TreeMap<>();
-        node.fieldNames().forEachRemaining(epoch -> epochs.put(Integer.parseInt(epoch), number(node, epoch)));
+        field(path, JsonNode::isObject)
+                .fieldNames()
+                .forEachRemaining(epoch -> epochs.put(Integer.parseInt(epoch), number(path + "/" + epoch)));
         return LeaderEpochs.of(epochs);
     }
 
-    private static int size(long bytes) {
-        if (bytes < 0 || bytes > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException("chunkIndex.originalFileSize is " + bytes);
-        }
-        return (int) bytes;
+    private String text(String path) {
+        return field(path, JsonNode::isTextual).asText();
     }
 
-    private static JsonNode object(JsonNode parent, String field) {
-        JsonNode node = parent.path(field);
-        if (!node.isObject()) {
-            throw new IllegalArgumentException("no object '" + field + "'");
+    private long number(String path) {
+        return field(path, node -> node.isIntegralNumber() && node.canConvertToLong())
+                .asLong();
+    }
+
+    private JsonNode field(String path, Predicate<JsonNode> valid) {
+        JsonNode node = root.at(path);
+        if (!valid.test(node)) {
+            throw new IllegalArgumentException("no valid " + path);
         }
         return node;
-    }
-
-    private static String text(JsonNode parent, String field) {
-        JsonNode node = parent.path(field);
-        if (!node.isTextual()) {
-            throw new IllegalArgumentException("no text '" + field + "'");
-        }
-        return node.asText();
-    }
-
-    private static long number(JsonNode parent, String field) {
-        JsonNode node = parent.path(field);
-        if (!node.canConvertToLong() || !node.isIntegralNumber()) {
-            throw new IllegalArgumentException("no number '" + field + "'");
-        }
-        return node.asLong();
-    }
-
-    /**
-     * Converts the manifest.
-     *
-     * @param finishedMs when the upload ended, or -1 if unknown
-     * @throws UnreadableSegmentException if the offsets are invalid
-     */
-    SegmentDescription description(@Nullable CustomMetadata custom, long finishedMs) throws UnreadableSegmentException {
-        if (startOffset < 0 || endOffset < startOffset) {
-            throw new UnreadableSegmentException("its manifest has the offsets " + startOffset + " to " + endOffset);
-        }
-        return new SegmentDescription(
-                topic,
-                startOffset,
-                endOffset,
-                leaderEpochs,
-                maxTimestampMs,
-                sizeInBytes,
-                txnIndexEmpty,
-                custom,
-                brokerId,
-                eventTimestampMs,
-                finishedMs);
     }
 }

@@ -5,9 +5,12 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
@@ -17,6 +20,8 @@ import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
 import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
@@ -28,7 +33,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * within a minute, including retries. Listing needs {@code s3:ListBucket}, reading {@code s3:GetObject}, and deleting
  * {@code s3:GetObject} and {@code s3:DeleteObject}.
  */
-public final class S3Bucket implements ObjectListing, AutoCloseable {
+public final class S3Bucket implements ObjectStorage {
 
     private static final Set<String> WEB = Set.of("http", "https");
     private static final Duration CALL_LIMIT = Duration.ofMinutes(1);
@@ -89,57 +94,59 @@ public final class S3Bucket implements ObjectListing, AutoCloseable {
         forEach(prefix, objects);
     }
 
-    /** Lists the objects whose full keys begin with a prefix. The bucket's own prefix is ignored. */
-    public void forEach(String below, Consumer<StoredObject> objects) {
-        String next = null;
-        do {
-            ListObjectsV2Response page = list(below, next);
-            page.contents()
-                    .forEach(object ->
-                            objects.accept(new StoredObject(object.key(), object.size(), object.lastModified())));
-            next = page.nextContinuationToken();
-            if (next == null && Boolean.TRUE.equals(page.isTruncated())) {
-                throw ToolFailure.storage(
-                        "the listing of bucket " + bucket
-                                + " is cut short: the storage says that there is more, but not where",
-                        new IllegalStateException("truncated, without a continuation token"));
-            }
-        } while (next != null);
+    @Override
+    public Stream<StoredObject> list(String below) {
+        return Stream.iterate(page(below, null, null), Objects::nonNull, page -> pageAfter(below, page))
+                .flatMap(page -> page.contents().stream())
+                .map(object -> new StoredObject(object.key(), object.size(), object.lastModified()));
     }
 
-    private ListObjectsV2Response list(String below, @Nullable String from) {
+    @Override
+    public List<String> folders(String folder) {
+        return page(folder, "/", null).commonPrefixes().stream()
+                .map(CommonPrefix::prefix)
+                .toList();
+    }
+
+    private @Nullable ListObjectsV2Response pageAfter(String below, ListObjectsV2Response page) {
+        String next = page.nextContinuationToken();
+        if (next == null && Boolean.TRUE.equals(page.isTruncated())) {
+            throw ToolFailure.storage(
+                    "the listing of bucket " + bucket
+                            + " is cut short: the storage says that there is more, but not where",
+                    new IllegalStateException("truncated, without a continuation token"));
+        }
+        return next == null ? null : page(below, null, next);
+    }
+
+    private ListObjectsV2Response page(String below, @Nullable String delimiter, @Nullable String from) {
         try {
-            return client.listObjectsV2(
-                    request -> request.bucket(bucket).prefix(below).continuationToken(from));
+            // Without the encoding, one key with a control character makes the whole page invalid XML.
+            return client.listObjectsV2(request -> request.bucket(bucket)
+                    .prefix(below)
+                    .delimiter(delimiter)
+                    .encodingType(EncodingType.URL)
+                    .continuationToken(from));
         } catch (SdkException e) {
             throw failure("list", e);
         }
     }
 
-    /** Returns the object's current size and time; empty if it does not exist. */
+    @Override
     public Optional<StoredObject> find(String key) {
         try {
             HeadObjectResponse head =
                     client.headObject(request -> request.bucket(bucket).key(key));
             return Optional.of(new StoredObject(key, head.contentLength(), head.lastModified()));
-        } catch (NoSuchKeyException e) {
-            return Optional.empty();
-        } catch (S3Exception e) {
-            if (e.statusCode() == NOT_FOUND) {
+        } catch (SdkException e) {
+            if (e instanceof S3Exception answer && answer.statusCode() == NOT_FOUND) {
                 return Optional.empty();
             }
-            throw failure("look at " + key, e);
-        } catch (SdkException e) {
             throw failure("look at " + key, e);
         }
     }
 
-    /**
-     * Opens an object. Its connection is in use until the stream is read to its end or closed.
-     *
-     * @throws NoSuchFileException if it does not exist
-     * @throws ArchivedObjectException if it is archived
-     */
+    @Override
     public InputStream open(String key) throws NoSuchFileException, ArchivedObjectException {
         try {
             return client.getObject(request -> request.bucket(bucket).key(key));
@@ -152,7 +159,7 @@ public final class S3Bucket implements ObjectListing, AutoCloseable {
         }
     }
 
-    /** Deletes an object. Does nothing if it does not exist. */
+    @Override
     public void delete(String key) {
         try {
             client.deleteObject(request -> request.bucket(bucket).key(key));
@@ -172,5 +179,10 @@ public final class S3Bucket implements ObjectListing, AutoCloseable {
     @Override
     public void close() {
         client.close();
+    }
+
+    @Override
+    public String toString() {
+        return "s3://" + bucket;
     }
 }

@@ -3,6 +3,9 @@ package dev.shelfmark.tool.bucket;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -73,5 +76,58 @@ public record SegmentDescription(
     /** The best known time at which the upload ended, in milliseconds since 1970. */
     public long eventMs() {
         return Math.max(0, finishedMs >= 0 ? finishedMs : startedMs);
+    }
+
+    public void write(DataOutput out) throws IOException {
+        out.writeUTF(topic == null ? "" : topic);
+        out.writeLong(startOffset);
+        out.writeLong(endOffset);
+        out.writeInt(leaderEpochs.size());
+        for (int i = 0; i < leaderEpochs.size(); i++) {
+            out.writeInt(leaderEpochs.epoch(i));
+            out.writeLong(leaderEpochs.startOffset(i));
+        }
+        out.writeLong(maxTimestampMs);
+        out.writeInt(sizeInBytes);
+        out.writeBoolean(txnIndexEmpty);
+        out.writeInt(customMetadata == null ? -1 : customMetadata.size());
+        if (customMetadata != null) {
+            out.write(customMetadata.bytes());
+        }
+        out.writeInt(brokerId);
+        out.writeLong(startedMs);
+        out.writeLong(finishedMs);
+    }
+
+    /** Reads what {@link #write} has written. */
+    public static SegmentDescription read(DataInputStream in) throws IOException {
+        String topic = in.readUTF();
+        return new SegmentDescription(
+                topic.isEmpty() ? null : topic,
+                in.readLong(),
+                in.readLong(),
+                epochs(in),
+                in.readLong(),
+                in.readInt(),
+                in.readBoolean(),
+                custom(in),
+                in.readInt(),
+                in.readLong(),
+                in.readLong());
+    }
+
+    private static LeaderEpochs epochs(DataInputStream in) throws IOException {
+        int[] epochs = new int[in.readInt()];
+        long[] starts = new long[epochs.length];
+        for (int i = 0; i < epochs.length; i++) {
+            epochs[i] = in.readInt();
+            starts[i] = in.readLong();
+        }
+        return LeaderEpochs.of(epochs, starts);
+    }
+
+    private static @Nullable CustomMetadata custom(DataInputStream in) throws IOException {
+        int size = in.readInt();
+        return size < 0 ? null : CustomMetadata.of(in.readNBytes(size));
     }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.bucket;
 
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -23,24 +24,32 @@ public interface SegmentLayout {
         return this;
     }
 
-    /** Parses a key; empty if it is not the key of a segment's object. */
+    /** Parses a key with any prefix; empty if it is not the key of a segment's object. */
     Optional<ObjectName> parse(String key);
 
-    /** The files that every complete segment has. */
+    /** The files that every complete segment has, in the order in which they are uploaded. */
     Set<String> required();
 
     /** The files that only some segments have, such as a transaction index. */
-    Set<String> optional();
+    default Set<String> optional() {
+        return Set.of();
+    }
+
+    /** What the keys of this topic, and of no other, begin with after the RemoteStorageManager's prefix. */
+    String topicPrefix(String topic, UUID topicId);
+
+    /** What the keys of a segment have between the RemoteStorageManager's prefix and the name of the file. */
+    String segmentPrefix(String topic, SegmentName segment, long startOffset);
+
+    /** The keys of a segment's {@link #required} objects below the RemoteStorageManager's prefix. */
+    default List<String> keys(
+            String prefix, String topic, UUID topicId, int partition, long startOffset, UUID segmentId) {
+        String common = prefix + segmentPrefix(topic, new SegmentName(topicId, partition, segmentId), startOffset);
+        return required().stream().map(common::concat).toList();
+    }
 
     /**
-     * The keys of a segment's required objects, in the order in which they are uploaded.
-     *
-     * @param prefix what the RemoteStorageManager puts before every key
-     */
-    List<String> keys(String prefix, String topic, UUID topicId, int partition, long startOffset, UUID segmentId);
-
-    /**
-     * Describes a segment from its objects.
+     * Describes a segment from its objects, in bounded memory whatever they contain.
      *
      * @param segment a segment with all {@link #required} files
      * @param contents reads the objects
@@ -55,5 +64,14 @@ public interface SegmentLayout {
         Map<String, SegmentLayout> layouts = new TreeMap<>();
         ServiceLoader.load(SegmentLayout.class).forEach(layout -> layouts.put(layout.name(), layout));
         return layouts;
+    }
+
+    /** The layout that {@code --layout} names; fails if there is none. */
+    static SegmentLayout named(String name) {
+        SegmentLayout layout = all().get(name);
+        if (layout == null) {
+            throw ToolFailure.usage("--layout: there is no layout '" + name + "'; there are " + all().keySet());
+        }
+        return layout;
     }
 }

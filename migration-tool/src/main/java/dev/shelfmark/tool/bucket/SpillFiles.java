@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,7 @@ public final class SpillFiles implements AutoCloseable {
     private final int bits;
     private final Path directory;
     private final List<Path> files = new ArrayList<>();
+    private final List<OutputStream> unbuffered = new ArrayList<>();
     private final List<DataOutputStream> outputs = new ArrayList<>();
     /** By file, the id of its first record, and whether it has records of other ids, too. */
     private final UUID[] firstIds = new UUID[1 << MOST_BITS];
@@ -60,13 +62,18 @@ public final class SpillFiles implements AutoCloseable {
         this.bits = bits;
         try {
             this.directory = Files.createTempDirectory(parent, "shelfmark-" + name + "-");
+        } catch (IOException e) {
+            throw failed("write", e);
+        }
+        try {
             for (int i = 0; i < 1 << bits; i++) {
-                Path file = directory.resolve(Integer.toString(i));
-                files.add(file);
-                outputs.add(new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(file), BUFFER)));
+                files.add(directory.resolve(Integer.toString(i)));
+                unbuffered.add(Files.newOutputStream(files.get(i)));
+                outputs.add(new DataOutputStream(new BufferedOutputStream(unbuffered.get(i), BUFFER)));
             }
         } catch (IOException e) {
-            throw ToolFailure.usage("can't write temporary files in " + parent + ": " + FileErrors.reason(e), e);
+            close();
+            throw failed("write", e);
         }
     }
 
@@ -131,7 +138,8 @@ public final class SpillFiles implements AutoCloseable {
             }
             if (size > mostHeld && mixed[file] && bitsBefore + bits + MOST_BITS <= Long.SIZE) {
                 // Twice the files that equal sizes would need, because sizes differ.
-                try (SpillFiles parts = split(file, 2 * size / mostHeld)) {
+                try (SpillFiles parts = parts(2 * size / mostHeld)) {
+                    each(file, parts::write);
                     parts.forEachPiece(mostHeld, pieces);
                 }
             } else if (size > 0) {
@@ -155,16 +163,14 @@ public final class SpillFiles implements AutoCloseable {
             outputs.get(file).close();
             return Files.size(files.get(file));
         } catch (IOException e) {
-            throw failed("read", e);
+            throw failed("write", e);
         }
     }
 
-    /** Distributes the records of a file over several, in the same order. There may be fewer than wanted. */
-    private SpillFiles split(int file, long wanted) {
+    /** Creates the files over which the records of one are distributed. There may be fewer than wanted. */
+    private SpillFiles parts(long wanted) {
         int wantedBits = Long.SIZE - Long.numberOfLeadingZeros(wanted - 1);
-        SpillFiles parts = new SpillFiles(parent, name, bitsBefore + bits, Math.min(MOST_BITS, wantedBits));
-        each(file, parts::write);
-        return parts;
+        return new SpillFiles(parent, name, bitsBefore + bits, Math.min(MOST_BITS, wantedBits));
     }
 
     private interface Content {
@@ -191,14 +197,17 @@ public final class SpillFiles implements AutoCloseable {
 
     private ToolFailure failed(String what, IOException cause) {
         return ToolFailure.usage(
-                "can't " + what + " temporary files in " + directory + ": " + FileErrors.reason(cause), cause);
+                "can't " + what + " temporary files in " + parent + ": " + FileErrors.reason(cause)
+                        + "; choose another --work-directory",
+                cause);
     }
 
     @Override
     public void close() {
         try {
-            for (int i = 0; i < files.size(); i++) {
-                outputs.get(i).close();
+            for (int i = 0; i < unbuffered.size(); i++) {
+                // Drops the buffer: on a full disk, writing it would fail and leave the files behind.
+                unbuffered.get(i).close();
                 Files.deleteIfExists(files.get(i));
             }
             Files.deleteIfExists(directory);

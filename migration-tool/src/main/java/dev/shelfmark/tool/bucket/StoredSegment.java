@@ -1,6 +1,10 @@
 package dev.shelfmark.tool.bucket;
 
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -17,14 +21,18 @@ public record StoredSegment(SegmentName name, Map<String, StoredObject> files) {
     }
 
     /**
-     * Returns the object of a file.
+     * Returns the object of a file, to read it.
      *
-     * @throws IllegalArgumentException if the segment has no such file
+     * @throws UnreadableSegmentException if there is none, or if it is larger than the limit
      */
-    public StoredObject object(String file) {
+    public StoredObject object(String file, int mostBytes) throws UnreadableSegmentException {
         StoredObject object = files.get(file);
         if (object == null) {
-            throw new IllegalArgumentException(name + " has no " + file);
+            throw new UnreadableSegmentException("it lacks " + file);
+        }
+        if (object.size() > mostBytes) {
+            throw new UnreadableSegmentException(
+                    "its " + file + " has " + object.size() + " bytes; the limit is " + mostBytes);
         }
         return object;
     }
@@ -44,5 +52,24 @@ public record StoredSegment(SegmentName name, Map<String, StoredObject> files) {
     /** The total size of the objects, in bytes. */
     public long size() {
         return files.values().stream().mapToLong(StoredObject::size).sum();
+    }
+
+    public void write(DataOutput out) throws IOException {
+        name.write(out);
+        out.writeInt(files.size());
+        for (Map.Entry<String, StoredObject> file : files.entrySet()) {
+            out.writeUTF(file.getKey());
+            file.getValue().write(out);
+        }
+    }
+
+    /** Reads what {@link #write} has written. */
+    public static StoredSegment read(DataInput in) throws IOException {
+        SegmentName name = SegmentName.read(in);
+        Map<String, StoredObject> files = new HashMap<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            files.put(in.readUTF(), StoredObject.read(in));
+        }
+        return new StoredSegment(name, files);
     }
 }

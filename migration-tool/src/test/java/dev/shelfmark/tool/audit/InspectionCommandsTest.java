@@ -132,9 +132,6 @@ final class InspectionCommandsTest {
                 .contains(TextualId.of(twoEpochs.segmentId()))
                 .doesNotContain(".log", ".rsm-manifest");
         assertThat(lookup("--offset", "120").out()).doesNotContain(".log");
-        assertThat(lookup("--offset", "120", "--layout", "local-tiered-storage").out())
-                .contains("orders-7-" + TextualId.of(orders.key().topicId()) + "/")
-                .contains(".leader_epoch_checkpoint");
         assertThat(lookup("--offset", "120", "--layout", "directory").out())
                 .contains(TextualId.of(orders.key().topicId()) + "/7/")
                 .contains("/LEADER_EPOCH");

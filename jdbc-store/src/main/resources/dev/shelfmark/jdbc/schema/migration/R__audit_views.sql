@@ -154,7 +154,9 @@ comment on view epoch_coverage is 'What each live segment holds of each leader e
 -- six hours.
 create or replace view anomalies as
 with finished as (
-  select s.partition_id, e.leader_epoch, e.start_offset, e.end_offset
+  -- A segment's first epoch begins inside it if records were deleted before the upload. That is no gap.
+  select s.partition_id, e.leader_epoch, e.end_offset,
+         case when e.leader_epoch = s.leader_epochs[1] then s.start_offset else e.start_offset end as start_offset
   from segment s
   cross join lateral epoch_ranges(s.leader_epochs, s.epoch_start_offsets, s.end_offset) e
   where s.deleted_at is null and s.state = 1 and e.end_offset >= e.start_offset
@@ -244,7 +246,7 @@ with finished as (
          'the leader epochs do not cover the segment'
   from segment s
   where s.deleted_at is null
-    and (s.epoch_start_offsets[1] <> s.start_offset
+    and (s.epoch_start_offsets[1] < s.start_offset
          or s.epoch_start_offsets[array_length(s.epoch_start_offsets, 1)] > s.end_offset + 1
          or exists (
            select from unnest(s.epoch_start_offsets) with ordinality as e (start_offset, n)

@@ -1,0 +1,296 @@
+package dev.shelfmark.tool.bucket;
+
+import dev.shelfmark.store.CustomMetadata;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.cli.failure.FileErrors;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The segments that a RemoteStorageManager keeps below one prefix of a bucket or directory. Segments in deeper folders,
+ * such as a backup's or another cluster's, are not among them. Thread-safe. If the storage fails, methods throw
+ * {@link ToolFailure}.
+ */
+public final class Bucket implements AutoCloseable {
+
+    private static final int SAMPLED_FOLDERS = 20;
+    private static final int SAMPLED_OBJECTS = 1_000;
+
+    private final ObjectStorage storage;
+    private final String prefix;
+    private final @Nullable Inventory inventory;
+    private volatile SegmentLayout layout;
+
+    /**
+     * What a listing saw.
+     *
+     * @param objects the number of all objects
+     * @param segments the number of segments, complete or not
+     * @param foreign the number of objects that belong to none of them
+     * @param newest when the newest object of a segment was written, or null if there is none
+     */
+    public record Listed(
+            long objects,
+            long segments,
+            long foreign,
+            @Nullable Instant newest) {}
+
+    /**
+     * Takes ownership of the storage.
+     *
+     * @param prefix exactly what the RemoteStorageManager puts before every key
+     */
+    public Bucket(ObjectStorage storage, String prefix, SegmentLayout layout) {
+        this(storage, prefix, layout, null);
+    }
+
+    Bucket(ObjectStorage storage, String prefix, SegmentLayout layout, @Nullable Inventory inventory) {
+        this.storage = storage;
+        this.prefix = prefix;
+        this.layout = layout;
+        this.inventory = inventory;
+    }
+
+    public SegmentLayout layout() {
+        return layout;
+    }
+
+    /** Whether listings come from an inventory, which may be days old. All other methods ask the storage. */
+    public boolean fromInventory() {
+        return inventory != null;
+    }
+
+    /**
+     * Lists all segments, complete or not, in bounded memory and on the calling thread. A segment comes twice only if
+     * its ids occur in keys that differ otherwise, such as in the topic's name.
+     */
+    public Listed list(Consumer<StoredSegment> segments) {
+        return listBelow(prefix, segments);
+    }
+
+    /** Lists the segments of one topic, without listing the objects of others. */
+    public Listed list(String topic, UUID topicId, Consumer<StoredSegment> segments) {
+        return listBelow(prefix + layout.topicPrefix(topic, topicId), segments);
+    }
+
+    private Listed listBelow(String below, Consumer<StoredSegment> segments) {
+        Grouping grouping = new Grouping(segments);
+        if (inventory == null) {
+            storage.list(below).forEachOrdered(grouping::add);
+        } else {
+            inventory.list(below, this::name, grouping::add);
+        }
+        grouping.endSegment();
+        return new Listed(grouping.objects, grouping.segments, grouping.foreign, grouping.newest);
+    }
+
+    /** Joins consecutive objects into segments. */
+    private final class Grouping {
+        private final Consumer<StoredSegment> consumer;
+        private final Map<String, StoredObject> files = new HashMap<>();
+        private @Nullable SegmentName current;
+        private long objects;
+        private long segments;
+        private long foreign;
+        private @Nullable Instant newest;
+
+        Grouping(Consumer<StoredSegment> consumer) {
+            this.consumer = consumer;
+        }
+
+        void add(StoredObject object) {
+            objects++;
+            ObjectName name = name(object.key()).orElse(null);
+            if (name == null) {
+                foreign++;
+                return;
+            }
+            if (!name.segment().equals(current) || files.containsKey(name.file())) {
+                endSegment();
+                current = name.segment();
+            }
+            files.put(name.file(), object);
+            Instant modified = object.lastModified();
+            if (modified != null && (newest == null || modified.isAfter(newest))) {
+                newest = modified;
+            }
+        }
+
+        void endSegment() {
+            if (current != null) {
+                segments++;
+                consumer.accept(new StoredSegment(current, files));
+                files.clear();
+            }
+        }
+    }
+
+    /** Parses a full key; empty unless it is that of a segment's object directly below the prefix. */
+    public Optional<ObjectName> name(String key) {
+        return key.startsWith(prefix)
+                ? layout.parse(key.substring(prefix.length()))
+                        .filter(name -> name.folder().isEmpty())
+                : Optional.empty();
+    }
+
+    /** The required files that a segment lacks, sorted. */
+    public List<String> missing(StoredSegment segment) {
+        return layout.required().stream()
+                .filter(file -> !segment.files().containsKey(file))
+                .sorted()
+                .toList();
+    }
+
+    /**
+     * Reads what describes a segment.
+     *
+     * @throws UnreadableSegmentException if an object is missing, archived, too large or invalid
+     */
+    public SegmentDescription describe(StoredSegment segment) throws UnreadableSegmentException {
+        List<String> missing = missing(segment);
+        if (!missing.isEmpty()) {
+            throw new UnreadableSegmentException("it lacks " + String.join(", ", missing));
+        }
+        SegmentDescription description;
+        try {
+            description = layout.describe(segment, storage);
+        } catch (NoSuchFileException e) {
+            throw new UnreadableSegmentException("an object that was listed is gone: " + e.getFile(), e);
+        } catch (ArchivedObjectException | IllegalArgumentException e) {
+            throw new UnreadableSegmentException(String.valueOf(e.getMessage()), e);
+        } catch (IOException e) {
+            throw ToolFailure.storage(
+                    "can't read segment " + segment.name() + " in " + this + ": " + FileErrors.reason(e), e);
+        }
+        if (description.sizeInBytes() < 0
+                || description.leaderEpochs().epoch(0) < 0
+                || description.endOffset() == Long.MAX_VALUE) {
+            throw new UnreadableSegmentException("its size, first leader epoch or end offset is out of range");
+        }
+        String topic = Objects.requireNonNullElse(description.topic(), "");
+        String expected = prefix + layout.segmentPrefix(topic, segment.name(), description.startOffset());
+        for (StoredObject object : segment.files().values()) {
+            if (!object.key().startsWith(expected)) {
+                throw new UnreadableSegmentException("brokers would look for it at " + expected + "*, not at "
+                        + object.key() + "; is --prefix right?");
+            }
+        }
+        return description;
+    }
+
+    /**
+     * Returns the objects that a row has now, which may be none. If there are none below the prefix, looks below the one
+     * in the row's custom metadata, because the plugin's prefix may have changed since the upload.
+     */
+    public StoredSegment find(SegmentName name, String topic, SegmentRecord row) {
+        String path = layout.segmentPrefix(topic, name, row.startOffset());
+        StoredSegment found = findBelow(prefix, path, name);
+        CustomMetadata metadata = row.customMetadata();
+        if (found.files().isEmpty() && metadata != null && layout instanceof AivenLayout) {
+            return AivenCustomMetadata.prefix(metadata)
+                    .filter(former -> !former.equals(prefix))
+                    .map(former -> findBelow(former, path, name))
+                    .orElse(found);
+        }
+        return found;
+    }
+
+    private StoredSegment findBelow(String below, String path, SegmentName name) {
+        Map<String, StoredObject> files = new HashMap<>();
+        storage.list(below + path).forEach(object -> {
+            String file = object.key().substring(below.length() + path.length());
+            if (layout.required().contains(file) || layout.optional().contains(file)) {
+                files.put(file, object);
+            }
+        });
+        return new StoredSegment(name, files);
+    }
+
+    /** Returns an object's current size and time; empty only if the storage says that it does not exist. */
+    public Optional<StoredObject> find(String key) {
+        return storage.find(key);
+    }
+
+    /** Deletes an object if it exists. Refuses any key that {@link #name} does not accept. */
+    public void delete(String key) {
+        if (name(key).isEmpty()) {
+            throw ToolFailure.refused("not deleting " + key + ": it is not an object of a segment in " + this);
+        }
+        storage.delete(key);
+    }
+
+    /** Takes the fields of Aiven's custom metadata from that of a finished row, unless they are known already. */
+    public synchronized void learnFrom(@Nullable CustomMetadata example) {
+        if (example != null && layout instanceof AivenLayout aiven && !aiven.knowsFields()) {
+            Set<AivenCustomMetadata> fields = AivenCustomMetadata.fieldsOf(example);
+            if (!fields.isEmpty()) {
+                layout = new AivenLayout(fields);
+            }
+        }
+    }
+
+    /** A warning for the operator if descriptions may lack custom metadata that the segments once had. */
+    public Optional<String> customMetadataWarning() {
+        return layout instanceof AivenLayout aiven && !aiven.knowsFields()
+                ? Optional.of(
+                        "added rows have no custom metadata. If the brokers set custom.metadata.fields.include,"
+                                + " run the command again with its value as --aiven-custom-metadata; if not, 'none' silences this warning")
+                : Optional.empty();
+    }
+
+    /** Says below which prefixes and in which layouts a sample of the storage has segments, as a clause for an error. */
+    public String hint() {
+        // The prefix, the folders above it, and their subfolders.
+        Set<String> sampled = new LinkedHashSet<>();
+        for (int end = 0; end <= prefix.length(); end++) {
+            if (end == 0 || prefix.charAt(end - 1) == '/') {
+                String folder = prefix.substring(0, end);
+                sampled.add(folder);
+                storage.folders(folder).stream().limit(SAMPLED_FOLDERS).forEach(sampled::add);
+            }
+        }
+        List<String> keys = sampled.stream()
+                .flatMap(folder -> storage.list(folder).limit(SAMPLED_OBJECTS))
+                .map(StoredObject::key)
+                .toList();
+        TreeMap<String, String> keyByPlace = new TreeMap<>();
+        for (SegmentLayout known : SegmentLayout.all().values()) {
+            String option = known.name().equals(layout.name()) ? "" : " with --layout " + known.name();
+            for (String key : keys) {
+                known.parse(key)
+                        .ifPresent(name -> keyByPlace.putIfAbsent("--prefix '" + name.folder() + "'" + option, key));
+            }
+        }
+        if (keyByPlace.isEmpty()) {
+            return keys.isEmpty() ? "it is empty" : "its first objects are in no known layout, such as " + keys.get(0);
+        }
+        List<String> places =
+                keyByPlace.keySet().stream().limit(SAMPLED_FOLDERS).toList();
+        return "it has segments below " + String.join(" and ", places) + ", such as "
+                + keyByPlace.firstEntry().getValue();
+    }
+
+    @Override
+    public void close() {
+        storage.close();
+    }
+
+    /** The location, such as {@code s3://tiered/kafka/}. */
+    @Override
+    public String toString() {
+        return storage + "/" + prefix;
+    }
+}

@@ -1,0 +1,147 @@
+package dev.shelfmark.tool.bucket;
+
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The options that say where the segments are. */
+public final class BucketOptions {
+
+    private static final String S3 = "s3://";
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(
+            names = "--bucket",
+            paramLabel = "BUCKET",
+            description =
+                    "Where the segments are: s3://NAME or s3://NAME/PREFIX, or a directory, such as /mnt/tiered or ./tiered.")
+    private @Nullable String bucket;
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "PREFIX",
+            description = "The RemoteStorageManager's key.prefix. A slash is added if there is a folder of that name.")
+    private String prefix = "";
+
+    @Option(
+            names = "--layout",
+            paramLabel = "NAME",
+            description =
+                    "How the RemoteStorageManager names its objects: aiven (the default), directory (the quickstart's),"
+                            + " or a layout from a jar in lib/.")
+    private String layout = "aiven";
+
+    @Option(
+            names = "--aiven-custom-metadata",
+            paramLabel = "FIELDS",
+            description =
+                    "The value of the plugin's custom.metadata.fields.include, such as REMOTE_SIZE,OBJECT_KEY, or none.")
+    private @Nullable String customMetadata;
+
+    @Option(
+            names = "--s3-region",
+            paramLabel = "REGION",
+            description = "The bucket's region; the default comes from the AWS environment.")
+    private @Nullable String region;
+
+    @Option(
+            names = "--s3-endpoint",
+            paramLabel = "URL",
+            description = "The address of a storage with S3's API that is not Amazon's. Credentials come from the "
+                    + "AWS environment.")
+    private @Nullable URI endpoint;
+
+    @Option(
+            names = "--inventory",
+            paramLabel = "FILE",
+            description =
+                    "For a bucket that is too large to list: its S3 inventory as .csv or .csv.gz, with the current"
+                            + " versions, their size and their last modified date.")
+    private @Nullable Path inventory;
+
+    @Option(
+            names = "--work-directory",
+            paramLabel = "DIR",
+            description =
+                    "Where temporary files go, about 1 KB for each segment; the default is Java's temporary directory.")
+    private Path workDirectory = Path.of(System.getProperty("java.io.tmpdir"));
+
+    /** Whether the options name a bucket. Fails if they only describe one, so that none is skipped in silence. */
+    public boolean given() {
+        if (bucket == null && (inventory != null || endpoint != null || !prefix.isEmpty())) {
+            throw ToolFailure.usage("--prefix, --s3-endpoint and --inventory need --bucket");
+        }
+        return bucket != null;
+    }
+
+    public Path workDirectory() {
+        return workDirectory;
+    }
+
+    /** These options as the operator gave them, quoted for a shell, to print in a command to run next. */
+    public String arguments() {
+        List<String> words = new ArrayList<>();
+        for (OptionSpec option : spec.options()) {
+            for (String value : option.originalStringValues()) {
+                words.add(option.longestName());
+                words.add(value.matches("[\\w./:,=@+-]+") ? value : "'" + value.replace("'", "'\\''") + "'");
+            }
+        }
+        return String.join(" ", words);
+    }
+
+    /** Opens the bucket; fails if the options name none. */
+    public Bucket open() {
+        if (bucket == null) {
+            throw ToolFailure.usage("--bucket is missing: give s3://NAME, or the path of a directory");
+        }
+        SegmentLayout chosen = layout();
+        if (bucket.startsWith("/") || bucket.startsWith(".")) {
+            return open(new DirectoryStorage(Path.of(bucket)), prefix, chosen);
+        }
+        String[] parts = bucket.startsWith(S3) ? bucket.substring(S3.length()).split("/", 2) : new String[] {bucket};
+        if (!parts[0].matches("[\\w.-]+")) {
+            throw ToolFailure.usage(
+                    "--bucket '" + bucket + "' is neither s3://NAME nor a path that begins with / or ./");
+        }
+        String path = parts.length == 2 ? parts[1] : "";
+        if (!path.isEmpty() && !prefix.isEmpty()) {
+            throw ToolFailure.usage("give the prefix either in --bucket or as --prefix");
+        }
+        return open(new S3Bucket(parts[0], "", region, endpoint), path + prefix, chosen);
+    }
+
+    private Bucket open(ObjectStorage storage, String given, SegmentLayout chosen) {
+        try {
+            // People leave out a folder's slash, but a plugin's prefix need not end with one.
+            boolean folder = !given.isEmpty()
+                    && !given.endsWith("/")
+                    && storage.list(given + "/").findAny().isPresent();
+            Inventory listing = inventory == null ? null : new Inventory(inventory, workDirectory);
+            return new Bucket(storage, folder ? given + "/" : given, chosen, listing);
+        } catch (RuntimeException e) {
+            storage.close();
+            throw e;
+        }
+    }
+
+    private SegmentLayout layout() {
+        SegmentLayout named = SegmentLayout.named(layout);
+        if (customMetadata == null) {
+            return named;
+        }
+        if (!(named instanceof AivenLayout)) {
+            throw ToolFailure.usage("--aiven-custom-metadata is for --layout aiven");
+        }
+        return new AivenLayout(AivenCustomMetadata.parse(customMetadata));
+    }
+}

@@ -1,0 +1,145 @@
+package dev.shelfmark.tool.bucket;
+
+import dev.shelfmark.tool.cli.failure.FileErrors;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The files below a directory, such as a mounted share. A file's key is its relative path, with slashes. */
+public final class DirectoryStorage implements ObjectStorage {
+
+    private final Path root;
+
+    public DirectoryStorage(Path root) {
+        this.root = root.toAbsolutePath().normalize();
+        if (!Files.isDirectory(root)) {
+            throw ToolFailure.usage("--bucket: there is no directory " + root);
+        }
+    }
+
+    @Override
+    public Stream<StoredObject> list(String prefix) {
+        Deque<Path> pending = new ArrayDeque<>(entries(path(prefix.substring(0, prefix.lastIndexOf('/') + 1)), prefix));
+        return Stream.generate(() -> next(pending))
+                .takeWhile(Optional::isPresent)
+                .map(Optional::orElseThrow);
+    }
+
+    /** Walks on, depth first, to the next file. Does not follow links to directories, which could form a loop. */
+    private Optional<StoredObject> next(Deque<Path> pending) {
+        Optional<StoredObject> found = Optional.empty();
+        while (found.isEmpty() && !pending.isEmpty()) {
+            Path entry = pending.pop();
+            if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+                entries(entry, "").descendingSet().forEach(pending::push);
+            } else {
+                found = object(entry);
+            }
+        }
+        return found;
+    }
+
+    @Override
+    public List<String> folders(String folder) {
+        return entries(path(folder), "").stream()
+                .filter(Files::isDirectory)
+                .map(entry -> key(entry) + "/")
+                .toList();
+    }
+
+    private NavigableSet<Path> entries(Path directory, String prefix) {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(entry -> key(entry).startsWith(prefix))
+                    .collect(Collectors.toCollection(TreeSet::new));
+        } catch (NoSuchFileException | NotDirectoryException e) {
+            requireRoot(e);
+            return new TreeSet<>();
+        } catch (IOException e) {
+            throw failure("list", directory, e);
+        }
+    }
+
+    @Override
+    public InputStream open(String key) throws IOException {
+        return Files.newInputStream(path(key));
+    }
+
+    @Override
+    public Optional<StoredObject> find(String key) {
+        return object(path(key));
+    }
+
+    private Optional<StoredObject> object(Path file) {
+        try {
+            BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
+            return found.isRegularFile()
+                    ? Optional.of(new StoredObject(
+                            key(file), found.size(), found.lastModifiedTime().toInstant()))
+                    : Optional.empty();
+        } catch (NoSuchFileException e) {
+            requireRoot(e);
+            return Optional.empty();
+        } catch (IOException e) {
+            throw failure("look at", file, e);
+        }
+    }
+
+    @Override
+    public void delete(String key) {
+        Path file = path(key);
+        Path directory = file.resolveSibling("");
+        try {
+            Files.deleteIfExists(file);
+            // Only a directory that is named after a segment goes. A broker may be about to write into any other.
+            if (String.valueOf(directory.getFileName()).matches(ObjectName.ID)
+                    && entries(directory, "").isEmpty()) {
+                Files.deleteIfExists(directory);
+            }
+        } catch (IOException e) {
+            throw failure("delete", file, e);
+        }
+    }
+
+    /** A share that is no longer mounted must not pass for an empty one. */
+    private void requireRoot(IOException cause) {
+        if (!Files.isDirectory(root)) {
+            throw ToolFailure.storage("the directory " + root + " is gone; is it mounted?", cause);
+        }
+    }
+
+    private static ToolFailure failure(String action, Path file, IOException e) {
+        return ToolFailure.storage("can't " + action + " " + file + ": " + FileErrors.reason(e), e);
+    }
+
+    private String key(Path file) {
+        return root.relativize(file).toString().replace(root.getFileSystem().getSeparator(), "/");
+    }
+
+    /** Rejects keys that lead out of the root, because keys may come from a file. */
+    private Path path(String key) {
+        Path file = root.resolve(key).normalize();
+        if (!file.startsWith(root)) {
+            throw ToolFailure.usage("the key " + key + " leads out of " + root);
+        }
+        return file;
+    }
+
+    @Override
+    public String toString() {
+        return root.toString();
+    }
+}

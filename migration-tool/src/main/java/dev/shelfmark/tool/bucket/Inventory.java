@@ -1,0 +1,83 @@
+package dev.shelfmark.tool.bucket;
+
+import dev.shelfmark.tool.cli.failure.FileErrors;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
+
+/**
+ * An S3 inventory: CSV without a header, with bucket, URL-encoded key, size and last modified date, in any order of rows.
+ *
+ * @param file compressed if its name ends with {@code .gz}
+ * @param workDirectory where temporary files go
+ */
+record Inventory(Path file, Path workDirectory) {
+
+    private static final Pattern LINE =
+            Pattern.compile("\"[^\"]*\",\"([^\"]{1,4096})\",\"([0-9]+)\",\"([^\"]+)\"(,.*)?");
+
+    /** Passes on the objects whose keys begin with a prefix, those of a segment one after another. */
+    void list(String prefix, Function<String, Optional<ObjectName>> names, Consumer<StoredObject> objects) {
+        try (SpillFiles bySegment = new SpillFiles(workDirectory, "inventory")) {
+            read(object -> {
+                if (object.key().startsWith(prefix)) {
+                    names.apply(object.key())
+                            .ifPresentOrElse(
+                                    name -> bySegment.add(name.segment().segmentId(), object::write),
+                                    () -> objects.accept(object));
+                }
+            });
+            bySegment.forEachPiece(piece -> {
+                Set<StoredObject> sorted = new TreeSet<>(Comparator.comparing(StoredObject::key));
+                piece.read(id -> in -> sorted.add(StoredObject.read(in)));
+                sorted.forEach(objects);
+            });
+        }
+    }
+
+    private void read(Consumer<StoredObject> objects) {
+        try (InputStream raw = Files.newInputStream(file);
+                InputStream in = file.toString().endsWith(".gz") ? new GZIPInputStream(raw) : raw) {
+            BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
+            long number = 0;
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                objects.accept(parse(line, ++number));
+            }
+        } catch (IOException e) {
+            throw ToolFailure.usage("can't read the inventory " + file + ": " + FileErrors.reason(e), e);
+        }
+    }
+
+    private StoredObject parse(String line, long number) {
+        Matcher fields = LINE.matcher(line);
+        try {
+            if (!fields.matches()) {
+                throw new IllegalArgumentException("other columns");
+            }
+            String key = URLDecoder.decode(fields.group(1), StandardCharsets.UTF_8);
+            return new StoredObject(key, Long.parseLong(fields.group(2)), Instant.parse(fields.group(3)));
+        } catch (IllegalArgumentException | DateTimeParseException e) {
+            throw ToolFailure.usage(
+                    "line " + number + " of " + file + " is not \"BUCKET\",\"KEY\",\"SIZE\",\"LAST MODIFIED\":"
+                            + " give an S3 inventory of the current versions with these fields",
+                    e);
+        }
+    }
+}
