@@ -336,7 +336,9 @@ public final class Bridge implements MetadataService, ClusterWatch.ClusterObserv
 
     private boolean topicReady(TopicIdPartition partition) {
         try {
-            return topic.current().map(manager -> manager.isReady(partition)).orElse(false);
+            return topic.current()
+                    .map(manager -> TopicManager.hasRead(manager, partition))
+                    .orElse(false);
         } catch (RuntimeException | Error e) {
             LOG.debug("Kafka's own metadata manager can't tell whether it is ready", e);
             return false;

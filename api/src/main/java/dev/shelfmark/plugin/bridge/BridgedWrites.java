@@ -220,7 +220,7 @@ final class BridgedWrites {
                 Optional<RemoteLogMetadataManager> manager = topic.current();
                 // A manager that has not read the partition yet would write the report, but then fail because it cannot
                 // read it back.
-                if (manager.isEmpty() || !manager.get().isReady(pending.report.partition())) {
+                if (manager.isEmpty() || !TopicManager.hasRead(manager.get(), pending.report.partition())) {
                     return notNow(permit);
                 }
                 answer = pending.report.to(manager.get());

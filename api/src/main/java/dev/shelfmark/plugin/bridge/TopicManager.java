@@ -19,7 +19,9 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +43,8 @@ final class TopicManager implements AutoCloseable {
     private static final String BOOTSTRAP = "remote.log.metadata.common.client.bootstrap.servers";
     private static final int CONNECT_MS = 1_000;
     private static final long RETRY_MS = 250;
+    private static final boolean HAS_IS_READY = Arrays.stream(RemoteLogMetadataManager.class.getMethods())
+            .anyMatch(method -> method.getName().equals("isReady"));
 
     private final Map<String, Object> settings;
     private final ClassLoader loader;
@@ -75,13 +79,7 @@ final class TopicManager implements AutoCloseable {
             throw new ConfigException(RlmmConfig.BROKER_PREFIX + RlmmConfig.MIGRATION_MODE + "=bridge needs the way to"
                     + " Kafka's metadata topic: set remote.log.metadata.manager.listener.name");
         }
-        if (Arrays.stream(RemoteLogMetadataManager.class.getMethods())
-                .noneMatch(method -> method.getName().equals("isReady"))) {
-            throw new ConfigException(
-                    RlmmConfig.BROKER_PREFIX + RlmmConfig.MIGRATION_MODE + "=bridge needs Kafka 4.0 or"
-                            + " newer: on this broker Kafka's own metadata manager does not say when it has read its topic. Use"
-                            + " 'shelfmark cutover --offline', or upgrade the brokers first");
-        }
+
         try {
             Class.forName(CLASS + "Config", true, loader)
                     .getConstructor(Map.class)
@@ -98,6 +96,19 @@ final class TopicManager implements AutoCloseable {
     /** Returns Kafka's manager, if it is started. */
     Optional<RemoteLogMetadataManager> current() {
         return Optional.ofNullable(current);
+    }
+
+    /** Whether a manager has read a partition's events. That of Kafka 3.9 shows it only by refusing to list them. */
+    static boolean hasRead(RemoteLogMetadataManager manager, TopicIdPartition partition) {
+        if (HAS_IS_READY) {
+            return manager.isReady(partition);
+        }
+        try {
+            manager.listRemoteLogSegments(partition);
+            return true;
+        } catch (ReplicaNotAvailableException | RemoteStorageException notYet) {
+            return false;
+        }
     }
 
     /** Starts a manager in the background, unless there is one or it is being started. */

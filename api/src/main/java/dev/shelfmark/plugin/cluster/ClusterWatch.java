@@ -260,6 +260,15 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     private ClusterSnapshot snapshotOf(@Nullable ClusterRecord cluster, long began) {
+        if (bridge && cluster != null && cluster.registeredAsNew()) {
+            return new ClusterSnapshot(
+                    null,
+                    "cluster " + clusterId + " was registered as new and never imported, so the catalogue lacks"
+                            + " what is in Kafka's metadata topic; run 'shelfmark migrate', or 'shelfmark rollback' if the"
+                            + " cluster is to leave the catalogue",
+                    0,
+                    began);
+        }
         Optional<String> regression = guard.check(store, cluster);
         if (regression.isPresent()) {
             return new ClusterSnapshot(null, regression.get(), 0, began);

@@ -16,6 +16,7 @@ import java.util.TreeSet;
  * <pre>
  * catalogue xtzWWN4bTjitpL3kfd9s5g
  * source-of-truth yes
+ * revision 3
  * address db-1:5432/shelfmark
  * replaced 3qPd4uKxSRSfVqfTVP6KrQ
  * counter 1 470
@@ -43,6 +44,7 @@ final class ProgressFile {
     private static SeenProgress parse(List<String> lines) throws IOException {
         String catalogue = "";
         boolean authoritative = false;
+        long revision = 0;
         String address = "";
         Set<String> replaced = new TreeSet<>();
         NavigableMap<Integer, Long> counters = new TreeMap<>();
@@ -53,6 +55,7 @@ final class ProgressFile {
             switch (key) {
                 case "catalogue" -> catalogue = value;
                 case "source-of-truth" -> authoritative = value.equals("yes");
+                case "revision" -> revision = Long.parseLong(value);
                 case "address" -> address = value;
                 case "replaced" -> replaced.add(value);
                 case "counter" -> counter(value, counters);
@@ -62,7 +65,7 @@ final class ProgressFile {
         if (catalogue.isEmpty()) {
             throw new IOException("it names no catalogue");
         }
-        return new SeenProgress(catalogue, replaced, authoritative, address, counters);
+        return new SeenProgress(catalogue, replaced, authoritative, revision, address, counters);
     }
 
     private static void counter(String value, NavigableMap<Integer, Long> counters) throws IOException {
@@ -79,6 +82,7 @@ final class ProgressFile {
         List<String> lines = new ArrayList<>();
         lines.add("catalogue " + seen.catalogueId());
         lines.add("source-of-truth " + (seen.authoritative() ? "yes" : "no"));
+        lines.add("revision " + seen.revision());
         lines.add("address " + seen.address());
         new TreeSet<>(seen.replaced()).forEach(id -> lines.add("replaced " + id));
         seen.counters().forEach((broker, counter) -> lines.add("counter " + broker + " " + counter));

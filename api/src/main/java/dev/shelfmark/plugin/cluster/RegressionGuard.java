@@ -97,7 +97,10 @@ final class RegressionGuard {
         }
         SourceOfTruth source = cluster.state().sourceOfTruth();
         // RESTORING names no source of truth, so the previous one still holds.
-        return check(store, source == SourceOfTruth.CATALOGUE || (source == SourceOfTruth.NOWHERE && trusted != null));
+        return check(
+                store,
+                cluster,
+                source == SourceOfTruth.CATALOGUE || (source == SourceOfTruth.NOWHERE && trusted != null));
     }
 
     /**
@@ -109,13 +112,16 @@ final class RegressionGuard {
         return before != null && before.authoritative() ? before : null;
     }
 
-    private Optional<String> check(CatalogueStore store, boolean authoritative) {
+    private Optional<String> check(CatalogueStore store, ClusterRecord cluster, boolean authoritative) {
         CatalogueProgress progress = progress(store);
         SeenProgress trusted = trusted();
-        if (trusted != null) {
-            Optional<String> contradiction = trusted.contradicts(progress);
+        SeenProgress last = seen;
+        if (last != null) {
+            Optional<String> contradiction = last.contradicts(progress)
+                    .filter(unused -> last.authoritative())
+                    .or(() -> last.fellBack(progress, cluster));
             if (contradiction.isPresent()) {
-                warnOthers(store, progress, trusted.notice(brokerId, progress, contradiction.get()));
+                warnOthers(store, progress, last.notice(brokerId, progress, contradiction.get()));
                 return contradiction.map(reason -> reason + NEXT_STEP);
             }
         }
@@ -132,7 +138,7 @@ final class RegressionGuard {
                     && trusted.catalogueId().equals(progress.catalogueId())
                     && !trusted.address().equals(store.address());
         }
-        Optional<String> noticed = authoritative ? noticedByOthers(progress) : Optional.empty();
+        Optional<String> noticed = noticedByOthers(progress);
         if (noticed.isPresent()) {
             return noticed.map(reason -> reason + NEXT_STEP);
         }
@@ -143,8 +149,8 @@ final class RegressionGuard {
         }
         SeenProgress before = seen;
         SeenProgress now = before == null
-                ? SeenProgress.of(progress, authoritative, store.address())
-                : before.then(progress, authoritative, store.address());
+                ? SeenProgress.of(progress, authoritative, cluster.revision(), store.address())
+                : before.then(progress, authoritative, cluster.revision(), store.address());
         try {
             versions.of(now.authoritative() ? now.catalogueId() : "");
         } catch (IOException | RuntimeException e) {

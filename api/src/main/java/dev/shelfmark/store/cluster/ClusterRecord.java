@@ -27,4 +27,9 @@ public record ClusterRecord(
             throw new IllegalArgumentException("revision " + revision + " is below 1");
         }
     }
+
+    /** Whether the cluster was registered as ready, without an import, and its record has not changed since. */
+    public boolean registeredAsNew() {
+        return state == ClusterState.READY && revision == 1;
+    }
 }

@@ -47,8 +47,9 @@ class BackgroundWorkTest {
     private final TopicIdPartition partition = new TopicIdPartition(Uuid.randomUuid(), new TopicPartition("orders", 0));
 
     private void start(String... more) {
+        server.database.putCluster(new ClusterRecord(cluster, ClusterState.IMPORTING, 1, Instant.EPOCH, "test", ""));
         assertThat(server.database.putCluster(
-                        new ClusterRecord(cluster, ClusterState.READY, 1, Instant.EPOCH, "test", "")))
+                        new ClusterRecord(cluster, ClusterState.READY, 2, Instant.EPOCH, "test", "")))
                 .isTrue();
         Map<String, Object> settings = new HashMap<>(Map.of(
                 "store",

@@ -20,9 +20,11 @@ import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,7 +54,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One broker in bridge mode while its cluster's record moves: what it answers, what it writes where, and what it acknowledges. */
@@ -109,6 +113,9 @@ final class BridgeTest {
     }
 
     private void move(ClusterState state) {
+        if (revision == 0 && state == ClusterState.READY) {
+            move(ClusterState.IMPORTING);
+        }
         assertThat(server.database.putCluster(new ClusterRecord(cluster, state, ++revision, Instant.EPOCH, "test", "")))
                 .isTrue();
     }
@@ -464,6 +471,47 @@ final class BridgeTest {
         assertThatThrownBy(this::listed)
                 .isInstanceOf(ReplicaNotAvailableException.class)
                 .hasMessageContaining("restored");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BRIDGED,READY", "READY,IMPORTING", "IMPORTING,IMPORTING"})
+    void aRevisionThatFallsClosesTheBrokerUntilItIsAccepted(
+            ClusterState seen, ClusterState backup, @TempDir Path disk) {
+        move(backup);
+        Optional<ClusterRecord> old = server.database.clusters().stream().findFirst();
+        try (CatalogueRemoteLogMetadataManager earlier = new CatalogueRemoteLogMetadataManager()) {
+            earlier.configure(settings("log.dir", disk.toString()));
+            moveAndAwait(seen);
+        }
+        server.restored = old;
+
+        broker.configure(settings("log.dir", disk.toString()));
+        broker.onPartitionLeadershipChanges(Set.of(partition), Set.of());
+        soon(() -> assertThatThrownBy(this::listed).hasMessageContaining("has seen revision " + revision));
+
+        // Later changes of the record raise its revision again, which mends nothing.
+        server.restored = Optional.empty();
+        soon(() -> assertThatThrownBy(this::listed).hasMessageContaining("broker 1 reports: the database went back"));
+
+        server.restored = old;
+        InMemoryAdministration owner = new InMemoryAdministration(server.database);
+        String refused = owner.progress(cluster).orElseThrow().catalogueId();
+        owner.accept(cluster, Optional.of(refused), "accepted", Set.of(refused));
+        soon(() -> assertThat(broker.isReady(partition)).isTrue());
+        broker.close();
+    }
+
+    @Test
+    void aReadyClusterThatNobodyImportedIsNotAnswered() {
+        server.database.putCluster(
+                new ClusterRecord(cluster, ClusterState.READY, ++revision, Instant.EPOCH, "init", ""));
+        broker.configure(settings());
+        broker.onPartitionLeadershipChanges(Set.of(partition), Set.of());
+
+        soon(() -> assertThatThrownBy(this::listed).hasMessageContaining("never imported"));
+
+        moveAndAwait(ClusterState.IMPORTING);
+        soon(() -> assertThat(broker.isReady(partition)).isTrue());
     }
 
     @Test

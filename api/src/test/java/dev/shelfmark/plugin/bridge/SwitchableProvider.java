@@ -42,6 +42,9 @@ public final class SwitchableProvider implements StoreProvider {
     public static final class Server {
         public final Database database = new Database(Clock.systemUTC());
         volatile boolean down;
+        /** Answered in the place of the cluster's record, as by a database that was restored from a backup. */
+        volatile Optional<ClusterRecord> restored = Optional.empty();
+
         volatile CountDownLatch sleep = new CountDownLatch(0);
         volatile boolean asleep;
         volatile Runnable beforeLook = () -> {};
@@ -108,7 +111,7 @@ public final class SwitchableProvider implements StoreProvider {
         public Optional<ClusterRecord> cluster(String clusterId) {
             server.beforeLook.run();
             ensureUp();
-            return store.cluster(clusterId);
+            return server.restored.or(() -> store.cluster(clusterId));
         }
 
         @Override

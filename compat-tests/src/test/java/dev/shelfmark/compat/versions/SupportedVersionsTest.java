@@ -64,26 +64,6 @@ class SupportedVersionsTest {
         }
     }
 
-    /** Bridge mode needs Kafka's own manager to say when it has read its topic; older ones can't, and what to do is in the message. */
-    @Test
-    void refuses_bridge_mode_on_kafka_3_9() throws Exception {
-        try (URLClassLoader older = loader("3.9");
-                URLClassLoader younger = loader("4.0")) {
-            assertThat(run(older, BridgeModeStart.class))
-                    .singleElement()
-                    .asString()
-                    .startsWith(
-                            "org.apache.kafka.common.config.ConfigException: rlmm.config.migration.mode=bridge needs Kafka 4.0")
-                    .contains("'shelfmark cutover --offline'");
-            // There it is Kafka's own manager that is missing: a class path of API jars has none.
-            assertThat(run(younger, BridgeModeStart.class))
-                    .singleElement()
-                    .asString()
-                    .contains("TopicBasedRemoteLogMetadataManager")
-                    .doesNotContain("needs Kafka 4.0");
-        }
-    }
-
     @Test
     void needs_the_broker_metrics_interface_only_in_the_class_that_offers_it() throws Exception {
         try (URLClassLoader first = loader("4.0");
