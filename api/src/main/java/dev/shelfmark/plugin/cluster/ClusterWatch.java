@@ -15,13 +15,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +35,7 @@ public final class ClusterWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
     private static final Duration WHILE_CLOSED = Duration.ofSeconds(1);
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Duration LEAVING = Duration.ofSeconds(1);
     private static final Duration BEAT_OF_A_BROKER_ON_ITS_CATALOGUE = Duration.ofSeconds(60);
 
     private final CatalogueStore store;
@@ -60,6 +61,7 @@ public final class ClusterWatch implements AutoCloseable {
     private boolean beatFailed;
     private boolean outageTold;
     private boolean failureTold;
+    private volatile boolean closing;
     private volatile @Nullable String failure;
     private volatile ClusterSnapshot snapshot =
             new ClusterSnapshot(null, "the store has not been reached yet", 0, System.nanoTime());
@@ -168,14 +170,10 @@ public final class ClusterWatch implements AutoCloseable {
         Duration next = known || poll.compareTo(WHILE_CLOSED) < 0 ? poll : WHILE_CLOSED;
         // Jitter, so that brokers that were started together do not poll together.
         long nanos = (long) (next.toNanos() * ThreadLocalRandom.current().nextDouble(0.8, 1.0));
-        while (!thread.isShutdown()) {
-            try {
-                Future<?> unused = thread.schedule(this::pollAgain, nanos, TimeUnit.NANOSECONDS);
-                return;
-            } catch (RuntimeException | Error e) {
-                // For example an OutOfMemoryError. Nobody else would start the next poll.
-                LockSupport.parkNanos(RETRY_NANOS);
-            }
+        try {
+            Future<?> unused = thread.schedule(this::pollAgain, nanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException closed) {
+            // The plugin is closed.
         }
     }
 
@@ -217,6 +215,9 @@ public final class ClusterWatch implements AutoCloseable {
 
     private ClusterSnapshot poll() {
         ClusterObserver observer = Objects.requireNonNull(this.observer, "the watch is not started");
+        if (closing) {
+            throw new StoreException.Unavailable("the plugin is closed", null);
+        }
         long began = System.nanoTime();
         try {
             if (!verified) {
@@ -321,6 +322,7 @@ public final class ClusterWatch implements AutoCloseable {
 
     /** Keeps the last known state. The gate and the bridge limit how long they trust it. */
     private void unreachable(ClusterObserver observer, String reason) {
+        process.storeFailed();
         ClusterSnapshot before = snapshot;
         if (before.state() == null) {
             unknown(observer, reason, before.seenAtNanos());
@@ -331,6 +333,9 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     private void beat(ClusterObserver observer) {
+        if (process.asking()) {
+            return;
+        }
         Acknowledgement acknowledgement = observer.acknowledgement();
         if (!bridge && (acknowledgement.revision() == 0 || acknowledgement.revision() != snapshot.revision())) {
             // Nobody waits for this broker, so it reports a revision only after it has acted on it for one poll.
@@ -373,11 +378,19 @@ public final class ClusterWatch implements AutoCloseable {
         lastBeatNanos = System.nanoTime();
     }
 
+    /** Counts the last commits and gives this broker's place back. A silent store must not hold up the shutdown. */
     private void leave() {
+        closing = true;
         try {
-            process.leave(store);
-        } catch (StoreException e) {
+            thread.submit(() -> {
+                        count(snapshot);
+                        process.leave(store);
+                    })
+                    .get(LEAVING.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
             LOG.debug("Cluster {}: the next process of this broker has to wait for a moment", clusterId, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -388,11 +401,11 @@ public final class ClusterWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
-        guard.close();
-        if (failure == null) {
+        if (failure == null && process.mayWrite()) {
             leave();
         }
+        thread.shutdownNow();
+        guard.close();
         CompletableFuture<ClusterSnapshot> unanswered;
         synchronized (lock) {
             unanswered = asked;

@@ -202,12 +202,12 @@ final class RegressionGuard {
         List<Integer> missing = process.missing(store, progress);
         moved = !missing.isEmpty();
         return moved
-                ? Optional.of("this broker was given another database, " + store.address() + " in the place of "
-                        + before.address() + ", and the brokers " + missing
-                        + " do not answer there. If they use the old one,"
-                        + " one of the two is a copy: give all brokers the same, and this one opens with the last. If they"
-                        + " are gone for good, run 'shelfmark state set CLUSTER restoring', 'shelfmark state accept-restored"
-                        + " CLUSTER' and 'shelfmark state set CLUSTER ready'")
+                ? Optional.of(
+                        "this broker was given another database, " + store.address() + " in the place of "
+                                + before.address() + ", and the brokers " + missing
+                                + " do not answer there. If they use the old one,"
+                                + " one of the two is a copy: give all brokers the same, and this one opens with the last. If they"
+                                + " are gone for good, run 'shelfmark state forget-broker'. See docs/lifecycle.md#move-the-catalogue")
                 : Optional.empty();
     }
 

@@ -18,7 +18,8 @@ import java.util.Set;
  */
 final class SoleProcess {
 
-    private static final long ASK_AGAIN_NANOS = Duration.ofMinutes(1).toNanos();
+    /** One answer proves little: a question is also gone after a failover to a standby that lagged. */
+    private static final int ANSWERS_THAT_PROVE_A_TWIN = 2;
 
     private final String clusterId;
     private final int brokerId;
@@ -27,7 +28,8 @@ final class SoleProcess {
     private final Set<Integer> asked = new HashSet<>();
     private long askedAtNanos;
     private boolean asking;
-    private boolean refused;
+    private int answers;
+    private String rival = "";
     private volatile boolean alone;
 
     /**
@@ -46,43 +48,69 @@ final class SoleProcess {
         return alone;
     }
 
+    /** Whether this process waits for another's answer, and so must not speak for the broker yet. */
+    boolean asking() {
+        return asking;
+    }
+
     /**
-     * Takes this broker's place, or answers whoever wants it.
+     * Takes this broker's place, or answers whoever wants it. A process that has found a living twin stays out for
+     * good, or a copy for tests would take over as soon as the original restarts.
      *
      * @return why another process keeps the place, or empty
      */
     Optional<String> check(CatalogueStore store, CatalogueProgress progress) {
-        Presence found = presence(progress, brokerId);
-        boolean free = found.process().isEmpty() || found.process().equals(process);
-        boolean unanswered = asking && found.askedBy().equals(process);
-        long waited = System.nanoTime() - askedAtNanos;
-        if (free || (unanswered && waited > patienceNanos)) {
-            Presence own = new Presence(process, "");
-            if (!found.equals(own)) {
-                store.putPresence(clusterId, brokerId, own);
+        if (answers < ANSWERS_THAT_PROVE_A_TWIN) {
+            Presence found = presence(progress, brokerId);
+            boolean unanswered = asking && !found.askedBy().isEmpty();
+            if (!found.running()
+                    || found.process().equals(process)
+                    || (unanswered && System.nanoTime() - askedAtNanos > patienceNanos)) {
+                take(store, found);
+            } else if (!unanswered) {
+                ask(store, found);
             }
-            asking = false;
-            refused = false;
-            alone = true;
-            return Optional.empty();
         }
-        refused |= alone || (asking && !unanswered);
+        return answers < ANSWERS_THAT_PROVE_A_TWIN
+                ? Optional.empty()
+                : Optional.of(
+                        "another process works as broker " + brokerId + " of cluster " + clusterId + ": "
+                                + rival + "; this one is " + process
+                                + ". If one of them belongs to another cluster with the same id, such as a copy for tests, give"
+                                + " that cluster a catalogue of its own. Otherwise stop the other process, and restart this one");
+    }
+
+    private void take(CatalogueStore store, Presence found) {
+        Presence own = new Presence(process, "");
+        if (!found.equals(own)) {
+            store.putPresence(clusterId, brokerId, own);
+        }
+        asking = false;
+        answers = 0;
+        alone = true;
+    }
+
+    private void ask(CatalogueStore store, Presence found) {
         alone = false;
-        if (!asking || (!unanswered && waited > ASK_AGAIN_NANOS)) {
-            store.putPresence(clusterId, brokerId, new Presence(found.process(), process));
-            askedAtNanos = System.nanoTime();
-            asking = true;
+        if (asking) {
+            answers++;
         }
-        return refused
-                ? Optional.of("another process works as broker " + brokerId + " of cluster " + clusterId + ": "
-                        + found.process() + "; this one is " + process
-                        + ". If that is an old process of this broker, stop it. If it belongs to another cluster with the same"
-                        + " id, such as a copy for tests, give that cluster a catalogue of its own")
-                : Optional.empty();
+        // If the write fails, the missing question must not count as an answer.
+        asking = false;
+        rival = found.process();
+        store.putPresence(clusterId, brokerId, new Presence(rival, process));
+        askedAtNanos = System.nanoTime();
+        asking = true;
+    }
+
+    /** Begins the wait for an answer again, because the other process may not have reached the store either. */
+    void storeFailed() {
+        askedAtNanos = System.nanoTime();
     }
 
     /**
-     * Asks the other brokers whether they use this database.
+     * Asks the other brokers whether they use this database. Also those that it lists as stopped: they may have started
+     * on the original since it was copied.
      *
      * @return those that have not answered
      */
@@ -90,15 +118,15 @@ final class SoleProcess {
         List<Integer> missing = new ArrayList<>();
         for (BrokerProgress broker : progress.brokers()) {
             Presence other = broker.presence();
-            if (broker.brokerId() == brokerId || other.process().isEmpty()) {
+            int id = broker.brokerId();
+            if (id == brokerId || other.process().isEmpty()) {
                 continue;
             }
-            boolean first = asked.add(broker.brokerId());
-            if (first) {
-                store.putPresence(clusterId, broker.brokerId(), new Presence(other.process(), process));
+            if (!asked.contains(id) && other.askedBy().isEmpty()) {
+                store.putPresence(clusterId, id, new Presence(other.process(), process));
             }
-            if (first || !other.askedBy().isEmpty()) {
-                missing.add(broker.brokerId());
+            if (asked.add(id) || !other.askedBy().isEmpty()) {
+                missing.add(id);
             }
         }
         return missing;
@@ -116,7 +144,7 @@ final class SoleProcess {
     void leave(CatalogueStore store) {
         if (alone) {
             alone = false;
-            store.putPresence(clusterId, brokerId, Presence.NONE);
+            store.putPresence(clusterId, brokerId, Presence.STOPPED);
         }
     }
 }

@@ -30,13 +30,21 @@ public record BrokerProgress(int brokerId, long counter, Regression regression, 
      * The process that works as a broker. Whoever wants to know whether it lives writes a question, which the process
      * removes when it next reads it. No clock is needed.
      *
-     * @param process names the process; empty if it has stopped
+     * @param process names the process
      * @param askedBy the process that asks; empty if there is no question
      */
     public record Presence(String process, String askedBy) {
 
-        /** No process works as the broker. */
+        /** The broker has never used the catalogue, or was removed for good. */
         public static final Presence NONE = new Presence("", "");
+
+        /** The broker's last process has shut down. */
+        public static final Presence STOPPED = new Presence("stopped", "");
+
+        /** Whether it names a process that has not shut down. It may have been killed. */
+        public boolean running() {
+            return !process.isEmpty() && !process.equals(STOPPED.process());
+        }
     }
 
     /**

@@ -23,6 +23,7 @@ public final class Broker {
     private static final Duration FORMAT_LIMIT = Duration.ofMinutes(1);
     private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
     private static final Duration STOP_LIMIT = Duration.ofSeconds(45);
+    private static final String STARTED = "Kafka Server started";
     private static final int TAIL = 60;
 
     private final int id;
@@ -30,6 +31,7 @@ public final class Broker {
     private final NodeRuntime runtime;
     private final Map<String, String> properties;
     private @Nullable ChildProcess process;
+    private int earlierStarts;
 
     Broker(int id, Path directory, NodeRuntime runtime, Map<String, String> properties) {
         this.id = id;
@@ -98,6 +100,7 @@ public final class Broker {
             throw new IllegalStateException(this + " runs already");
         }
         writeProperties();
+        earlierStarts = Files.exists(log()) ? logLines(STARTED).size() : 0;
         process = ChildProcess.start(toString(), runtime.broker(propertiesFile()), log(), runtime.tiedToParent());
     }
 
@@ -150,6 +153,11 @@ public final class Broker {
         if (!alive()) {
             throw new IllegalStateException(this + " has ended:\n" + logTail());
         }
+    }
+
+    /** Whether the current process has finished starting. The log also has the lines of earlier ones. */
+    boolean started() {
+        return logLines(STARTED).size() > earlierStarts;
     }
 
     String logTail() {

@@ -289,8 +289,7 @@ public final class TestCluster implements AutoCloseable {
                 .pollInterval(Duration.ofMillis(100))
                 .until(() -> {
                     broker.requireAlive();
-                    return servingBrokers().contains(broker.id())
-                            && broker.logLines("Kafka Server started").size() >= 1;
+                    return servingBrokers().contains(broker.id()) && broker.started();
                 });
     }
 

@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
@@ -226,21 +225,23 @@ public abstract class GateContract extends PluginContract {
     }
 
     @Test
-    @DisplayName(
-            "A second process with a broker's id is refused while the first one lives, and follows when it has ended")
+    @DisplayName("A second process with a broker's id is refused, also while the first one restarts")
     void secondProcess() throws Exception {
         String cluster = newCluster();
         CatalogueRemoteLogMetadataManager first = broker(cluster);
         Uploads.copy(first, Uploads.started(Uploads.newPartition(), 0, 9));
-        // The second one waits for two polls of its own, so the first has ten.
+        // The second one waits for two polls of its own, which leaves the first one time on a busy machine.
         CatalogueRemoteLogMetadataManager second =
-                start(harness()::open, cluster, Map.of("cluster.state.poll.ms", "1000"));
-        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(second, "another process works as broker 1"));
+                start(harness()::open, cluster, Map.of("cluster.state.poll.ms", "2000"));
+        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(second, "and restart this one"));
         Uploads.copy(first, Uploads.started(Uploads.newPartition(), 0, 9));
 
         first.close();
-        PluginBroker.awaitReady(second);
-        Uploads.copy(second, Uploads.started(Uploads.newPartition(), 0, 9));
+        Awaitility.await()
+                .during(Duration.ofMillis(1500))
+                .atMost(SOON)
+                .untilAsserted(() -> assertClosed(second, "another process works as broker 1"));
+        Uploads.copy(broker(cluster), Uploads.started(Uploads.newPartition(), 0, 9));
     }
 
     @Test
@@ -250,10 +251,12 @@ public abstract class GateContract extends PluginContract {
         CatalogueStore store = open();
         store.begin(cluster, newClusterId());
         store.putPresence(cluster, 1, new Presence("1@killed", ""));
-        CatalogueRemoteLogMetadataManager next = broker(cluster, 1, Map.of("cluster.state.poll.ms", "2000"));
-        CompletableFuture<Void> early = next.addRemoteLogSegmentMetadata(Uploads.started(Uploads.newPartition(), 0, 9));
-        assertThat(early).isNotDone();
-        assertThat(early).succeedsWithin(SOON);
+        CatalogueRemoteLogMetadataManager patient =
+                broker(cluster, 1, Map.of("cluster.state.poll.ms", "60000", "write.timeout.ms", "500"));
+        assertThat(patient.addRemoteLogSegmentMetadata(Uploads.started(Uploads.newPartition(), 0, 9)))
+                .failsWithin(SOON);
+        patient.close();
+        Uploads.copy(broker(cluster), Uploads.started(Uploads.newPartition(), 0, 9));
     }
 
     @Test
@@ -266,9 +269,13 @@ public abstract class GateContract extends PluginContract {
         Files.writeString(file, Files.readString(file).replaceFirst("(?m)^address .*$", "address the-original"));
         CatalogueStore store = open();
         store.putPresence(cluster, 2, new Presence("2@the-original", ""));
+        store.putPresence(cluster, 3, Presence.STOPPED);
 
         CatalogueRemoteLogMetadataManager moved = start(harness()::open, cluster, settings);
-        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(moved, "the brokers [2] do not answer there"));
+        Awaitility.await()
+                .atMost(SOON)
+                .untilAsserted(() -> assertClosed(moved, "the brokers [2, 3] do not answer there"));
+        broker(cluster, 3, Map.of());
         broker(cluster, 2, Map.of());
         PluginBroker.awaitReady(moved);
     }

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Two real brokers whose way to the database is cut or goes silent, and whose time zone PostgreSQL does not know. What must go on while the database
+ * Two real brokers whose way to the database is cut or goes silent. What must go on while the database
  * is silent is shown by its going on before the silence ends, not by a clock.
  */
 @Tag("long")
@@ -137,6 +136,14 @@ class DisturbedDatabaseTest {
                         .as("records that memory can't vouch for")
                         .isZero();
             }
+            Awaitility.await("reads to fail")
+                    .atMost(LIMIT)
+                    .until(() -> !cluster.broker(2)
+                            .logLines("The catalogue can't answer now")
+                            .isEmpty());
+            assertThat(cluster.broker(2).logLines("remoteLogSegmentMetadata("))
+                    .as("stack traces of failed reads, which consumers repeat at once")
+                    .isEmpty();
         } finally {
             way.heal();
         }
@@ -171,12 +178,43 @@ class DisturbedDatabaseTest {
         }
     }
 
+    /** Kafka removes a local segment once its upload counts. A failover would then lose the only record of it. */
     @Test
-    void theBrokersTimeZoneIsOneThatPostgresRefuses() {
-        TopicPartition partition = tiered("zone", 1).partition(0);
-        assertThat(cluster.brokers())
-                .allSatisfy(broker -> assertThat(broker.logLines("invalid value for parameter"))
-                        .isEmpty());
-        assertThat(partition.topic()).isEqualTo("zone");
+    void noLocalSegmentIsRemovedWhileNoStandbyHasItsUpload() {
+        TieredTopic topic = tiered("unreplicated", 1);
+        long localStart = topic.offsets(0).localStart();
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            standby("ghost");
+            try {
+                ledger.write(200);
+                for (int round = 0; round < 10; round++) {
+                    String end = round % 2 == 0 ? "pg_cancel_backend" : "pg_terminate_backend";
+                    Awaitility.await("a commit to wait for the standby")
+                            .atMost(LIMIT)
+                            .until(() -> !catalogue
+                                    .server()
+                                    .query(
+                                            "postgres",
+                                            "select " + end
+                                                    + "(pid) from pg_stat_activity where wait_event = 'SyncRep'")
+                                    .isEmpty());
+                }
+                assertThat(topic.offsets(0).localStart()).isEqualTo(localStart);
+            } finally {
+                standby("");
+            }
+            assertThat(topic.awaitTiered(0).localStart()).isGreaterThan(localStart);
+        }
+    }
+
+    private void standby(String name) {
+        catalogue.server().execute("postgres", "alter system set synchronous_standby_names = '" + name + "'");
+        catalogue.server().execute("postgres", "select pg_reload_conf()");
+        Awaitility.await()
+                .atMost(LIMIT)
+                .until(() -> catalogue
+                        .server()
+                        .query("postgres", "show synchronous_standby_names")
+                        .equals(List.of(name)));
     }
 }

@@ -296,5 +296,5 @@ comment on column broker_progress.counter is 'Raised by the broker after it comm
 comment on column broker_progress.regressed_id is 'The catalogue''s id when the broker found that it went back; empty for never.';
 comment on column broker_progress.seen_ids is 'The ids of the catalogues that the broker had worked with by then, a space between them.';
 comment on column broker_progress.reason is 'What the broker found, for people.';
-comment on column broker_progress.process is 'The process that works as the broker; empty once it has stopped.';
+comment on column broker_progress.process is 'The process that works as the broker, or stopped; empty if the broker was removed.';
 comment on column broker_progress.asked_by is 'Who asks whether that process lives; the process removes it.';
