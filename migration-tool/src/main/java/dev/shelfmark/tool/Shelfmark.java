@@ -3,10 +3,10 @@ package dev.shelfmark.tool;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.tool.audit.AuditCommands;
 import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.console.EscapingWriter;
 import dev.shelfmark.tool.cli.console.FailureHandler;
 import dev.shelfmark.tool.cli.console.StopSignal;
 import dev.shelfmark.tool.cli.failure.ExitCode;
-import dev.shelfmark.tool.cli.failure.OutputNotWritten;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.KafkaBrokers;
 import dev.shelfmark.tool.mend.rebuild.RebuildCommand;
@@ -21,8 +21,11 @@ import dev.shelfmark.tool.setup.InitCommand;
 import dev.shelfmark.tool.setup.StateCommand;
 import dev.shelfmark.tool.setup.StateSetCommand;
 import dev.shelfmark.tool.setup.UpgradeSchemaCommand;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Arrays;
 import java.util.List;
@@ -65,7 +68,7 @@ public final class Shelfmark {
         PrintWriter err = new PrintWriter(System.err, true, Charset.defaultCharset());
         ToolContext context = new ToolContext(
                 providers,
-                connection -> new KafkaBrokers(connection, err::println),
+                connection -> new KafkaBrokers(connection, new EscapingWriter(err)::println),
                 Clock.systemUTC(),
                 System.getenv(),
                 System.getProperty("user.name", "unknown"),
@@ -73,7 +76,9 @@ public final class Shelfmark {
                 stop);
         int exit;
         try {
-            exit = commandLine(context, out, err).execute(args);
+            exit = commandLine(context, out, err)
+                    .setExecutionExceptionHandler(new FailureHandler(outputIsPipe()))
+                    .execute(args);
         } catch (OutOfMemoryError e) {
             // Even reporting the failure the usual way ran out of memory. The message is a constant, so it needs no
             // allocation.
@@ -86,6 +91,16 @@ public final class Shelfmark {
         out.flush();
         stop.ended();
         System.exit(exit);
+    }
+
+    private static boolean outputIsPipe() {
+        try {
+            int mode = (Integer) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode");
+            // S_ISFIFO. The message of a failed write would say it too, but in the user's language.
+            return (mode & 0xF000) == 0x1000;
+        } catch (IOException | UnsupportedOperationException notUnix) {
+            return false;
+        }
     }
 
     /** The command with all its subcommands, for running it in this process. */
@@ -111,8 +126,8 @@ public final class Shelfmark {
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpAutoWidth(true)
                 .setExecutionStrategy(parsed -> execute(parsed, out))
-                .setParameterExceptionHandler(new FailureHandler())
-                .setExecutionExceptionHandler(new FailureHandler());
+                .setParameterExceptionHandler(new FailureHandler(false))
+                .setExecutionExceptionHandler(new FailureHandler(false));
     }
 
     private static int execute(ParseResult parsed, PrintWriter out) {
@@ -127,7 +142,7 @@ public final class Shelfmark {
         }
         // PrintWriter swallows write errors, such as a full disk.
         if (out.checkError()) {
-            throw failed(parsed, ToolFailure.usage(OutputNotWritten.MESSAGE));
+            throw failed(parsed, ToolFailure.outputLost());
         }
         return exit;
     }

@@ -17,18 +17,10 @@ import org.apache.kafka.common.config.ConfigDef;
  * The plugin's settings, read from a broker's {@code server.properties} or from a file with these settings only. If any
  * key has the prefix that brokers use for the plugin's settings, all other keys are ignored.
  */
-public final class ConfigFile {
+public record ConfigFile(Path path, Map<String, Object> settings) {
 
     private static final String PREFIX_KEY = "remote.log.metadata.manager.impl.prefix";
     private static final String DEFAULT_PREFIX = "rlmm.config.";
-
-    private final Path path;
-    private final Map<String, Object> settings;
-
-    private ConfigFile(Path path, Map<String, Object> settings) {
-        this.path = path;
-        this.settings = settings;
-    }
 
     /** Reads a file and resolves placeholders such as {@code ${file:/secrets:password}} as a broker does. */
     public static ConfigFile read(Path path) {
@@ -67,12 +59,9 @@ public final class ConfigFile {
         return properties;
     }
 
-    Path path() {
-        return path;
-    }
-
-    /** The settings by key, without the broker's prefix. */
-    Map<String, Object> settings() {
-        return settings;
+    /** The path only, because the settings may contain secrets. */
+    @Override
+    public String toString() {
+        return path.toString();
     }
 }

@@ -39,12 +39,12 @@ public final class Target {
         this.retention = retention;
     }
 
-    /** Finds the store's provider and validates all settings with its prefix. */
-    public static Target of(ConfigFile file, Credentials credentials, List<StoreProvider> providers) {
+    /** Finds the store's provider and validates all settings with its prefix. A user or password overrides the file's. */
+    static Target of(ConfigFile file, Optional<String> user, Optional<String> password, List<StoreProvider> providers) {
         StoreProvider provider = provider(file, providers);
         Map<String, Object> settings = ownSettings(file, provider);
-        override(settings, provider, "user", credentials.user());
-        override(settings, provider, "password", credentials.password());
+        override(settings, provider, "user", user);
+        override(settings, provider, "password", password);
         try {
             Placeholders.refuseUnresolved(settings, "");
             Map<String, Object> parsed = provider.configDef().parse(settings);

@@ -1,12 +1,19 @@
 package dev.shelfmark.tool.cli;
 
+import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that name a store. */
+/** The options that name a store. None takes the password itself, because other users can read command lines. */
 public final class TargetOptions {
+
+    private static final String PASSWORD_VARIABLE = "SHELFMARK_PASSWORD";
 
     @Option(
             names = "--config",
@@ -25,7 +32,7 @@ public final class TargetOptions {
             names = "--password-file",
             paramLabel = "FILE",
             description = "Read the store's password from the first line of FILE. The environment variable "
-                    + Credentials.PASSWORD_VARIABLE + " works too. Both override the configuration file.")
+                    + PASSWORD_VARIABLE + " works too. Both override the configuration file.")
     private @Nullable Path passwordFile;
 
     /** Returns the store that the options name, without connecting. */
@@ -35,7 +42,26 @@ public final class TargetOptions {
             throw ToolFailure.usage("--config FILE is missing: it names the store's settings, such as a broker's "
                     + "server.properties");
         }
-        Credentials credentials = Credentials.of(user, passwordFile, context.environment());
-        return Target.of(ConfigFile.read(config), credentials, context.providers());
+        // Shells often pass an unset variable as an empty one.
+        Optional<String> password = passwordFile == null
+                ? Optional.ofNullable(context.environment().get(PASSWORD_VARIABLE))
+                        .filter(text -> !text.isEmpty())
+                : Optional.of(firstLine(passwordFile));
+        return Target.of(ConfigFile.read(config), Optional.ofNullable(user), password, context.providers());
+    }
+
+    private static String firstLine(Path file) {
+        try {
+            String password = Files.readString(file, StandardCharsets.UTF_8)
+                    .lines()
+                    .findFirst()
+                    .orElse("");
+            if (password.isBlank()) {
+                throw ToolFailure.usage("there is no password in " + file + ": its first line is empty");
+            }
+            return password;
+        } catch (IOException e) {
+            throw ToolFailure.usage("the password file " + file + " can't be read: " + FileErrors.reason(e), e);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.cli;
 
+import dev.shelfmark.tool.cli.console.EscapingWriter;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -30,16 +31,16 @@ public abstract class ToolCommand implements Callable<Integer> {
     }
 
     protected final PrintWriter out() {
-        return spec.commandLine().getOut();
+        return new EscapingWriter(spec.commandLine().getOut());
     }
 
     protected final PrintWriter err() {
-        return spec.commandLine().getErr();
+        return new EscapingWriter(spec.commandLine().getErr());
     }
 
     protected final ProgressDisplay progress() {
         if (progress == null) {
-            progress = new ProgressDisplay(err(), context.terminal(), System::nanoTime);
+            progress = new ProgressDisplay(spec.commandLine().getErr(), context.terminal(), System::nanoTime);
         }
         return progress;
     }

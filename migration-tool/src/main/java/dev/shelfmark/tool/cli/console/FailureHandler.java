@@ -16,6 +16,16 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Reports a failure as one line on the error stream, and returns its exit code. */
 public final class FailureHandler implements IParameterExceptionHandler, IExecutionExceptionHandler {
 
+    /** What a shell reports for a process that SIGPIPE has ended. */
+    private static final int BROKEN_PIPE = 141;
+
+    private final boolean piped;
+
+    /** @param piped whether the standard output is a pipe, whose reader may end early, as {@code head} does */
+    public FailureHandler(boolean piped) {
+        this.piped = piped;
+    }
+
     @Override
     public int handleParseException(ParameterException failure, String[] args) {
         CommandLine commandLine = failure.getCommandLine();
@@ -55,6 +65,9 @@ public final class FailureHandler implements IParameterExceptionHandler, IExecut
 
     @Override
     public int handleExecutionException(Exception failure, CommandLine commandLine, ParseResult result) {
+        if (piped && failure instanceof ToolFailure known && known.isOutputLost()) {
+            return BROKEN_PIPE;
+        }
         ExitCode exitCode = ExitCode.of(failure);
         if (exitCode == ExitCode.INTERNAL && !(failure instanceof ToolFailure)) {
             String what = "internal error: " + failure;
@@ -64,7 +77,7 @@ public final class FailureHandler implements IParameterExceptionHandler, IExecut
     }
 
     private static int tell(CommandLine commandLine, Exception failure, ExitCode exitCode, String message) {
-        PrintWriter err = commandLine.getErr();
+        PrintWriter err = new EscapingWriter(commandLine.getErr());
         err.println("shelfmark: error: " + message.strip().replaceAll("\\s*\\R\\s*", " "));
         boolean debug = Boolean.TRUE.equals(
                 commandLine.getCommandSpec().root().findOption("--debug").getValue());

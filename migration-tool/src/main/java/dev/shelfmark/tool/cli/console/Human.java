@@ -68,6 +68,6 @@ public final class Human {
 
     /** The exact value on one line: line breaks, such as those in a note, become spaces. */
     static String plain(@Nullable Object value) {
-        return value == null ? "" : value.toString().replaceAll("\\R", " ");
+        return value == null ? "" : EscapingWriter.oneLine(value.toString().replaceAll("\\R", " "));
     }
 }

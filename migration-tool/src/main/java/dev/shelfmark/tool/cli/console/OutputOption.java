@@ -18,9 +18,7 @@ public final class OutputOption {
                             + " exact values.")
     private OutputFormat output = OutputFormat.TABLE;
 
-    @Option(
-            names = "--wide",
-            description = "Show every column, with texts in full. Without it a table fits 120 characters.")
+    @Option(names = "--wide", description = "Show every column, with one line for each row.")
     private boolean wide;
 
     @Option(
@@ -48,7 +46,7 @@ public final class OutputOption {
     }
 
     public void print(Table table, PrintWriter out) {
-        output.print(table, view(), out);
+        rows(out, table.columns()).printAll(table.rows());
     }
 
     /** Opens a writer that prints a table row by row. */

@@ -35,7 +35,7 @@ public final class ProgressDisplay implements ProgressListener {
         done = 0;
         startedAt = nanoTime.getAsLong();
         shownAt = startedAt;
-        line("reading " + grouped(records) + " records");
+        line("reading " + Human.count(records) + " records");
     }
 
     @Override
@@ -51,22 +51,17 @@ public final class ProgressDisplay implements ProgressListener {
         double share = total == 0 ? 1 : (double) done / total;
         double rate = done / seconds;
         int filled = (int) (share * WIDTH);
-        String left = done == 0 ? "?" : duration((total - done) / rate);
+        String left = done == 0 ? "?" : Human.duration(1_000 * (long) Math.ceil((total - done) / rate));
         return String.format(
                 Locale.ROOT,
                 "[%s%s] %3.0f %%  %s of %s records  %s/s  %s left",
                 "#".repeat(filled),
                 "-".repeat(WIDTH - filled),
                 share * 100,
-                grouped(done),
-                grouped(total),
-                grouped((long) rate),
+                Human.count(done),
+                Human.count(total),
+                Human.count((long) rate),
                 left);
-    }
-
-    private static String duration(double seconds) {
-        long whole = (long) Math.ceil(seconds);
-        return whole < 120 ? whole + " s" : (whole / 60) + " min";
     }
 
     @Override
@@ -77,7 +72,7 @@ public final class ProgressDisplay implements ProgressListener {
     @Override
     public void behind(long records) {
         if (due()) {
-            show("following: " + (records == 0 ? "up to date" : grouped(records) + " records behind"));
+            show("following: " + (records == 0 ? "up to date" : Human.count(records) + " records behind"));
         }
     }
 
@@ -99,7 +94,7 @@ public final class ProgressDisplay implements ProgressListener {
 
     private void show(String text) {
         shownAt = nanoTime.getAsLong();
-        err.print("\r" + text + "\u001b[K");
+        err.print("\r" + EscapingWriter.oneLine(text) + "\u001b[K");
         err.flush();
         drawn = true;
     }
@@ -107,7 +102,7 @@ public final class ProgressDisplay implements ProgressListener {
     /** Prints a message on a line of its own, below the progress bar. */
     public void line(String text) {
         end();
-        err.println(text);
+        new EscapingWriter(err).println(text);
     }
 
     /** Ends the line of the progress bar, if one is drawn. */
@@ -116,9 +111,5 @@ public final class ProgressDisplay implements ProgressListener {
             err.println();
             drawn = false;
         }
-    }
-
-    private static String grouped(long number) {
-        return String.format(Locale.ROOT, "%,d", number);
     }
 }

@@ -3,7 +3,6 @@ package dev.shelfmark.tool.cli.console;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -43,34 +42,9 @@ public final class Table {
         return Collections.unmodifiableList(rows);
     }
 
-    /** Returns a table with only the columns at these positions, in this order. */
-    Table only(List<Integer> positions) {
-        Table table = new Table(positions.stream().map(columns::get).toList());
-        rows.forEach(row -> {
-            List<@Nullable Object> values = new ArrayList<>();
-            positions.forEach(position -> values.add(row.get(position)));
-            table.rows.add(values);
-        });
-        return table;
-    }
-
-    /** The rows as JSON objects. Values other than cells, numbers and booleans become strings. */
+    /** The rows as JSON objects. */
     public List<Map<String, @Nullable Object>> objects() {
-        List<Map<String, @Nullable Object>> objects = new ArrayList<>();
-        for (List<@Nullable Object> row : rows) {
-            Map<String, @Nullable Object> object = new LinkedHashMap<>();
-            for (int i = 0; i < columns.size(); i++) {
-                object.put(columns.get(i).name(), json(row.get(i)));
-            }
-            objects.add(object);
-        }
-        return objects;
-    }
-
-    private static @Nullable Object json(@Nullable Object value) {
-        if (value instanceof Cell cell) {
-            return cell.json();
-        }
-        return value == null || value instanceof Number || value instanceof Boolean ? value : String.valueOf(value);
+        List<Integer> all = View.DEFAULT.positions(columns, true);
+        return rows.stream().map(row -> RowWriter.object(columns, all, row)).toList();
     }
 }

@@ -8,17 +8,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A section of text output: rows under one heading, with numbers aligned to the right. */
 final class TextSection {
 
-    /** The maximum line length. Longer words, and columns that the user chose, may exceed it. */
-    static final int WIDTH = 120;
+    /** Where notes are wrapped. Values are never cut, so a line may be longer. */
+    private static final int WIDTH = 120;
 
     private static final String GAP = "  ";
     private static final String INDENT = "    ";
-    private static final int SHORTEST = 12;
 
     private final View view;
     private final List<Column> columns;
@@ -77,9 +77,6 @@ final class TextSection {
             rows.forEach(row -> widths[position] =
                     Math.max(widths[position], text(row, position).length()));
         }
-        if (view.fitted()) {
-            shrink();
-        }
         if (!begun) {
             begun = true;
             printShared(out);
@@ -88,27 +85,6 @@ final class TextSection {
         for (List<@Nullable Object> row : rows) {
             line(out, position -> text(row, position));
             notes.forEach(position -> note(out, position, text(row, position)));
-        }
-    }
-
-    /** Narrows the widest text columns until the line fits. */
-    private void shrink() {
-        int total = shown.stream().mapToInt(position -> widths[position]).sum() + GAP.length() * (shown.size() - 1);
-        while (total > WIDTH) {
-            int widest = -1;
-            for (int position : shown) {
-                boolean text = !right[position] && columns.get(position).form() == Form.PLAIN;
-                if (text && (widest < 0 || widths[position] > widths[widest])) {
-                    widest = position;
-                }
-            }
-            if (widest < 0
-                    || widths[widest]
-                            <= Math.max(SHORTEST, columns.get(widest).title().length())) {
-                return;
-            }
-            widths[widest]--;
-            total--;
         }
     }
 
@@ -148,27 +124,14 @@ final class TextSection {
         out.println(line);
     }
 
-    private interface Texts {
-        String of(int position);
-    }
-
-    private void line(PrintWriter out, Texts texts) {
+    private void line(PrintWriter out, IntFunction<String> texts) {
         StringBuilder line = new StringBuilder();
         for (int position : shown) {
-            String text = shortened(texts.of(position), widths[position]);
+            String text = texts.apply(position);
             String padding = " ".repeat(widths[position] - text.length());
             line.append(line.isEmpty() ? "" : GAP).append(right[position] ? padding + text : text + padding);
         }
         out.println(line.toString().stripTrailing());
-    }
-
-    /** Cuts in the middle, because names differ at their beginnings and ends. */
-    private static String shortened(String text, int width) {
-        if (text.length() <= width) {
-            return text;
-        }
-        int head = width / 2;
-        return text.substring(0, head) + "…" + text.substring(text.length() - (width - head - 1));
     }
 
     private String text(List<@Nullable Object> row, int position) {

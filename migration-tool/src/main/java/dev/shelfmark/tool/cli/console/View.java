@@ -5,7 +5,6 @@ import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 
 /**
  * Which columns of a table are shown, and how.
@@ -22,7 +21,7 @@ record View(boolean wide, List<String> columns, boolean raw) {
         columns = List.copyOf(columns);
     }
 
-    /** Whether the layout may omit, move and shorten values to fit the line length. */
+    /** Whether the layout may omit and move values to fit the line length. */
     boolean fitted() {
         return !wide && columns.isEmpty();
     }
@@ -62,6 +61,6 @@ record View(boolean wide, List<String> columns, boolean raw) {
                 + NearestName.of(name, names)
                         .map(nearest -> "; did you mean '" + nearest + "'?")
                         .orElse("")
-                + " The columns are " + names.stream().collect(Collectors.joining(", ")));
+                + " The columns are " + String.join(", ", names));
     }
 }

@@ -38,6 +38,10 @@ public final class FileErrors {
         if (Files.isDirectory(file)) {
             throw ToolFailure.usage(option + ": " + file + " is a directory; name a file in it");
         }
+        // Results are moved into place, which would replace the link or the device itself.
+        if (Files.isSymbolicLink(file) || (Files.exists(file) && !Files.isRegularFile(file))) {
+            throw ToolFailure.usage(option + ": " + file + " is a link, a device or a pipe; name a regular file");
+        }
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null || !Files.isDirectory(directory)) {
             throw ToolFailure.usage(option + ": can't write " + file + ": there is no directory " + directory);

@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 /** A failure of the command. The message is one line for the operator: what failed, why, and the next step. */
 public final class ToolFailure extends RuntimeException {
 
+    private static final String OUTPUT_LOST = "the results could not be written in full to the standard output; check"
+            + " whether the disk is full, and do not use the partial output";
+
     private final ExitCode exitCode;
 
     private ToolFailure(ExitCode exitCode, String message, @Nullable Throwable cause) {
@@ -50,6 +53,15 @@ public final class ToolFailure extends RuntimeException {
     /** A failure with the exit code of another one and a more detailed message. */
     public static ToolFailure as(Exception failure, String message) {
         return new ToolFailure(ExitCode.of(failure), message, failure);
+    }
+
+    /** Writing to the standard output failed. */
+    public static ToolFailure outputLost() {
+        return usage(OUTPUT_LOST);
+    }
+
+    public boolean isOutputLost() {
+        return OUTPUT_LOST.equals(getMessage());
     }
 
     public ExitCode exitCode() {

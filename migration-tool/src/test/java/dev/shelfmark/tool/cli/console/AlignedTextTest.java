@@ -2,8 +2,6 @@ package dev.shelfmark.tool.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.tool.mend.rebuild.RebuildTables;
-import dev.shelfmark.tool.migrate.importing.ImportReport;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
@@ -83,31 +81,10 @@ class AlignedTextTest {
     }
 
     @Test
-    void whatIsTooLongIsCutInTheMiddleAndNotesAreWrapped() {
-        String out = print(
-                View.DEFAULT,
-                row("one", "a".repeat(100) + "z".repeat(100), 1, "word ".repeat(100)),
-                row("one", "b", 2, ""));
-        assertThat(out.lines()).allSatisfy(line -> assertThat(line.length()).isLessThanOrEqualTo(120));
-        assertThat(out).contains("a…z");
-    }
-
-    @Test
-    void theOtherCommandsTablesFit() {
-        String topic = "prod.eu-west-1.payments.transaction-authorisations.v2";
-        Table imported = new Table(ImportReport.TOPICS);
-        imported.row(topic, "AAAAAAAAAAEAAAAAAAAAAQ", 100, 123_456_789L, 12_345_678L, 12, 3, 1_234, 5, true);
-        imported.row("b", "AAAAAAAAAAEAAAAAAAAAAg", 1, 1L, 1L, 1, 1, 1, 1, false);
-        assertFits(imported);
-        assertFits(RebuildTables.example(topic));
-    }
-
-    private static void assertFits(Table table) {
-        StringWriter out = new StringWriter();
-        OutputFormat.TABLE.print(table, new PrintWriter(out, true));
-        assertThat(out.toString().lines())
-                .as(out.toString())
-                .allSatisfy(line -> assertThat(line.length()).isLessThanOrEqualTo(120));
-        assertThat(out.toString()).doesNotContain("…");
+    void notesAreWrappedAndNothingIsCut() {
+        String topic = "a".repeat(200);
+        String out = print(View.DEFAULT, row("one", topic, 1, "word ".repeat(100)), row("one", "b", 2, ""));
+        assertThat(out).contains(topic);
+        assertThat(out.lines().filter(line -> line.contains("word"))).hasSize(5).allMatch(line -> line.length() <= 120);
     }
 }
