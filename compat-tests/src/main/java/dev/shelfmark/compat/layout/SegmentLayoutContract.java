@@ -2,7 +2,7 @@ package dev.shelfmark.compat.layout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.tool.bucket.DirectorySource;
+import dev.shelfmark.tool.bucket.DirectoryStorage;
 import dev.shelfmark.tool.bucket.ObjectName;
 import dev.shelfmark.tool.bucket.SegmentDescription;
 import dev.shelfmark.tool.bucket.SegmentLayout;
@@ -84,13 +84,13 @@ public abstract class SegmentLayoutContract {
 
         SegmentName name = new SegmentName(
                 id(PARTITION.topicId()), 7, id(metadata.remoteLogSegmentId().id()));
-        DirectorySource source = new DirectorySource(root, "");
-        List<StoredObject> objects = new ArrayList<>();
-        source.forEach(objects::add);
+        DirectoryStorage source = new DirectoryStorage(root);
+        List<StoredObject> objects = source.list("").toList();
         Map<String, StoredObject> files = new HashMap<>();
         for (StoredObject object : objects) {
             ObjectName parsed = layout().parse(object.key()).orElseThrow(() -> new AssertionError(object.key()));
             assertThat(parsed.segment()).isEqualTo(name);
+            assertThat(object.key()).startsWith(layout().topicPrefix(PARTITION.topic(), name.topicId()));
             files.put(parsed.file(), object);
         }
         assertThat(files.keySet())

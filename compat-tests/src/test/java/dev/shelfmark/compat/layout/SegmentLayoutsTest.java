@@ -2,13 +2,13 @@ package dev.shelfmark.compat.layout;
 
 import dev.shelfmark.compat.remote.AivenLayoutRemoteStorageManager;
 import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
+import dev.shelfmark.tool.bucket.AivenCustomMetadata;
 import dev.shelfmark.tool.bucket.AivenLayout;
 import dev.shelfmark.tool.bucket.DirectoryLayout;
-import dev.shelfmark.tool.bucket.LayoutSettings;
 import dev.shelfmark.tool.bucket.SegmentLayout;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.junit.jupiter.api.Nested;
 
@@ -28,7 +28,7 @@ final class SegmentLayoutsTest {
     final class Aiven extends SegmentLayoutContract {
         @Override
         protected SegmentLayout layout() {
-            return new AivenLayout().with(new LayoutSettings(List.of("REMOTE_SIZE", "OBJECT_KEY")));
+            return new AivenLayout(Set.of(AivenCustomMetadata.REMOTE_SIZE, AivenCustomMetadata.OBJECT_KEY));
         }
 
         @Override

@@ -7,6 +7,7 @@ import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -249,6 +250,16 @@ public final class Bucket implements AutoCloseable {
                         "added rows have no custom metadata. If the brokers set custom.metadata.fields.include,"
                                 + " run the command again with its value as --aiven-custom-metadata; if not, 'none' silences this warning")
                 : Optional.empty();
+    }
+
+    /** The key of some segment's object below the prefix, at any depth and in any known layout. */
+    public Optional<String> anySegment() {
+        Collection<SegmentLayout> layouts = SegmentLayout.all().values();
+        return storage.list(prefix)
+                .map(StoredObject::key)
+                .filter(key ->
+                        layouts.stream().anyMatch(known -> known.parse(key).isPresent()))
+                .findFirst();
     }
 
     /** Says below which prefixes and in which layouts a sample of the storage has segments, as a clause for an error. */

@@ -1,6 +1,8 @@
 package dev.shelfmark.tool.setup;
 
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.tool.bucket.Bucket;
+import dev.shelfmark.tool.bucket.BucketOptions;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.Target;
 import dev.shelfmark.tool.cli.ToolCommand;
@@ -49,7 +51,7 @@ public final class InitCommand extends ToolCommand {
     private final BrokerOptions brokers = new BrokerOptions();
 
     @Mixin
-    private final RemainingSegments remaining = new RemainingSegments();
+    private final BucketOptions storage = new BucketOptions();
 
     @Option(
             names = "--cluster-id",
@@ -106,7 +108,14 @@ public final class InitCommand extends ToolCommand {
     }
 
     private void requireNoSegments(NewCluster cluster) {
-        remaining.found().ifPresent(segments -> {
+        if (!storage.given()) {
+            return;
+        }
+        Optional<String> found;
+        try (Bucket bucket = storage.open()) {
+            found = bucket.anySegment().map(key -> bucket + " holds segments, such as " + key);
+        }
+        found.ifPresent(segments -> {
             throw ToolFailure.refused("cluster " + cluster.clusterId() + " is not new: " + segments
                     + ", which it would lose. Import them with 'shelfmark import' or 'shelfmark rebuild', or "
                     + "empty the storage first. Nothing was changed");

@@ -132,31 +132,17 @@ class InitCommandTest {
     }
 
     @Test
-    void refusesWhileAListingHoldsSegments(@TempDir Path directory) throws IOException {
-        Path listing = Files.writeString(directory.resolve("listing.txt"), """
-                2026-05-01 10:00:00 100 orders-MWJ6FHTfRYy67jzwZdeqSQ/7/00000000000000001234-tqimKeZwStOEOwRzT3L5oQ.log
-                2026-05-01 10:00:00  20 orders-MWJ6FHTfRYy67jzwZdeqSQ/7/00000000000000001234-tqimKeZwStOEOwRzT3L5oQ.indexes
-                2026-05-01 10:00:00   5 something-else.txt
-                """);
-        String[] command = {"init", "--cluster-id", "c1", "--no-broker-check", "--listing", listing.toString()};
-        refused(command, "1 segments of 1 topics, 120 bytes");
-        shell.runConfigured(List.of(command), "--prefix", "of-another-cluster/").exits(0);
-        assertThat(shell.runConfigured(command).out())
-                .as("a cluster that is registered already")
-                .contains("already registered as ready");
-    }
-
-    @Test
     void refusesWhileTheDirectoryHoldsSegmentsOfAnyKnownLayout(@TempDir Path directory) throws IOException {
-        Path partition = Files.createDirectories(directory.resolve("MWJ6FHTfRYy67jzwZdeqSQ/7/tqimKeZwStOEOwRzT3L5oQ"));
-        Path log = Files.writeString(partition.resolve("segment"), "12345");
-        String[] command = {"init", "--cluster-id", "c1", "--no-broker-check", "--directory", directory.toString()};
-        refused(command, "1 segments of 1 topics, 5 bytes");
+        Path partition =
+                Files.createDirectories(directory.resolve("deeper/MWJ6FHTfRYy67jzwZdeqSQ/7/tqimKeZwStOEOwRzT3L5oQ"));
+        Files.writeString(partition.resolve("segment"), "12345");
+        String[] command = {"init", "--cluster-id", "c1", "--no-broker-check", "--bucket", directory.toString()};
+        refused(command, "holds segments");
         assertThat(shell.runConfigured(List.of(command), "--layout", "unheard-of")
                         .err())
                 .contains("there is no layout 'unheard-of'");
-        Files.delete(log);
-        shell.runConfigured(command).exits(0);
+        shell.runConfigured(List.of(command), "--prefix", "of-another-cluster/").exits(0);
+        assertThat(shell.runConfigured(command).out()).contains("already registered as ready");
     }
 
     @Test
@@ -176,7 +162,7 @@ class InitCommandTest {
                 "--s3-endpoint",
                 s3.endpoint().toString()
             };
-            refused(command, "1 segments of 1 topics, 7 bytes");
+            refused(command, "holds segments");
             s3.denying = true;
             refused(command, "s3:ListBucket");
             s3.denying = false;
