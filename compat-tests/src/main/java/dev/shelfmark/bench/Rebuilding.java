@@ -5,14 +5,9 @@ import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.remote.AivenLayoutRemoteStorageManager;
 import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
 import dev.shelfmark.servers.S3Server;
-import dev.shelfmark.store.StoreProvider;
-import dev.shelfmark.tool.Shelfmark;
 import dev.shelfmark.tool.bucket.S3Bucket;
-import dev.shelfmark.tool.cli.ToolContext;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -99,7 +93,7 @@ final class Rebuilding {
         ExecutorService threads = Executors.newFixedThreadPool(REQUESTS);
         try (S3Bucket bucket = new S3Bucket(BUCKET, "", null, s3.endpoint())) {
             List<Future<Integer>> manifests = new ArrayList<>();
-            bucket.forEach(object -> {
+            bucket.list("").forEach(object -> {
                 if (object.key().endsWith("manifest")) {
                     manifests.add(threads.submit(() -> {
                         try (InputStream content = bucket.open(object.key())) {
@@ -126,30 +120,18 @@ final class Rebuilding {
         Path configuration = ShelfmarkCommand.in(directory.resolve(catalogue), database.ownerSettings(catalogue), "")
                 .directory()
                 .resolve(ShelfmarkCommand.CONFIG);
-        ToolContext context = new ToolContext(
-                ServiceLoader.load(StoreProvider.class).stream()
-                        .map(ServiceLoader.Provider::get)
-                        .toList(),
-                connection -> {
-                    throw new IllegalStateException("no broker is needed");
-                },
-                Clock.systemUTC(),
-                Map.of(),
-                "bench",
-                false,
-                () -> false);
-        StringWriter output = new StringWriter();
-        PrintWriter printer = new PrintWriter(output);
         String arguments = "rebuild --include-unknown-topics --layout aiven --bucket " + BUCKET
                 + " --config " + configuration
                 + " --cluster " + Uuid.randomUuid()
                 + " --s3-endpoint " + s3.endpoint()
                 + " --requests " + REQUESTS;
         long begin = System.nanoTime();
-        int exit = Shelfmark.commandLine(context, printer, printer).execute(arguments.split(" ", -1));
+        String output = ShelfmarkCommand.inProcess(Clock.systemUTC(), arguments.split(" ", -1))
+                .exits(0)
+                .output();
         String expected = String.format(Locale.ROOT, "added %1$,d of %1$,d segments", layout.liveSegments());
-        if (exit != 0 || !output.toString().contains(expected)) {
-            throw new AssertionError("the rebuild ended with " + exit + ", not '" + expected + "':\n" + output);
+        if (!output.contains(expected)) {
+            throw new AssertionError("the command did not say '" + expected + "':\n" + output);
         }
         return rate(begin);
     }

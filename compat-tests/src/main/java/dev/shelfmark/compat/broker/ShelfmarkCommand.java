@@ -1,17 +1,25 @@
 package dev.shelfmark.compat.broker;
 
+import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.tool.Shelfmark;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.kafka.KafkaBrokers;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.ServiceLoader;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
@@ -174,5 +182,24 @@ public record ShelfmarkCommand(Path directory, String bootstrapServers, Path pro
         } catch (IOException e) {
             throw new UncheckedIOException("can't list " + target, e);
         }
+    }
+
+    /** Runs a whole command line in this JVM, which saves the seconds that a new one takes. Adds no options. */
+    public static Result inProcess(Clock clock, String... arguments) {
+        StringWriter output = new StringWriter();
+        PrintWriter printer = new PrintWriter(output);
+        List<StoreProvider> providers = ServiceLoader.load(StoreProvider.class).stream()
+                .map(ServiceLoader.Provider::get)
+                .toList();
+        ToolContext context = new ToolContext(
+                providers,
+                connection -> new KafkaBrokers(connection, printer::println),
+                clock,
+                Map.of(),
+                "operator",
+                false,
+                () -> false);
+        int exit = Shelfmark.commandLine(context, printer, printer).execute(arguments);
+        return new Result(exit, output.toString());
     }
 }
