@@ -17,6 +17,8 @@ import dev.shelfmark.tool.migrate.ImportCommand;
 import dev.shelfmark.tool.migrate.RollbackCommand;
 import dev.shelfmark.tool.migrate.VerifyCommand;
 import dev.shelfmark.tool.setup.AcceptRestoredCommand;
+import dev.shelfmark.tool.setup.DeleteClusterCommand;
+import dev.shelfmark.tool.setup.ForgetBrokerCommand;
 import dev.shelfmark.tool.setup.InitCommand;
 import dev.shelfmark.tool.setup.StateCommand;
 import dev.shelfmark.tool.setup.StateSetCommand;
@@ -108,6 +110,8 @@ public final class Shelfmark {
         CommandLine state = command(new StateCommand(context))
                 .addSubcommand(command(new StateSetCommand(context)))
                 .addSubcommand(command(new AcceptRestoredCommand(context)));
+        state.addSubcommand(command(new ForgetBrokerCommand(context)))
+                .addSubcommand(command(new DeleteClusterCommand(context)));
         CommandLine root = withExitCodes(new CommandLine(new RootCommand()));
         root.addSubcommand(command(new InitCommand(context)))
                 .addSubcommand(command(new UpgradeSchemaCommand(context)))
@@ -131,6 +135,7 @@ public final class Shelfmark {
     }
 
     private static int execute(ParseResult parsed, PrintWriter out) {
+        refuseMisplacedOptions(parsed);
         int exit;
         try {
             exit = new RunLast().execute(parsed);
@@ -145,6 +150,23 @@ public final class Shelfmark {
             throw failed(parsed, ToolFailure.outputLost());
         }
         return exit;
+    }
+
+    /** In {@code state --config FILE set}, the option belongs to {@code state}, and {@code set} would run without it. */
+    private static void refuseMisplacedOptions(ParseResult parsed) {
+        ParseResult parent = parsed.subcommand();
+        if (parent == null || !parent.hasSubcommand()) {
+            return;
+        }
+        for (OptionSpec option : parent.matchedOptions()) {
+            if (!option.inherited() && !option.usageHelp()) {
+                String command = parent.subcommand().commandSpec().qualifiedName();
+                throw failed(
+                        parsed,
+                        ToolFailure.usage("options come after the command: write '" + command + " ... "
+                                + option.longestName() + " ...'"));
+            }
+        }
     }
 
     /** Wraps a failure so that picocli passes it to {@link FailureHandler}. */

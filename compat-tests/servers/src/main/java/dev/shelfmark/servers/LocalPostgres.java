@@ -90,6 +90,11 @@ public final class LocalPostgres extends PostgresServer {
         return directory.resolve("data");
     }
 
+    /** The directory of its programs. Those that Maven brings include no clients. */
+    public Path programs() {
+        return PostgresPrograms.find();
+    }
+
     /** Starts it again, with its data. */
     public void start() {
         run("pg_ctl", "--log=" + log(), "--options=" + options, "--timeout=60", "--wait", "start");

@@ -1,0 +1,306 @@
+package dev.shelfmark.compat.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.shelfmark.CatalogueRemoteLogMetadataManager;
+import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.jdbc.JdbcStoreProvider;
+import dev.shelfmark.servers.LocalPostgres;
+import dev.shelfmark.servers.Program;
+import dev.shelfmark.tool.Shelfmark;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.kafka.Brokers;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the blocks of docs/lifecycle.md as they are written, but for addresses and paths. PostgreSQL and its programs are real. The
+ * plugins run in this process, and the command's few questions to Kafka get fixed answers.
+ */
+@Tag("long")
+@Timeout(600)
+final class LifecycleTest {
+
+    private static final String PAGE = Pages.read(Pages.ROOT.resolve("docs/lifecycle.md"));
+    private static final Pattern BLOCK = Pattern.compile("(?s)```(?:sh|sql)\n(.*?)```");
+    private static final Pattern ARGUMENT = Pattern.compile("'[^']*'|\\S+");
+    private static final String CLUSTER = "CLUSTER";
+    private static final String ROTATED = "rotated";
+    private static final TopicIdPartition ORDERS = new TopicIdPartition(Uuid.randomUuid(), 0, "orders");
+    private static final ConditionFactory SOON =
+            Awaitility.await().atMost(Duration.ofSeconds(90)).ignoreExceptions();
+
+    @AutoClose
+    private final LocalPostgres server = LocalPostgres.startTemporary();
+
+    private final Path directory;
+    private final Map<Integer, CatalogueRemoteLogMetadataManager> brokers = new HashMap<>();
+    private final Set<String> blocksRun = new HashSet<>();
+    private Clock clock = Clock.systemUTC();
+    private int segments;
+
+    LifecycleTest(@TempDir Path directory) {
+        this.directory = directory;
+    }
+
+    @BeforeAll
+    static void skip() {
+        SkippedBackEnds.abortIfNamed("postgres");
+    }
+
+    @AfterEach
+    void stopBrokers() {
+        brokers.values().forEach(CatalogueRemoteLogMetadataManager::close);
+    }
+
+    @Test
+    void everyTaskWorksAsWritten() throws Exception {
+        assumeTrue(
+                System.getenv("CI") != null
+                        || (OS.LINUX.isCurrentOs()
+                                && Files.exists(server.programs().resolve("pg_dump"))),
+                "left out: needs Linux and an installed PostgreSQL with pg_dump");
+        install();
+        upgradeAndDowngrade();
+        rotateThePassword();
+        removeABroker();
+        move();
+        deleteTheOldCopy();
+        comeBackToABackupAfterATableWasDropped();
+        assertThat(blocksRun).containsAll(blocks(PAGE));
+    }
+
+    private void install() throws Exception {
+        Stream.of("owner", "broker", "auditor")
+                .forEach(role -> server.createRole("shelfmark_" + role, server.password()));
+        createDatabase("kafka", "owner.properties");
+        createDatabase("moved", "new.properties");
+        Files.writeString(directory.resolve("shelfmark.password"), server.password());
+        shelfmark("init --no-broker-check --cluster-id CLUSTER --config owner.properties");
+        for (int id = 1; id <= 3; id++) {
+            restart(id, "kafka");
+        }
+        allWork();
+    }
+
+    private void upgradeAndDowngrade() throws Exception {
+        assertThat(run("Upgrade the plugin", 0)).contains("the schema is at version");
+        assertThat(run("Downgrade the plugin", 0)).containsPattern("schema version (\\d+), this build's is \\1");
+    }
+
+    private void rotateThePassword() throws Exception {
+        Files.writeString(directory.resolve("new-password"), ROTATED + "\n");
+        run("Rotate the password", 0);
+        server.query(
+                "kafka", "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'shelfmark_broker'");
+        allWork();
+    }
+
+    private void removeABroker() throws Exception {
+        SOON.until(
+                () -> server.number("kafka", "select counter from shelfmark.broker_progress where broker_id = 3") > 0);
+        assertThatThrownBy(() -> run("Remove a broker", 0)).hasMessageContaining("registered with Kafka");
+        Objects.requireNonNull(brokers.remove(3)).close();
+        // As after a kill. Unless it is forgotten, the move waits for this process.
+        server.execute("kafka", "update shelfmark.broker_progress set process = 'killed' where broker_id = 3");
+        clock = Clock.offset(clock, Duration.ofMinutes(6));
+        run("Remove a broker", 0);
+        assertThat(server.query("kafka", "select broker_id from shelfmark.broker_heartbeat"))
+                .doesNotContain("3");
+        restart(1, "kafka");
+        allWork();
+    }
+
+    private void move() throws Exception {
+        assertThatThrownBy(() -> run("Delete a cluster", 0)).hasMessageContaining("may still run");
+        run("Move the catalogue", 0);
+        SOON.until(() -> server.number(
+                        "kafka", "select count(*) from shelfmark.broker_heartbeat where acknowledged = 'restoring'")
+                == 2);
+        run("Back up the catalogue", 0);
+        run("Load a backup", 0);
+        restart(1, "moved");
+        awaitClosed(1, "given another database");
+        restart(2, "moved");
+        awaitClosed(1, "is being restored");
+        run("Move the catalogue", 1);
+        allWork();
+        assertThatThrownBy(() -> run("Load a backup", 0)).hasMessageContaining("already exists");
+    }
+
+    private void deleteTheOldCopy() throws Exception {
+        assertThat(run("Delete a cluster", 0)).contains("  orders", "deleted;");
+        for (String table : server.query(
+                "kafka",
+                "select tablename from pg_tables where schemaname = 'shelfmark' and tablename <> 'schema_history'")) {
+            assertThat(server.number("kafka", "select count(*) from shelfmark." + table))
+                    .as(table)
+                    .isZero();
+        }
+    }
+
+    private void comeBackToABackupAfterATableWasDropped() throws Exception {
+        server.execute("moved", "drop table shelfmark.segment cascade");
+        String troubles = Pages.read(Pages.ROOT.resolve("docs/troubleshooting.md"));
+        server.execute("moved", block(troubles, "A table was dropped", 0));
+        run("Load a backup", 0);
+        awaitClosed(1, "docs/restore.md");
+    }
+
+    private void createDatabase(String name, String settings) throws IOException {
+        server.execute("postgres", "create database " + name);
+        String roles =
+                Pages.read(Pages.ROOT.resolve("jdbc-store/src/main/resources/dev/shelfmark/jdbc/schema/roles.sql"));
+        // The two databases share a server, and so their roles.
+        server.execute(name, roles.replaceAll("(?m)^create role.*", ""));
+        Files.writeString(directory.resolve(settings), """
+                store=jdbc
+                jdbc.url=%s
+                jdbc.user=shelfmark_owner
+                jdbc.grant.broker=shelfmark_broker
+                jdbc.grant.auditor=shelfmark_auditor
+                """.formatted(server.url(name)));
+    }
+
+    private void restart(int id, String database) throws IOException {
+        CatalogueRemoteLogMetadataManager plugin = new CatalogueRemoteLogMetadataManager();
+        Optional.ofNullable(brokers.put(id, plugin)).ifPresent(CatalogueRemoteLogMetadataManager::close);
+        plugin.configure(Map.of(
+                "cluster.id",
+                CLUSTER,
+                "node.id",
+                id,
+                "log.dir",
+                Files.createDirectories(directory.resolve("broker-" + id)).toString(),
+                "cluster.state.poll.ms",
+                "200",
+                "store",
+                "jdbc",
+                "jdbc.url",
+                server.url(database),
+                "jdbc.user",
+                "shelfmark_broker",
+                "jdbc.password.file",
+                directory.resolve("shelfmark.password").toString()));
+    }
+
+    /** Each broker adds a segment, and lists all that were ever added. */
+    private void allWork() {
+        brokers.forEach((id, plugin) -> {
+            long offset = segments++;
+            RemoteLogSegmentMetadata segment = new RemoteLogSegmentMetadata(
+                    RemoteLogSegmentId.generateNew(ORDERS), offset, offset, 0, id, 0, 1, Map.of(0, offset));
+            SOON.untilAsserted(() -> plugin.addRemoteLogSegmentMetadata(segment).get());
+            SOON.untilAsserted(() -> assertThat(plugin.listRemoteLogSegments(ORDERS))
+                    .toIterable()
+                    .hasSize(segments));
+        });
+    }
+
+    private void awaitClosed(int id, String reason) {
+        CatalogueRemoteLogMetadataManager plugin = Objects.requireNonNull(brokers.get(id));
+        SOON.untilAsserted(() ->
+                assertThatThrownBy(() -> plugin.listRemoteLogSegments(ORDERS)).hasMessageContaining(reason));
+    }
+
+    private static List<String> blocks(String text) {
+        return BLOCK.matcher(text).results().map(block -> block.group(1)).toList();
+    }
+
+    private static String block(String page, String heading, int index) {
+        return blocks(page.substring(page.indexOf("## " + heading))).get(index);
+    }
+
+    /** Runs a block below a heading, and returns what the {@code shelfmark} command printed. */
+    private String run(String heading, int index) throws Exception {
+        String block = block(PAGE, heading, index);
+        StringBuilder printed = new StringBuilder();
+        for (String line : block.lines().toList()) {
+            if (line.startsWith("shelfmark ")) {
+                printed.append(shelfmark(line.substring("shelfmark ".length())));
+            } else {
+                shell(line);
+            }
+        }
+        blocksRun.add(block);
+        return printed.toString();
+    }
+
+    private void shell(String line) throws IOException {
+        String address = server.host() + ":" + server.port();
+        String here = line.replace("db.example.com", address)
+                .replace("new.example.com/kafka", address + "/moved")
+                .replace("/etc/kafka/", "");
+        String script = "cd '%s' && yes %s | PATH='%s':$PATH PGPASSWORD='%s' %s"
+                .formatted(directory, ROTATED, server.programs(), server.password(), here);
+        // Without a terminal, psql reads the new password from its input.
+        Program.run(Files.createTempFile(directory, "shell", ".log"), List.of("setsid", "-w", "sh", "-c", script));
+    }
+
+    private String shelfmark(String line) {
+        String[] arguments = ARGUMENT.matcher(line)
+                .results()
+                .map(argument -> argument.group().replace("'", ""))
+                .map(argument -> argument.endsWith(".properties")
+                        ? directory.resolve(argument).toString()
+                        : argument)
+                .toArray(String[]::new);
+        ToolContext context = new ToolContext(
+                List.of(new JdbcStoreProvider()),
+                connection -> kafka(),
+                clock,
+                Map.of("SHELFMARK_PASSWORD", server.password()),
+                "ada",
+                false,
+                () -> false);
+        StringWriter printed = new StringWriter();
+        int exit = Shelfmark.commandLine(context, new PrintWriter(printed), new PrintWriter(printed))
+                .execute(arguments);
+        assertThat(exit).as("%s: %s", line, printed).isZero();
+        return printed.toString();
+    }
+
+    /** A cluster of the brokers that run, which have all their records on their disks. */
+    private Brokers kafka() {
+        InvocationHandler answers = (proxy, method, arguments) -> switch (method.getName()) {
+            case "clusterId" -> CLUSTER;
+            case "registeredBrokers" -> brokers.keySet().stream().collect(Collectors.toMap(id -> id, id -> true));
+            case "metadataTopic" -> Optional.empty();
+            default -> Map.of();
+        };
+        return (Brokers) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Brokers.class}, answers);
+    }
+}

@@ -1,0 +1,110 @@
+package dev.shelfmark.tool.setup;
+
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.cli.ToolCommand;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cluster.ClusterRecords;
+import dev.shelfmark.tool.cluster.StateMeaning;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code shelfmark state delete}: deletes the catalogue of a cluster that no longer exists. */
+@Command(
+        name = "delete",
+        description = {
+            "Deletes everything that the catalogue holds of a cluster that no longer exists. Its objects stay in the remote storage.",
+            "Refuses if a broker has written a heartbeat within a day, or within five minutes if the cluster is restoring. If it is interrupted, run it again."
+        },
+        footer = {"", "Example:", "  shelfmark state delete MkU3OEVBNTcwNTJENDM2Qg --config owner.properties"})
+public final class DeleteClusterCommand extends ToolCommand {
+
+    private static final int TOPICS_SHOWN = 10;
+
+    @Parameters(paramLabel = "CLUSTER", description = "The cluster's id.")
+    private String clusterId = "";
+
+    @Option(names = "--yes", description = "Delete it. Without this, the command shows what it would delete.")
+    private boolean yes;
+
+    public DeleteClusterCommand(ToolContext context) {
+        super(context);
+    }
+
+    @Override
+    public Integer call() {
+        try (StoreAdministration administration = target().administration()) {
+            ClusterRecord cluster = administration
+                    .cluster(clusterId)
+                    .orElseThrow(() -> ToolFailure.refused(
+                            "the catalogue has no cluster " + clusterId + "; see 'shelfmark state'"));
+            out().println("cluster " + clusterId + " is " + StateMeaning.name(cluster.state()) + ": " + cluster.note());
+            showContents();
+            Silence silence = cluster.state() == ClusterState.RESTORING ? Silence.SHORT : Silence.LONG;
+            administration.heartbeats(clusterId).stream()
+                    .max(Comparator.comparing(BrokerHeartbeat::at))
+                    .ifPresent(last -> {
+                        silence.require(last, context.clock());
+                        out().println("its last heartbeat was at " + last.at().truncatedTo(ChronoUnit.SECONDS));
+                    });
+            if (yes) {
+                delete(administration, cluster);
+            }
+        }
+        out().println(
+                        yes
+                                ? "deleted; its objects are still in the remote storage"
+                                : "nothing was changed; --yes deletes all of it");
+        return ExitCode.OK.code();
+    }
+
+    private void showContents() {
+        Set<String> topics = new TreeSet<>();
+        long segments = 0;
+        try (CatalogueListing listing = target().listing()) {
+            for (PartitionSummary partition :
+                    listing.partitions(clusterId).onUnreadable(row -> topics.add("(unreadable)"))) {
+                topics.add(partition.topicName());
+                segments += partition.liveSegments();
+            }
+        }
+        out().println("it has " + segments + " segments of " + topics.size() + " topics");
+        topics.stream().limit(TOPICS_SHOWN).forEach(topic -> out().println("  " + topic));
+        if (topics.size() > TOPICS_SHOWN) {
+            out().println("  and " + (topics.size() - TOPICS_SHOWN) + " more");
+        }
+    }
+
+    private void delete(StoreAdministration administration, ClusterRecord cluster) {
+        // Closed first: a broker that does come back must not be answered from half a catalogue.
+        if (new ClusterRecords(administration, context.clock(), context.user())
+                .put(
+                        clusterId,
+                        ClusterState.RESTORING,
+                        cluster.revision() + 1,
+                        "deleted in part; 'shelfmark state delete' finishes it")
+                .isEmpty()) {
+            throw ToolFailure.refused(
+                    "someone else changed cluster " + clusterId + " meanwhile; see 'shelfmark state'");
+        }
+        administration.deleteCluster(clusterId, partitions -> {
+            progress().soFar(() -> "deleted " + partitions + " partitions");
+            if (context.stopped().getAsBoolean()) {
+                throw ToolFailure.refused(
+                        "stopped after " + partitions + " partitions; run this again to delete the rest");
+            }
+        });
+        progress().end();
+    }
+}
