@@ -172,13 +172,14 @@ final class RegressionGuard {
         }
         long known = trusted == null ? 0 : trusted.counters().getOrDefault(brokerId, 0L);
         long found = SeenProgress.counters(progress).getOrDefault(brokerId, 0L);
-        if (found <= known + 1) {
+        if (found <= (trusted == null ? 0 : known + 1)) {
             return Optional.empty();
         }
         if (trusted == null) {
             LOG.warn(
                     "Cluster {}: the database knows broker {}, but its checkpoint is not in the state directory. That is normal"
-                            + " for new disks",
+                            + " for new disks. Otherwise check the order of log.dirs, and run 'shelfmark check' with the brokers and the"
+                            + " bucket: this broker cannot tell whether the database went back",
                     clusterId,
                     brokerId);
             return Optional.empty();
