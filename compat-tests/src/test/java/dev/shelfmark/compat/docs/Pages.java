@@ -21,10 +21,10 @@ final class Pages {
 
     private Pages() {}
 
-    /** README, CONTRIBUTING, CHANGELOG and everything in docs, in a stable order. */
+    /** The pages at the root and everything in docs, in a stable order. */
     static List<Path> all() {
         List<Path> pages = new ArrayList<>(files("docs", ".md"));
-        Stream.of("README.md", "CONTRIBUTING.md", "CHANGELOG.md")
+        Stream.of("README.md", "CONTRIBUTING.md", "CHANGELOG.md", "SECURITY.md", "CODE_OF_CONDUCT.md")
                 .map(ROOT::resolve)
                 .forEach(pages::add);
         return pages;
