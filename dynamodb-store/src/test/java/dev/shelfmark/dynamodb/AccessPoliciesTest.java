@@ -7,7 +7,6 @@ import dev.shelfmark.dynamodb.schema.AccessPolicies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /** The policies, and the page that shows them. */
@@ -20,19 +19,11 @@ final class AccessPoliciesTest {
     private static final String WRITE = "shelfmark.docs.write";
 
     @Test
-    void thePageShowsThem() throws IOException {
+    void thePageShowsTheOwners() throws IOException {
         String page = Files.readString(PAGE);
         int begin = page.indexOf(BEGIN) + BEGIN.length();
         int end = page.indexOf(END);
-        StringBuilder policies = new StringBuilder("\n");
-        for (Role role : Role.values()) {
-            policies.append("**")
-                    .append(role.name().charAt(0))
-                    .append(role.name().substring(1).toLowerCase(Locale.ROOT))
-                    .append("**\n\n```json\n")
-                    .append(AccessPolicies.policy(role, TABLE))
-                    .append("```\n\n");
-        }
+        String policies = "\n```json\n" + AccessPolicies.policy(Role.OWNER, TABLE) + "```\n\n";
         String right = page.substring(0, begin) + policies + page.substring(end);
         if (Boolean.getBoolean(WRITE)) {
             Files.writeString(PAGE, right);

@@ -10,14 +10,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** {@code docs/command.md} shows the help as it is; {@code -Dshelfmark.docs=write} brings it up to date. */
 class CommandDocumentationTest {
 
     private static final Path DOCUMENT = Path.of("..", "docs", "command.md");
+    private static final String TABLE = "\n| argument | meaning |\n|---|---|\n";
     private static final String GENERATED = "<!-- From here on generated from the command's own help. -->\n";
 
     @Test
@@ -80,17 +89,62 @@ class CommandDocumentationTest {
                     .append(exitCode.meaning())
                     .append(" |\n");
         }
-        commands().forEach((name, command) -> {
-            command.setUsageHelpAutoWidth(false);
-            text.append("\n## `").append(name).append("`\n\n```text\n");
-            text.append(withoutExitCodes(command)).append("```\n");
-        });
+        Map<String, Long> uses = commands().values().stream()
+                .flatMap(command -> arguments(command).stream())
+                .filter(ArgSpec::isOption)
+                .collect(Collectors.groupingBy(CommandDocumentationTest::row, TreeMap::new, Collectors.counting()));
+        uses.values().removeIf(count -> count < 2);
+        // A name with two meanings is explained at each command.
+        Map<String, List<String>> byName =
+                uses.keySet().stream().collect(Collectors.groupingBy(row -> row.split("[` ]+", 3)[1]));
+        byName.values().stream()
+                .filter(rows -> rows.size() > 1)
+                .flatMap(List::stream)
+                .forEach(uses::remove);
+        text.append("\n## Shared options\n\nEvery command takes `--help`, and names below which of these it takes.\n")
+                .append(TABLE);
+        uses.keySet().forEach(text::append);
+        commands()
+                .forEach((name, command) ->
+                        text.append("\n## `" + name + "`\n").append(section(command, uses.keySet())));
         return text.toString();
     }
 
-    /** They stand once, in the table. */
-    private static String withoutExitCodes(CommandLine command) {
-        command.getCommandSpec().usageMessage().exitCodeListHeading("").exitCodeList(Map.of());
-        return command.getUsageMessage(Ansi.OFF);
+    private static String section(CommandLine command, Set<String> sharedRows) {
+        UsageMessageSpec usage = command.getCommandSpec().usageMessage();
+        usage.autoWidth(false).exitCodeListHeading("").exitCodeList(Map.of());
+        if (command.getParent() == null) {
+            return "\n```text\n" + command.getUsageMessage(Ansi.OFF) + "```\n";
+        }
+        StringBuilder own = new StringBuilder();
+        StringJoiner shared =
+                new StringJoiner("`, `", "\n[Shared options](#shared-options): `", "`.\n").setEmptyValue("");
+        for (ArgSpec argument : arguments(command)) {
+            if (argument instanceof OptionSpec option && sharedRows.contains(row(option))) {
+                shared.add(option.longestName());
+            } else {
+                own.append(row(argument));
+            }
+        }
+        usage.width(120);
+        Help help = new Help(command.getCommandSpec(), Help.defaultColorScheme(Ansi.OFF));
+        return "\n```text\n" + help.description() + help.footer() + "```\n" + (own.isEmpty() ? "" : TABLE + own)
+                + shared;
+    }
+
+    private static List<ArgSpec> arguments(CommandLine command) {
+        return command.getCommandSpec().args().stream()
+                .filter(argument -> !argument.hidden() && !argument.inherited())
+                .filter(argument -> !(argument instanceof OptionSpec option && option.usageHelp()))
+                .toList();
+    }
+
+    private static String row(ArgSpec argument) {
+        String name = argument instanceof OptionSpec option ? option.longestName() + " " : "";
+        String value = argument.arity().max() > 0 ? argument.paramLabel() : "";
+        String meaning = (argument.isOption() && argument.required() ? "Required. " : "")
+                + String.join(" ", argument.description());
+        return "| `" + (name + value).strip().replace("|", "\\|") + "` | " + meaning.replaceAll("[|<*]", "\\\\$0")
+                + " |\n";
     }
 }
