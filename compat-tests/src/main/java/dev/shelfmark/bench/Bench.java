@@ -56,9 +56,6 @@ public final class Bench implements Callable<Integer> {
 
     private final Results results = new Results();
 
-    /** For the command line. */
-    Bench() {}
-
     Results results() {
         return results;
     }
@@ -77,7 +74,7 @@ public final class Bench implements Callable<Integer> {
         try (JdbcCatalogue database = JdbcCatalogue.startDurable();
                 TestCluster kafka = TestCluster.builder()
                         .asInProduction()
-                        // What is measured runs in other brokers.
+                        // The measurements run in other brokers.
                         .brokerConfig("remote.log.storage.system.enable", "false")
                         .start()) {
             fillTopic(kafka, layout);
@@ -106,8 +103,7 @@ public final class Bench implements Callable<Integer> {
     private void fillTopic(TestCluster kafka, Layout layout) throws IOException {
         step("write " + layout.liveSegments() + " segments into Kafka's topic");
         TopicFiller.create(kafka.admin());
-        try (TopicFiller topic =
-                quick ? TopicFiller.inBatches(kafka.bootstrapServers()) : new TopicFiller(kafka.bootstrapServers())) {
+        try (TopicFiller topic = new TopicFiller(kafka.bootstrapServers(), quick)) {
             topic.fill(layout);
         }
         try (Stream<Path> files = Files.walk(kafka.broker(1).data())) {

@@ -12,13 +12,13 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 
 /**
- * A topic's catalogue as a function of numbers, so that every answer can be checked without holding the catalogue in memory. Every
- * partition has had segments of {@value #OFFSETS} offsets each, one leader epoch and no custom metadata; the oldest are deleted.
+ * Computes a topic's segments, so that every answer can be checked without holding them in memory. Each segment has
+ * {@value #OFFSETS} offsets, one leader epoch and no custom metadata.
  *
- * @param topic the topic's name; its id follows from it
- * @param partitions how many partitions
- * @param deleted how many segments of each partition are deleted, the first ones
- * @param live how many segments of each partition are there, after the deleted ones
+ * @param topic the topic's name, from which its id is derived
+ * @param partitions the number of partitions
+ * @param deleted the number of deleted segments at the start of each partition
+ * @param live the number of live segments that follow them
  */
 record Layout(String topic, int partitions, int deleted, int live) {
 
@@ -35,7 +35,7 @@ record Layout(String topic, int partitions, int deleted, int live) {
         return new Layout("measured", partitions, 0, live);
     }
 
-    /** How many segments are there in all. */
+    /** The total number of live segments. */
     long liveSegments() {
         return (long) partitions * live;
     }
@@ -52,7 +52,7 @@ record Layout(String topic, int partitions, int deleted, int live) {
         return IntStream.range(0, partitions).mapToObj(this::partition).toList();
     }
 
-    /** The id of a segment: random to look at, and the same whenever it is asked for. */
+    /** A segment's id: pseudo-random but deterministic. */
     private Uuid segmentId(int partition, long segment) {
         long number = (long) partition << 32 | segment;
         return new Uuid(mix(number + topic.hashCode() * MIX), mix(number));
@@ -70,7 +70,7 @@ record Layout(String topic, int partitions, int deleted, int live) {
         return FIRST_TIMESTAMP_MS + segment * 60_000;
     }
 
-    /** The first offset that is still there. */
+    /** The first offset that is not deleted. */
     long firstOffset() {
         return startOffset(deleted);
     }

@@ -33,10 +33,10 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
-/** Opens a metadata manager as a broker does, asks it what a broker asks, checks every answer, and says how long each took. */
+/** Opens and calls a metadata manager as a broker does, checks every answer, and measures the time. */
 final class ManagerMeasurement {
 
-    /** The settings of the measurement; those with the prefix are the manager's own. */
+    /** The prefix of the settings that are passed to the manager. */
     static final String MANAGER = "manager.";
 
     /** The plugin's class path; without it Kafka's default is measured. */
@@ -51,7 +51,7 @@ final class ManagerMeasurement {
     private static final int LOOKUPS_PER_SEGMENT = 4;
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
-    /** Longer than Shelfmark answers a leader's lists without asking the database. */
+    /** Longer than the time for which Shelfmark serves a leader's lists without a version check. */
     private static final Duration BETWEEN_PASSES = Duration.ofMillis(5_100);
 
     private final Map<String, ?> settings;
@@ -67,7 +67,7 @@ final class ManagerMeasurement {
         this.lookups = number(LOOKUPS);
     }
 
-    /** Each result: a value, a tab and the row's name. */
+    /** Returns one line per result: the value, a tab and the row's name. */
     List<String> run() {
         try {
             long held = leader();
@@ -81,7 +81,7 @@ final class ManagerMeasurement {
         }
     }
 
-    /** As the leader of every partition; how many bytes were alive with everything in memory. */
+    /** Measures as the leader of every partition. Returns the live heap bytes with everything cached. */
     private long leader() throws IOException, RemoteStorageException {
         long begin = System.nanoTime();
         try (RemoteLogMetadataManager manager = open()) {
@@ -169,7 +169,7 @@ final class ManagerMeasurement {
         }
     }
 
-    /** How many different lookups there are: a few for each segment, as a consumer fetches it in parts. */
+    /** The number of distinct lookups: several per segment, since a consumer fetches it in parts. */
     private long questions() {
         return LOOKUPS_PER_SEGMENT * layout.liveSegments();
     }
@@ -193,7 +193,7 @@ final class ManagerMeasurement {
         add(row + ", p99, us", nanos[(int) (count * 0.99)] / 1e3);
     }
 
-    /** What a broker asks every 30 s for each partition that it leads: its epochs, then the first segments that may have expired. */
+    /** Makes the calls of Kafka's retention task: list all segments, then the oldest of each epoch. */
     private void retentionPass(RemoteLogMetadataManager manager) throws RemoteStorageException {
         for (TopicIdPartition partition : partitions) {
             Set<Integer> epochs = new HashSet<>();
@@ -251,7 +251,7 @@ final class ManagerMeasurement {
         return counted;
     }
 
-    /** Bytes that survive full collections; the first ones free what cleaners hold. */
+    /** The heap in use after several full collections; the first ones only trigger cleaners. */
     private static long liveBytes() {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < 4; i++) {

@@ -1,24 +1,19 @@
 package dev.shelfmark.bench;
 
+import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
-import org.apache.kafka.server.log.remote.storage.LogSegmentData;
-import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
-import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata.CustomMetadata;
-import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 
 /**
- * Measures a metadata manager inside a starting broker, which configures its remote storage immediately before its metadata manager. It stores
- * nothing.
+ * Runs the measurement inside a starting broker. It poses as the remote storage, which a broker configures immediately
+ * before its metadata manager.
  */
-public final class Probe implements RemoteStorageManager {
+public final class Probe extends FileSystemRemoteStorageManager {
 
-    /** The setting that names the file for the results: a value, a tab and the row in each line. */
+    /** The setting that names the file for the results. */
     static final String RESULTS = "results";
 
     @Override
@@ -29,32 +24,4 @@ public final class Probe implements RemoteStorageManager {
             throw new UncheckedIOException("cannot write the results", e);
         }
     }
-
-    @Override
-    public Optional<CustomMetadata> copyLogSegmentData(RemoteLogSegmentMetadata segment, LogSegmentData data) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public InputStream fetchLogSegment(RemoteLogSegmentMetadata segment, int startPosition) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public InputStream fetchLogSegment(RemoteLogSegmentMetadata segment, int startPosition, int endPosition) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public InputStream fetchIndex(RemoteLogSegmentMetadata segment, IndexType indexType) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void deleteLogSegmentData(RemoteLogSegmentMetadata segment) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void close() {}
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What was measured, by row. A row that was measured several times has the median. */
+/** The measurements, by row. Repeated measurements are reported as their median. */
 final class Results {
 
     private final Map<String, List<Double>> kafka = new LinkedHashMap<>();

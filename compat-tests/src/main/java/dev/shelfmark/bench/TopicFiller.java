@@ -1,9 +1,9 @@
 package dev.shelfmark.bench;
 
+import dev.shelfmark.compat.broker.Kafka;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -18,7 +18,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a catalogue's history into the topic of Kafka's default, in its own format and to the partitions that it chooses. */
+/** Writes segment events to Kafka's metadata topic, with Kafka's own serialisation and partitioning. */
 final class TopicFiller implements AutoCloseable {
 
     static final String TOPIC = "__remote_log_metadata";
@@ -28,47 +28,33 @@ final class TopicFiller implements AutoCloseable {
     private final RemoteLogMetadataTopicPartitioner partitioner = new RemoteLogMetadataTopicPartitioner(PARTITIONS);
     private final Producer<byte[], byte[]> producer;
     private volatile @Nullable Exception failure;
-    private long events;
 
-    /** Writes a batch for each record, as the topic of real brokers has: they report one segment now and then, and wait for it. */
-    TopicFiller(String bootstrapServers) {
-        this(bootstrapServers, 0);
-    }
-
-    /** The same in batches, for who only needs the records. */
-    static TopicFiller inBatches(String bootstrapServers) {
-        return new TopicFiller(bootstrapServers, 128 * 1024);
-    }
-
-    private TopicFiller(String bootstrapServers, int batchBytes) {
+    /** Unless {@code batched}, which is faster, writes one batch per record as real brokers do. */
+    TopicFiller(String bootstrapServers, boolean batched) {
         Map<String, Object> config = new HashMap<>();
         config.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
-        config.put(ProducerConfig.LINGER_MS_CONFIG, batchBytes == 0 ? 0 : 50);
-        config.put(ProducerConfig.BATCH_SIZE_CONFIG, batchBytes);
-        // One request at a time keeps the order, whatever is sent again while a new topic's leaders begin.
+        config.put(ProducerConfig.LINGER_MS_CONFIG, batched ? 50 : 0);
+        config.put(ProducerConfig.BATCH_SIZE_CONFIG, batched ? 128 * 1024 : 0);
+        // One request at a time keeps the order despite retries while a new topic elects its leaders.
         config.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, false);
         config.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
         producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    static TopicFiller inBatches(String bootstrapServers) {
+        return new TopicFiller(bootstrapServers, true);
     }
 
     /** Creates the topic as Kafka's default does. */
     static void create(Admin admin) {
         NewTopic topic = new NewTopic(TOPIC, PARTITIONS, (short) 1)
                 .configs(Map.of("retention.ms", "-1", "cleanup.policy", "delete"));
-        try {
-            admin.createTopics(List.of(topic)).all().get();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("can't create " + TOPIC, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while creating " + TOPIC, e);
-        }
+        Kafka.answer(admin.createTopics(List.of(topic)).all(), "creating " + TOPIC);
     }
 
-    /** Writes all events of a catalogue, all partitions advancing together; how many there were. */
-    long fill(Layout layout) {
+    /** Writes all events of a layout, advancing its partitions together. */
+    void fill(Layout layout) {
         List<TopicIdPartition> partitions = layout.all();
-        long before = events;
         for (long segment = 0; segment < (long) layout.deleted() + layout.live(); segment++) {
             for (TopicIdPartition partition : partitions) {
                 send(partition, layout.segment(partition, segment, RemoteLogSegmentState.COPY_SEGMENT_STARTED));
@@ -85,11 +71,9 @@ final class TopicFiller implements AutoCloseable {
         if (failed != null) {
             throw new IllegalStateException("writing to " + TOPIC + " failed", failed);
         }
-        return events - before;
     }
 
     private void send(TopicIdPartition partition, RemoteLogMetadata event) {
-        events++;
         var unused = producer.send(
                 new ProducerRecord<>(TOPIC, partitioner.metadataPartition(partition), null, serde.serialize(event)),
                 (written, failed) -> {

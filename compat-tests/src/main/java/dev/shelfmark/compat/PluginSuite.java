@@ -1,20 +1,17 @@
 package dev.shelfmark.compat;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.shelfmark.compat.plugin.FreshnessContract;
 import dev.shelfmark.compat.plugin.GateContract;
 import dev.shelfmark.compat.plugin.ModelContract;
 import dev.shelfmark.compat.plugin.OutageContract;
 import dev.shelfmark.compat.plugin.ReportsContract;
-import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The base of a test class for the plugin on top of a store, as {@link StoreSuite} is for the store alone. */
+/** The base class for testing the plugin on top of a store. See {@link StoreSuite}. */
 public abstract class PluginSuite {
 
-    private static final List<Class<?>> THEMES = List.of(
+    private static final List<Class<?>> CONTRACTS = List.of(
             ReportsContract.class,
             GateContract.class,
             OutageContract.class,
@@ -22,11 +19,7 @@ public abstract class PluginSuite {
             ModelContract.class);
 
     @Test
-    void runsEveryTheme() {
-        assertThat(Arrays.stream(getClass().getDeclaredClasses())
-                        .<Class<?>>map(Class::getSuperclass)
-                        .toList())
-                .as("the themes in " + getClass().getSimpleName())
-                .containsAll(THEMES);
+    void runsEveryContract() {
+        StoreSuite.assertRuns(getClass(), CONTRACTS);
     }
 }

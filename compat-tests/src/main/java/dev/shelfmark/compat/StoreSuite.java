@@ -2,10 +2,10 @@ package dev.shelfmark.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.compat.store.ClosingContract;
 import dev.shelfmark.compat.store.ClustersContract;
 import dev.shelfmark.compat.store.CommittingContract;
 import dev.shelfmark.compat.store.CostsContract;
-import dev.shelfmark.compat.store.EndingContract;
 import dev.shelfmark.compat.store.FaultsContract;
 import dev.shelfmark.compat.store.FidelityContract;
 import dev.shelfmark.compat.store.HistoryContract;
@@ -15,17 +15,16 @@ import dev.shelfmark.compat.store.PurgingContract;
 import dev.shelfmark.compat.store.RacesContract;
 import dev.shelfmark.compat.store.ReadingContract;
 import dev.shelfmark.compat.store.RemovalContract;
-import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The base of a store's test class, which names each theme in a nested class: test reports then name the store. Here it is checked that
- * none is forgotten.
+ * The base class for testing a store. A subclass extends each contract in a nested class, so that test reports name the
+ * store. This class checks that no contract is missing.
  */
 public abstract class StoreSuite {
 
-    private static final List<Class<?>> THEMES = List.of(
+    private static final List<Class<?>> CONTRACTS = List.of(
             ReadingContract.class,
             FidelityContract.class,
             CommittingContract.class,
@@ -35,17 +34,19 @@ public abstract class StoreSuite {
             CostsContract.class,
             RacesContract.class,
             FaultsContract.class,
-            EndingContract.class,
+            ClosingContract.class,
             ListingContract.class,
             LoadingContract.class,
             HistoryContract.class);
 
     @Test
-    void runsEveryTheme() {
-        assertThat(Arrays.stream(getClass().getDeclaredClasses())
-                        .<Class<?>>map(Class::getSuperclass)
-                        .toList())
-                .as("the themes in " + getClass().getSimpleName())
-                .containsAll(THEMES);
+    void runsEveryContract() {
+        assertRuns(getClass(), CONTRACTS);
+    }
+
+    static void assertRuns(Class<?> suite, List<Class<?>> contracts) {
+        assertThat(suite.getDeclaredClasses())
+                .<Class<?>>extracting(Class::getSuperclass)
+                .containsAll(contracts);
     }
 }

@@ -1,8 +1,9 @@
 /**
- * The compatibility suite: what every {@link dev.shelfmark.store.CatalogueStore} has to keep, and the plugin on top of it.
+ * The compatibility suite for every {@link dev.shelfmark.store.CatalogueStore}, and for the plugin on top of it.
  *
- * <p>A store's own module brings a {@link dev.shelfmark.compat.harness.StoreBackEnd} and extends
- * {@link dev.shelfmark.compat.StoreSuite} and {@link dev.shelfmark.compat.PluginSuite}. {@code dev.shelfmark.compat.memory} is an example.
+ * <p>To test a store, implement {@link dev.shelfmark.compat.harness.StoreBackEnd} and extend
+ * {@link dev.shelfmark.compat.StoreSuite} and {@link dev.shelfmark.compat.PluginSuite}. See
+ * {@code docs/compatibility-suite.md}.
  */
 @NullMarked
 package dev.shelfmark.compat;

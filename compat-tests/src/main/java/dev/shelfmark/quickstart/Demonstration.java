@@ -9,25 +9,42 @@ import dev.shelfmark.compat.broker.TierOffsets;
 import dev.shelfmark.compat.broker.TieredTopic;
 import dev.shelfmark.compat.broker.TopicSpec;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
+import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
+import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.broker.catalogue.PluginDirectory;
+import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the quickstart shows, in order: a database, its registration, a broker with the plugin, records in the remote tier only, a
- * killed broker, and every record again.
- */
+/** The steps of the quickstart: start a database and a broker, tier records, kill the broker, read them back. */
 final class Demonstration implements AutoCloseable {
 
     private static final String TOPIC = "quickstart";
+    private static final String ROW = "    %-22s  %13s  %-21s  %6s  %-8s  %s";
+    private static final int ROWS_SHOWN = 5;
+
+    /** The values of {@code --store}. */
+    enum Store {
+        jdbc,
+        dynamodb;
+
+        String product() {
+            return this == jdbc ? "PostgreSQL" : "DynamoDB";
+        }
+    }
 
     private final Narrator narrator;
     private final Workspace workspace;
-    private final QuickstartStore store;
+    private final Store store;
     private final int port;
     private final boolean keep;
     private final String clusterId = Uuid.randomUuid().toString();
@@ -35,7 +52,7 @@ final class Demonstration implements AutoCloseable {
     private @Nullable CatalogueServer catalogue;
     private @Nullable TestCluster cluster;
 
-    Demonstration(Narrator narrator, Workspace workspace, QuickstartStore store, int port, boolean keep) {
+    Demonstration(Narrator narrator, Workspace workspace, Store store, int port, boolean keep) {
         this.narrator = narrator;
         this.workspace = workspace;
         this.store = store;
@@ -43,7 +60,7 @@ final class Demonstration implements AutoCloseable {
         this.keep = keep;
     }
 
-    void run(int records) {
+    void run(int records) throws IOException {
         long begun = System.nanoTime();
         narrator.say("A Kafka broker with tiered storage whose catalogue of remote segments is kept in "
                 + store.product() + ".");
@@ -52,12 +69,12 @@ final class Demonstration implements AutoCloseable {
         register(database);
         TestCluster kafka = startBroker(database);
         try {
-            TieredTopic topic = createTopic(kafka);
+            narrator.step("Create a tiered topic that keeps only its active segment locally");
+            TieredTopic topic = kafka.create(TopicSpec.named(TOPIC, 1));
+            narrator.done("topic '" + TOPIC + "', id " + topic.id());
             try (Ledger ledger = new Ledger(topic, 0)) {
-                write(ledger, records);
-                awaitTiered(topic);
-                long killed = killAndRestart(kafka);
-                Duration untilFirst = readBack(topic, ledger, killed);
+                writeAndTier(topic, ledger, records);
+                Duration untilFirst = restartAndRead(topic, ledger);
                 showCatalogue(database, topic);
                 verdict(ledger.size(), untilFirst, begun);
             }
@@ -73,23 +90,23 @@ final class Demonstration implements AutoCloseable {
     }
 
     private CatalogueServer startDatabase() {
-        CatalogueServer[] started = new CatalogueServer[1];
-        narrator.step("Start " + store.product() + ", a process of its own", () -> {
-            started[0] = store.start(workspace.directory(), keep);
-            catalogue = started[0];
-            return started[0].address();
-        });
-        return started[0];
+        narrator.step("Start " + store.product());
+        CatalogueServer database = switch (store) {
+            case jdbc -> JdbcCatalogue.startEmpty(workspace.directory().resolve("postgres"));
+            case dynamodb -> DynamoDbCatalogue.startEmpty(workspace.directory().resolve("dynamodb"), "shelfmark", keep);
+        };
+        catalogue = database;
+        narrator.done(database.address());
+        return database;
     }
 
     private void register(CatalogueServer database) {
         ShelfmarkCommand command = ShelfmarkCommand.in(workspace.directory(), database.ownerSettings(), "");
-        narrator.step(
-                store.preparation() + " and register the new cluster: bin/shelfmark init",
-                () -> withoutPolicies(command.withoutBrokers("init", "--cluster-id", clusterId, "--no-broker-check")));
+        narrator.step("Prepare the database and register the new cluster: bin/shelfmark init");
+        narrator.done(withoutPolicies(command.withoutBrokers("init", "--cluster-id", clusterId, "--no-broker-check")));
     }
 
-    /** Their headings stay; the policies themselves would fill the screen. */
+    /** Keeps only the headings of IAM policies, which would fill the screen. */
     private static String withoutPolicies(String said) {
         return said.lines()
                 .filter(line -> !line.isEmpty() && Character.isLetter(line.charAt(0)))
@@ -98,80 +115,67 @@ final class Demonstration implements AutoCloseable {
     }
 
     private TestCluster startBroker(CatalogueServer database) {
-        TestCluster[] started = new TestCluster[1];
         PluginDirectory plugin = PluginDirectory.ofStore(database.store());
-        narrator.step("Start a Kafka " + KafkaDistribution.locate().version() + " broker with the plugin", () -> {
-            TestCluster.Builder builder = TestCluster.builder()
-                    .directory(workspace.directory().resolve("kafka"))
-                    .clusterId(clusterId)
-                    .port(port)
-                    .catalogue(plugin.brokerProperties(database.brokerSettings()));
-            started[0] = (keep ? builder.outlivingParent() : builder).start();
-            cluster = started[0];
-            return started[0].bootstrapServers() + ", cluster " + clusterId + "\n"
-                    + "remote.log.metadata.manager.class.path=" + plugin.directory() + "/*";
-        });
-        return started[0];
+        narrator.step("Start a Kafka " + KafkaDistribution.locate().version() + " broker with the plugin");
+        TestCluster.Builder builder = TestCluster.builder()
+                .directory(workspace.directory().resolve("kafka"))
+                .clusterId(clusterId)
+                .port(port)
+                .catalogue(plugin.brokerProperties(database.brokerSettings()));
+        TestCluster kafka = (keep ? builder.outlivingParent() : builder).start();
+        cluster = kafka;
+        narrator.done(kafka.bootstrapServers() + ", cluster " + clusterId + "\n"
+                + "remote.log.metadata.manager.class.path=" + plugin.directory() + "/*");
+        return kafka;
     }
 
-    private TieredTopic createTopic(TestCluster kafka) {
-        TieredTopic[] created = new TieredTopic[1];
-        narrator.step("Create a tiered topic that keeps nothing locally but its active segment", () -> {
-            created[0] = kafka.create(TopicSpec.named(TOPIC, 1));
-            return "topic '" + TOPIC + "', id " + created[0].id();
-        });
-        return created[0];
+    private void writeAndTier(TieredTopic topic, Ledger ledger, int records) {
+        narrator.step("Write " + records + " records");
+        ledger.write(records);
+        narrator.done("offsets 0 to " + (records - 1) + ", all acknowledged");
+
+        narrator.step("Wait until they are in the remote tier and gone from the broker's disk");
+        TierOffsets tiered = topic.awaitTiered(0);
+        narrator.done(topic.remoteSegments(0).size() + " segments are in the remote tier: offsets " + tiered.start()
+                + " to " + tiered.latestTiered() + "\nthe local log starts at offset " + tiered.localStart());
     }
 
-    private void write(Ledger ledger, int records) {
-        narrator.step("Write " + records + " records", () -> {
-            ledger.write(records);
-            return "offsets 0 to " + (records - 1) + ", all acknowledged";
-        });
-    }
+    /** Returns the time from the restart to the first record. */
+    private Duration restartAndRead(TieredTopic topic, Ledger ledger) {
+        narrator.step("Kill the broker (SIGKILL) and start it again");
+        Broker broker = topic.cluster().broker(1);
+        long pid = broker.pid();
+        broker.kill();
+        long restarted = System.nanoTime();
+        broker.start();
+        topic.cluster().awaitUp(broker);
+        narrator.done("process " + pid + " is gone, process " + broker.pid() + " is serving");
 
-    private void awaitTiered(TieredTopic topic) {
-        narrator.step("Wait until they are in the remote tier and gone from the broker's disk", () -> {
-            TierOffsets tiered = topic.awaitTiered(0);
-            return topic.remoteSegments(0).size() + " segments are in the remote tier: offsets " + tiered.start()
-                    + " to " + tiered.latestTiered() + "\nthe broker's own disk begins at offset "
-                    + tiered.localStart();
-        });
-    }
-
-    /** When the broker began to start again. */
-    private long killAndRestart(TestCluster kafka) {
-        long[] restarted = new long[1];
-        Broker broker = kafka.broker(1);
-        narrator.step("Kill the broker (SIGKILL) and start it again", () -> {
-            long pid = broker.pid();
-            broker.kill();
-            restarted[0] = System.nanoTime();
-            broker.start();
-            kafka.awaitUp(broker);
-            return "process " + pid + " is gone, process " + broker.pid() + " serves";
-        });
-        return restarted[0];
-    }
-
-    private Duration readBack(TieredTopic topic, Ledger ledger, long restarted) {
-        Duration[] untilFirst = new Duration[1];
-        narrator.step("Read everything from offset 0 and compare each record", () -> {
-            Duration started = Duration.ofNanos(System.nanoTime() - restarted);
-            Ledger.Reading reading = ledger.verify();
-            untilFirst[0] = started.plus(reading.untilFirst());
-            return reading.records() + " of " + ledger.size()
-                    + " records came back, each with its key, value and offset\n" + "log start offset "
-                    + topic.offsets(0).start() + ", as before";
-        });
-        return untilFirst[0];
+        narrator.step("Read everything from offset 0 and compare each record");
+        Duration started = Duration.ofNanos(System.nanoTime() - restarted);
+        Ledger.Reading reading = ledger.verify();
+        narrator.done(reading.records() + " of " + ledger.size()
+                + " records came back, each with its key, value and offset\nlog start offset "
+                + topic.offsets(0).start() + ", as before");
+        return started.plus(reading.untilFirst());
     }
 
     private void showCatalogue(CatalogueServer database, TieredTopic topic) {
-        List<SegmentRecord> rows = database.records(clusterId, topic.id(), 0);
+        List<SegmentRecord> rows = new ArrayList<>(database.records(clusterId, topic.id(), 0));
+        rows.sort(Comparator.comparingLong(SegmentRecord::startOffset));
         narrator.say("");
-        narrator.say("What the catalogue holds of " + TOPIC + "-0 (" + rows.size() + " " + store.contents() + "):");
-        SegmentTable.of(rows).forEach(line -> narrator.say("    " + line));
+        narrator.say("The first of the " + rows.size() + " segments of " + TOPIC + "-0 in the catalogue:");
+        narrator.say(ROW.formatted("segment", "offsets", "state", "bytes", "epochs", "custom metadata"));
+        for (SegmentRecord record : rows.subList(0, Math.min(ROWS_SHOWN, rows.size()))) {
+            CustomMetadata custom = record.customMetadata();
+            narrator.say(ROW.formatted(
+                    TextualId.of(record.segmentId()),
+                    record.startOffset() + "-" + record.endOffset(),
+                    record.state(),
+                    record.sizeInBytes(),
+                    record.leaderEpochs(),
+                    custom == null ? "" : new String(custom.bytes(), StandardCharsets.US_ASCII)));
+        }
     }
 
     private void verdict(int records, Duration untilFirst, long begun) {
@@ -183,23 +187,25 @@ final class Demonstration implements AutoCloseable {
                 + Narrator.seconds(Duration.ofNanos(System.nanoTime() - begun)) + ")");
     }
 
-    private void leaveUp(CatalogueServer database, TestCluster kafka) {
+    private void leaveUp(CatalogueServer database, TestCluster kafka) throws IOException {
         workspace.keep();
         kafka.abandon();
         cluster = null;
         catalogue = null;
         narrator.say("");
-        narrator.say("Left up, as --keep asks:");
+        narrator.say("Left running (--keep):");
         narrator.say("    Kafka        " + kafka.bootstrapServers() + "  (log: "
                 + kafka.broker(1).log() + ")");
         narrator.say("    read it      java -cp '" + KafkaDistribution.locate().classPath() + "' \\");
         narrator.say("                   org.apache.kafka.tools.consumer.ConsoleConsumer --bootstrap-server "
                 + kafka.bootstrapServers() + " --topic " + TOPIC + " --from-beginning");
-        narrator.say(String.format(
-                "    %-12s %s  (%s)", store.product(), database.address(), store.login(workspace.directory())));
-        narrator.say("    look into it bin/shelfmark state --config "
+        String login = store == Store.jdbc
+                ? "users owner, broker and auditor; password in " + workspace.directory() + "/postgres/password"
+                : "region eu-central-1, any credentials";
+        narrator.say(String.format("    %-12s %s  (%s)", store.product(), database.address(), login));
+        narrator.say("    inspect it   bin/shelfmark state --config "
                 + workspace.directory().resolve(ShelfmarkCommand.CONFIG));
-        narrator.say("    end it       bin/quickstart --stop");
+        narrator.say("    stop it      bin/quickstart --stop");
     }
 
     @Override

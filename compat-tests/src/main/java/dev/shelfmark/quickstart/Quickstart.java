@@ -1,11 +1,17 @@
 package dev.shelfmark.quickstart;
 
+import dev.shelfmark.servers.MissingPrerequisite;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command. Exit codes: 0 every record came back, 1 something went wrong on the way, 2 it could not begin. */
+/** {@code bin/quickstart}. Exit codes: 0 if every record was read back, 1 on a failure, 2 if it could not start. */
 @Command(
         name = "bin/quickstart",
         mixinStandardHelpOptions = true,
@@ -14,19 +20,18 @@ import picocli.CommandLine.Option;
             "Starts a database and a Kafka broker whose tiered-storage catalogue is in it, writes records, waits until they are"
                     + " in the remote tier only, kills the broker, starts it again, and reads every record back."
         },
-        footer = {"", "Leaves nothing running and nothing behind, unless --keep asks for it."})
+        footer = {"", "Stops and removes everything at the end, unless you pass --keep."})
 public final class Quickstart implements Callable<Integer> {
 
     static final int FAILED = 1;
     static final int CANNOT_BEGIN = 2;
     static final int INTERRUPTED = 130;
+    private static final long NEEDED_MIB = 600;
 
-    @Option(names = "--keep", description = "Leave everything up at the end, and print how to reach it.")
+    @Option(names = "--keep", description = "Leave everything running, and print how to reach it.")
     private boolean keep;
 
-    @Option(
-            names = "--stop",
-            description = "End and remove what an earlier run with --keep left up, and do nothing else.")
+    @Option(names = "--stop", description = "Only stop and remove what an earlier run with --keep left.")
     private boolean stop;
 
     @Option(
@@ -35,7 +40,7 @@ public final class Quickstart implements Callable<Integer> {
             description = "Where the catalogue is kept: jdbc (PostgreSQL) or dynamodb (an emulator: the one whose"
                     + " endpoint COMPAT_DYNAMODB_ENDPOINT names, else one in Docker, else one from npm; with --keep none in"
                     + " Docker). Default: ${DEFAULT-VALUE}.")
-    private QuickstartStore store = QuickstartStore.jdbc;
+    private Demonstration.Store store = Demonstration.Store.jdbc;
 
     @Option(
             names = "--port",
@@ -66,14 +71,14 @@ public final class Quickstart implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         Narrator narrator = new Narrator(System.out);
         try (Workspace workspace = Workspace.claim()) {
             if (stop) {
-                narrator.say(workspace.removeKept() ? "Ended and removed." : "Nothing was left up.");
+                narrator.say(workspace.removeKept() ? "Stopped and removed." : "Nothing was left running.");
                 return 0;
             }
-            Preflight.check(workspace.directory(), port);
+            checkMachine(workspace.directory());
             workspace.begin();
             try (Demonstration demonstration = new Demonstration(narrator, workspace, store, port, keep)) {
                 demonstration.run(records);
@@ -84,6 +89,20 @@ public final class Quickstart implements Callable<Integer> {
                 throw e;
             }
             return 0;
+        }
+    }
+
+    private void checkMachine(Path directory) throws IOException {
+        long free = Files.getFileStore(directory.getParent()).getUsableSpace() / (1024 * 1024);
+        if (free < NEEDED_MIB) {
+            throw new MissingPrerequisite("only " + free + " MiB are free for " + directory + ", but " + NEEDED_MIB
+                    + " MiB are needed; free some space, or set TMPDIR to a directory on another disk");
+        }
+        try {
+            new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+        } catch (IOException | IllegalArgumentException e) {
+            throw new MissingPrerequisite("cannot use port " + port + " (" + e.getMessage()
+                    + "); choose another, or omit --port to use a free one");
         }
     }
 }

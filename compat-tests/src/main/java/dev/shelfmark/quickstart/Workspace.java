@@ -1,11 +1,10 @@
 package dev.shelfmark.quickstart;
 
 import dev.shelfmark.compat.broker.FileTrees;
+import dev.shelfmark.servers.MissingPrerequisite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -14,11 +13,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The one directory in which a user's quickstart keeps everything. One run at a time has it. Closing it, or ending the JVM in
- * whatever way, ends every process that works in it and removes it, unless it is to be kept.
+ * The directory of a user's quickstart, locked by one run at a time. Closing it or exiting the JVM stops every process
+ * that uses it and removes it, unless {@link #keep} was called.
  */
 final class Workspace implements AutoCloseable {
 
@@ -38,74 +36,53 @@ final class Workspace implements AutoCloseable {
         this.lockChannel = lockChannel;
     }
 
-    /** Takes the directory for this run. */
-    static Workspace claim() {
+    /** Locks the directory for this run. */
+    static Workspace claim() throws IOException {
         Path directory = Path.of(
                         System.getProperty("java.io.tmpdir"), "shelfmark-quickstart-" + System.getProperty("user.name"))
                 .toAbsolutePath();
         Path lockFile = directory.resolveSibling(directory.getFileName() + ".lock");
-        try {
-            FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            if (lock(channel) == null) {
-                channel.close();
-                throw new MissingPrerequisite(
-                        "another quickstart is running (it holds " + lockFile + "); wait for its end");
-            }
-            return new Workspace(directory, lockFile, channel);
-        } catch (IOException e) {
-            throw new UncheckedIOException("can't lock " + lockFile, e);
+        FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        if (channel.tryLock() == null) {
+            channel.close();
+            throw new MissingPrerequisite("another quickstart holds " + lockFile + "; wait until it has finished");
         }
-    }
-
-    private static @Nullable FileLock lock(FileChannel channel) throws IOException {
-        try {
-            return channel.tryLock();
-        } catch (OverlappingFileLockException e) {
-            return null;
-        }
+        return new Workspace(directory, lockFile, channel);
     }
 
     Path directory() {
         return directory;
     }
 
-    /** Whether the JVM is on its way down, so that what fails now fails because of it. */
+    /** Whether the JVM is shutting down, which explains any failure from now on. */
     boolean exiting() {
         return exiting;
     }
 
-    /** Fails when an earlier run left something up on purpose; removes what one left behind that was killed. */
-    void begin() {
+    /** Creates the directory. Cleans up after a killed run, but fails if a run with {@code --keep} is still up. */
+    void begin() throws IOException {
         if (Files.exists(keptMarker()) && !processes().isEmpty()) {
-            throw new MissingPrerequisite("what an earlier run with --keep left up is still there, in " + directory
-                    + "; end and remove it with: bin/quickstart --stop");
+            throw new MissingPrerequisite("an earlier run with --keep is still running in " + directory
+                    + "; stop it with: bin/quickstart --stop");
         }
         remove();
-        try {
-            // Properties files in it hold the database's password.
-            Files.createDirectory(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        } catch (IOException e) {
-            throw new UncheckedIOException("can't create " + directory, e);
-        }
+        // Properties files in it hold the database's password.
+        Files.createDirectory(
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         ours = true;
         Runtime.getRuntime().addShutdownHook(onExit);
     }
 
-    /** Ends and removes what an earlier run left; whether there was anything. */
+    /** Stops and removes what an earlier run left. Returns whether there was anything. */
     boolean removeKept() {
         boolean found = Files.exists(directory);
         remove();
         return found;
     }
 
-    /** From now on everything stays when this run ends. */
-    void keep() {
-        try {
-            Files.createFile(keptMarker());
-        } catch (IOException e) {
-            throw new UncheckedIOException("can't write " + keptMarker(), e);
-        }
+    /** Leaves the directory and its processes in place after this run. */
+    void keep() throws IOException {
+        Files.createFile(keptMarker());
         ours = false;
         Runtime.getRuntime().removeShutdownHook(onExit);
     }
@@ -164,7 +141,7 @@ final class Workspace implements AutoCloseable {
             Files.deleteIfExists(lockFile);
             lockChannel.close();
         } catch (IOException e) {
-            throw new UncheckedIOException("can't give up " + lockFile, e);
+            throw new UncheckedIOException("cannot give up " + lockFile, e);
         }
     }
 }

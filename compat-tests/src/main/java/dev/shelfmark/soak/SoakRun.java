@@ -1,5 +1,7 @@
 package dev.shelfmark.soak;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.compat.broker.Broker;
 import dev.shelfmark.compat.broker.Ledger;
@@ -9,6 +11,7 @@ import dev.shelfmark.compat.broker.TieredTopic;
 import dev.shelfmark.compat.broker.TopicSpec;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.PluginDirectory;
+import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.compat.harness.FaultProxy;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -22,26 +25,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
+import org.awaitility.Awaitility;
 
-/** One soak: traffic and faults at the same time, then the checks that need quiet. */
+/** One soak test: traffic and faults run concurrently, followed by checks on the quiet cluster. */
 final class SoakRun implements AutoCloseable {
 
     private static final int PARTITIONS = 2;
     private static final Duration SETTLED = Duration.ofSeconds(90);
 
-    /** What retention by size keeps of a topic, in segments, and how many it gives up at a time. */
+    /** The number of segments that retention by size keeps, and the number that it deletes at a time. */
     private static final int KEPT_SEGMENTS = 90;
 
-    private static final int GIVEN_UP_SEGMENTS = 10;
+    private static final int EXPIRED_SEGMENTS = 10;
     private static final int RECORDS_PER_SEGMENT = 40;
 
-    /** Kafka gives up as much once more if it could not delete at first, such as after a leader was killed. */
-    private static final int LEAST_KEPT_RECORDS = (KEPT_SEGMENTS - 4 * GIVEN_UP_SEGMENTS) * RECORDS_PER_SEGMENT;
+    /** Kafka deletes the same amount again if its first attempt failed, for example after a leader was killed. */
+    private static final int LEAST_KEPT_RECORDS = (KEPT_SEGMENTS - 4 * EXPIRED_SEGMENTS) * RECORDS_PER_SEGMENT;
 
     private final CatalogueServer catalogue;
     private final Duration length;
@@ -76,27 +82,26 @@ final class SoakRun implements AutoCloseable {
         note("three brokers run; the catalogue is at " + catalogue.address() + "; seed " + seed);
     }
 
-    /** Runs to the end, or until something is wrong; what that is. */
+    /** Runs until the time is up or a check fails, and returns the failures. */
     List<String> findFaults() {
         TieredTopic kept = cluster.create(everywhere("kept").partitions(PARTITIONS));
         TieredTopic shortened = cluster.create(everywhere("shortened"));
         List<Ledger> ledgers = new ArrayList<>();
-        List<Thread> threads = new ArrayList<>();
+        List<Callable<Object>> tasks = new ArrayList<>();
         for (int partition = 0; partition < PARTITIONS; partition++) {
             Ledger ledger = new Ledger(kept, partition);
             ledgers.add(ledger);
-            threads.add(start("reading " + kept.partition(partition), () -> writeAndRead(ledger)));
+            tasks.add(task("reading " + kept.partition(partition), () -> writeAndRead(ledger)));
         }
-        threads.add(start("retention of " + shortened, () -> watchRetention(shortened)));
-        threads.add(start("faults of brokers", this::disturbBrokers));
-        threads.add(start("faults of the database", this::disturbDatabase));
+        tasks.add(task("retention of " + shortened, () -> watchRetention(shortened)));
+        tasks.add(task("broker faults", this::disturbBrokers));
+        tasks.add(task("database faults", this::disturbDatabase));
         if (plant) {
-            pause(length.dividedBy(2));
-            removeSegment(kept);
+            tasks.add(task("planting a fault", () -> removeSegment(kept)));
         }
-        threads.forEach(SoakRun::join);
+        Concurrently.run(tasks, length.plusMinutes(10));
         if (found.isEmpty()) {
-            checked("the end", () -> checkInQuiet(kept, shortened, ledgers));
+            checked("the end", () -> checkQuietCluster(kept, shortened, ledgers));
         }
         ledgers.forEach(Ledger::close);
         return List.copyOf(found);
@@ -110,11 +115,8 @@ final class SoakRun implements AutoCloseable {
         return found.isEmpty() && System.nanoTime() - begin < length.toNanos();
     }
 
-    private Thread start(String name, Runnable work) {
-        Thread thread = new Thread(() -> checked(name, work), name);
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
+    private Callable<Object> task(String name, Runnable work) {
+        return Executors.callable(() -> checked(name, work));
     }
 
     private void checked(String name, Runnable work) {
@@ -142,8 +144,8 @@ final class SoakRun implements AutoCloseable {
             ledger.write(KEPT_SEGMENTS * RECORDS_PER_SEGMENT);
             for (int second = 0; running(); second++) {
                 if (second % 8 == 0) {
-                    retain(topic, KEPT_SEGMENTS + GIVEN_UP_SEGMENTS);
-                    ledger.write(GIVEN_UP_SEGMENTS * RECORDS_PER_SEGMENT);
+                    retain(topic, KEPT_SEGMENTS + EXPIRED_SEGMENTS);
+                    ledger.write(EXPIRED_SEGMENTS * RECORDS_PER_SEGMENT);
                 } else if (second % 8 == 4) {
                     retain(topic, KEPT_SEGMENTS);
                 }
@@ -203,8 +205,9 @@ final class SoakRun implements AutoCloseable {
         end.run();
     }
 
-    /** What a database does that loses an acknowledged commit. */
+    /** Simulates a database that loses an acknowledged commit, halfway through the run. */
     private void removeSegment(TieredTopic topic) {
+        pause(length.dividedBy(2));
         SegmentRecord lost = rows(topic, 0).stream()
                 .filter(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED)
                 .findFirst()
@@ -223,7 +226,7 @@ final class SoakRun implements AutoCloseable {
     }
 
     /** Restarted brokers have nothing in memory: every answer comes from the database. */
-    private void checkInQuiet(TieredTopic kept, TieredTopic shortened, List<Ledger> ledgers) {
+    private void checkQuietCluster(TieredTopic kept, TieredTopic shortened, List<Ledger> ledgers) {
         note("no more faults; restart the brokers and read everything");
         cluster.brokers().forEach(cluster::restart);
         int records = 0;
@@ -239,24 +242,21 @@ final class SoakRun implements AutoCloseable {
 
     /** Waits until each object has a row, and each readable segment an object. */
     private void awaitAgreement(TieredTopic topic, int partition) {
-        long deadline = System.nanoTime() + SETTLED.toNanos();
-        while (true) {
+        Awaitility.await().atMost(SETTLED).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
             Set<String> objects = topic.remoteSegments(partition);
             List<SegmentRecord> rows = rows(topic, partition);
             Set<String> unknown = new HashSet<>(objects);
             unknown.removeAll(ids(rows, row -> row.state().live()));
             Set<String> missing = ids(rows, row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED);
             missing.removeAll(objects);
-            if (unknown.isEmpty() && missing.isEmpty()) {
-                note(topic.partition(partition) + ": the catalogue has all " + objects.size() + " objects");
-                return;
-            }
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError(topic.partition(partition) + ": objects without a row: " + unknown
-                        + ", readable segments without an object: " + missing);
-            }
-            pause(Duration.ofSeconds(1));
-        }
+            assertThat(unknown)
+                    .as("objects of %s-%d without a row", topic, partition)
+                    .isEmpty();
+            assertThat(missing)
+                    .as("rows of %s-%d without an object", topic, partition)
+                    .isEmpty();
+            note(topic.partition(partition) + ": the catalogue has all " + objects.size() + " objects");
+        });
     }
 
     private List<SegmentRecord> rows(TieredTopic topic, int partition) {
@@ -277,15 +277,6 @@ final class SoakRun implements AutoCloseable {
     private static void pause(Duration duration) {
         try {
             TimeUnit.NANOSECONDS.sleep(duration.toNanos());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        }
-    }
-
-    private static void join(Thread thread) {
-        try {
-            thread.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);

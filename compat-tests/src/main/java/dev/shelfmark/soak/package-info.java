@@ -1,4 +1,4 @@
-/** The soak: three brokers under load and faults, and the checks of what they keep. */
+/** The soak test: three brokers under load and faults, with checks that no record is lost. */
 @NullMarked
 package dev.shelfmark.soak;
 

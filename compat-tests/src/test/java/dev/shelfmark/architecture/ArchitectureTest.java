@@ -215,6 +215,7 @@ final class ArchitectureTest {
                         .and(resideOutsideOfPackages(
                                 "dev.shelfmark",
                                 "dev.shelfmark.catalogue..",
+                                "dev.shelfmark.kafka",
                                 "dev.shelfmark.store..",
                                 "dev.shelfmark.retry")))
                 .check(new ClassFileImporter()

@@ -8,7 +8,7 @@ import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.compat.harness.Concurrently;
-import dev.shelfmark.compat.harness.SpoilableHarness;
+import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.compat.store.Segments;
 import dev.shelfmark.compat.store.StoreContract;
 import dev.shelfmark.compat.store.TestPartition;
@@ -162,10 +162,10 @@ abstract class AuditContract extends StoreContract {
         TestPartition tooLow = TestPartition.of(store(), clusterId);
         tooLow.commit(tooLow.next(Map.of(3, 8L), Segments.finished(0, 9)));
         expected.put(TextualId.of(tooLow.key().topicId()), AnomalyKind.HIGHEST_OFFSET_TOO_LOW);
-        if (harness() instanceof SpoilableHarness spoilable) {
+        if (harness() instanceof CorruptibleHarness spoilable) {
             TestPartition spoiled = TestPartition.of(store(), clusterId);
             SegmentRecord segment = spoiled.putOne(of(SegmentState.DELETE_SEGMENT_STARTED, 0, 9));
-            spoilable.spoilSegmentState(spoiled.key(), segment.segmentId());
+            spoilable.corruptSegmentState(spoiled.key(), segment.segmentId());
             expected.put(TextualId.of(spoiled.key().topicId()), AnomalyKind.UNREADABLE_ROW);
         }
         return expected;

@@ -2,12 +2,12 @@ package dev.shelfmark.servers;
 
 import org.testcontainers.DockerClientFactory;
 
-/** Whether a Docker engine answers. */
+/** Detects a Docker engine. */
 public final class Docker {
 
     private Docker() {}
 
-    /** Without Testcontainers' stack traces if there is none. */
+    /** Returns whether Docker responds. Suppresses the stack traces that Testcontainers logs if it does not. */
     public static boolean isAvailable() {
         System.setProperty("org.slf4j.simpleLogger.log.org.testcontainers", "off");
         return DockerClientFactory.instance().isDockerAvailable();

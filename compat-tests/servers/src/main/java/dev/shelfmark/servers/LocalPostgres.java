@@ -11,12 +11,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A PostgreSQL server of this machine, on the loopback interface. It keeps its data and its port when it is stopped and started again.
- * Every login needs a password. The superuser's is random, and also in the file {@code password}, which only its owner can read.
+ * A local PostgreSQL server on the loopback interface. It keeps its data and port across a restart. Every login needs a
+ * password. The superuser's is random and stored in the file {@code password}, readable by its owner only.
  */
 public final class LocalPostgres extends PostgresServer {
 
-    /** PostgreSQL refuses to run as root. This user may work in root's directories all the same. */
+    /** PostgreSQL refuses to run as root. This runs it as another user, with access to root's directories. */
     private static final List<String> AS_NOBODY = List.of(
             "setpriv",
             "--reuid=nobody",
@@ -26,8 +26,8 @@ public final class LocalPostgres extends PostgresServer {
             "--ambient-caps=+dac_override");
 
     /**
-     * Waits for the end of its input, which is the end of this JVM at the latest. Then stops the server and removes its directory. A
-     * shutdown hook could do neither after a kill, and every JVM would wait for it.
+     * A script that stops the server and removes its directory when its input closes, at the latest when this JVM
+     * exits. A shutdown hook would not run after a kill, and would delay every exit.
      */
     private static final String GUARD = "trap '' HUP INT TERM; cat >/dev/null; \"$@\"; rm -rf \"$0\"";
 
@@ -62,21 +62,17 @@ public final class LocalPostgres extends PostgresServer {
         start();
     }
 
-    /** Starts a server that ends with this JVM at the latest. */
+    /** Starts a server that stops when this JVM exits. */
     public static LocalPostgres startTemporary() {
         return new LocalPostgres(temporaryDirectory(), false, false);
     }
 
-    /** The same with commits that wait for the disk. */
+    /** Like {@link #startTemporary}, with {@code fsync} on. */
     public static LocalPostgres startDurable() {
         return new LocalPostgres(temporaryDirectory(), true, false);
     }
 
-    /**
-     * Starts a server that goes on when this JVM ends.
-     *
-     * @param directory for its data; removed at {@link #close}
-     */
+    /** Starts a server that outlives this JVM. {@link #close} removes the directory. */
     public static LocalPostgres startLasting(Path directory) {
         return new LocalPostgres(directory, false, true);
     }
@@ -95,19 +91,19 @@ public final class LocalPostgres extends PostgresServer {
         return PostgresPrograms.find();
     }
 
-    /** Starts it again, with its data. */
+    /** Starts the server on its existing data. */
     public void start() {
         run("pg_ctl", "--log=" + log(), "--options=" + options, "--timeout=60", "--wait", "start");
     }
 
-    /** Stops it and ends every connection. Does nothing if it does not run. */
+    /** Stops the server, if it is running, and closes every connection. */
     public void stop() {
         if (Program.exitCode(Program.start(log(), command("pg_ctl", "status"))) == 0) {
             run("pg_ctl", "--mode=fast", "--wait", "stop");
         }
     }
 
-    /** Ends it and removes its data. */
+    /** Stops the server and removes its data. */
     @Override
     public void close() {
         Process ending = guard == null ? guard() : guard;

@@ -6,12 +6,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Free ports on the loopback interface, held until {@link #close}. They lie below the range from which systems give out ports by
- * themselves: no client's connection takes one while a broker is down.
+ * Reserves free ports on the loopback interface until {@link #close}. They are below the ephemeral range, so no client
+ * connection takes one while a broker is down.
  */
 public final class Ports implements AutoCloseable {
 
@@ -21,7 +20,7 @@ public final class Ports implements AutoCloseable {
 
     private final List<ServerSocket> held = new ArrayList<>();
 
-    /** One free port, which is not held. */
+    /** Returns a free port without reserving it. */
     public static int free() {
         try (Ports ports = new Ports()) {
             return ports.next();
@@ -31,32 +30,25 @@ public final class Ports implements AutoCloseable {
     public int next() {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             int port = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);
-            Optional<ServerSocket> socket = bind(port);
-            if (socket.isPresent()) {
-                held.add(socket.get());
+            try {
+                held.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
                 return port;
+            } catch (IOException taken) {
+                // Try another port.
             }
         }
         throw new IllegalStateException(
                 "no free port found between " + LOWEST + " and " + HIGHEST + " in " + ATTEMPTS + " attempts");
     }
 
-    private static Optional<ServerSocket> bind(int port) {
-        try {
-            return Optional.of(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
-        } catch (IOException taken) {
-            return Optional.empty();
-        }
-    }
-
-    /** Lets them go, for a broker to take. */
+    /** Releases the ports, so that a broker can bind them. */
     @Override
     public void close() {
         for (ServerSocket socket : held) {
             try {
                 socket.close();
             } catch (IOException e) {
-                throw new UncheckedIOException("can't free port " + socket.getLocalPort(), e);
+                throw new UncheckedIOException("cannot free port " + socket.getLocalPort(), e);
             }
         }
         held.clear();

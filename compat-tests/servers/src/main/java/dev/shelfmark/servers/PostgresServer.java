@@ -19,7 +19,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
  *       {@code compat.postgres.password}; the variable {@code COMPAT_POSTGRES_URL} does the same, and so on;
  *   <li>programs that are installed: see {@link PostgresPrograms};
  *   <li>the official image, if a Docker engine answers;
- *   <li>the programs that Maven brings.
+ *   <li>the programs from a Maven artifact.
  * </ol>
  */
 public class PostgresServer implements AutoCloseable {
@@ -27,7 +27,7 @@ public class PostgresServer implements AutoCloseable {
     private static final String IMAGE = "postgres:18.4";
     private static final int DEFAULT_PORT = 5432;
 
-    /** No server's default, so that a test notices code that relies on the server's zone. */
+    /** An unusual time zone, so that tests catch code that relies on the server's. */
     static final String TIME_ZONE = "timezone=Asia/Kathmandu";
 
     private final String host;
@@ -42,12 +42,12 @@ public class PostgresServer implements AutoCloseable {
         this.password = password;
     }
 
-    /** A server that is given, or else started; it then ends with this JVM at the latest. */
+    /** Returns the configured server, or starts one that stops when this JVM exits. */
     public static PostgresServer find() {
         return Setting.of("compat.postgres.url").map(PostgresServer::given).orElseGet(PostgresServer::startOwn);
     }
 
-    /** The same for a test that changes the server's settings: never takes a given server. */
+    /** Starts a server even if one is configured, for tests that change its settings. */
     public static PostgresServer startOwn() {
         return PostgresPrograms.installed().isEmpty() && Docker.isAvailable()
                 ? startContainer()
@@ -73,7 +73,7 @@ public class PostgresServer implements AutoCloseable {
                 .withExposedPorts(DEFAULT_PORT)
                 .withEnv("POSTGRES_PASSWORD", "postgres")
                 .withCommand("postgres", "-c", TIME_ZONE)
-                // The image starts the server twice, the first time for its own preparations.
+                // The image starts the server twice, the first time to initialise it.
                 .waitingFor(Wait.forLogMessage(".*ready to accept connections.*", 2));
         container.start();
         return new PostgresServer(container.getHost(), container.getMappedPort(DEFAULT_PORT), "postgres", "postgres") {
@@ -117,12 +117,12 @@ public class PostgresServer implements AutoCloseable {
         }
     }
 
-    /** The answer to a query for one number, as superuser. */
+    /** Runs a query that returns one number, as superuser. */
     public final double number(String database, String sql) {
         return Double.parseDouble(query(database, sql).get(0));
     }
 
-    /** The first column of the answer to a query, as superuser. */
+    /** Runs a query as superuser and returns its first column. */
     public final List<String> query(String database, String sql) {
         try (Connection connection = connect(database);
                 Statement statement = connection.createStatement();
@@ -158,7 +158,7 @@ public class PostgresServer implements AutoCloseable {
         execute("postgres", "drop database " + name + " with (force)");
     }
 
-    /** Stops the server, unless it was given. */
+    /** Stops the server, unless it is an external one. */
     @Override
     public void close() {}
 }

@@ -26,7 +26,7 @@ public final class Program {
         }
     }
 
-    /** Runs a program to its end. It must succeed within three minutes. */
+    /** Runs a program and waits for it. It must succeed within three minutes. */
     public static void run(Path output, List<String> command) {
         if (exitCode(start(output, command)) != 0) {
             try {

@@ -33,7 +33,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 /** S3Proxy with one bucket. The bucket is a directory, and its objects are the files there. */
 public final class S3Server implements AutoCloseable {
 
-    /** How many keys a page of a list has at most. */
+    /** The maximum number of keys in a page of a listing. */
     public volatile int pageSize = 1_000;
 
     /** Whether lists are refused. */
@@ -52,9 +52,9 @@ public final class S3Server implements AutoCloseable {
     private final S3Proxy proxy;
 
     /**
-     * Starts it, and gives the SDK credentials for it until it is closed.
+     * Starts the server, and sets AWS credentials as system properties until it is closed.
      *
-     * @param bucket its directory, which has the bucket's name
+     * @param bucket the bucket's directory, whose name is the bucket's name
      */
     public S3Server(Path bucket) {
         System.setProperty("aws.accessKeyId", "AKIDTEST");
@@ -88,7 +88,7 @@ public final class S3Server implements AutoCloseable {
         }
     }
 
-    /** The file that is an object. */
+    /** Returns the file that stores an object. */
     public Path file(String key) {
         return bucket.resolve(key);
     }
@@ -114,10 +114,10 @@ public final class S3Server implements AutoCloseable {
         System.clearProperty("aws.secretAccessKey");
     }
 
-    /** Does what this class's fields say. */
+    /** Applies the faults and records the requests. */
     private final class Objects extends ForwardingBlobStore {
 
-        /** By the request for all pages. S3Proxy itself would walk through the whole directory for each page. */
+        /** Caches each listing across its pages. S3Proxy would walk the whole directory for each page. */
         private final Map<ListObjectsV2Request, List<S3Object>> listed = new ConcurrentHashMap<>();
 
         Objects(Path buckets) {

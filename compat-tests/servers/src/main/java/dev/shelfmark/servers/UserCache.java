@@ -10,7 +10,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
-/** Programs that are installed once for a user and stay. */
+/** A per-user cache of installed programs. */
 public final class UserCache {
 
     private static final FileAttribute<?> READABLE =
@@ -24,7 +24,7 @@ public final class UserCache {
     }
 
     /**
-     * The directory of this name, which is installed first if it is missing.
+     * Returns the named directory, and installs it first if it is missing.
      *
      * @throws RuntimeException if the installer fails; the next call tries again
      */
@@ -44,7 +44,7 @@ public final class UserCache {
         return directory;
     }
 
-    /** Not in root's home: {@code initdb}, which root starts as another user, checks that this user could read it without root's rights. */
+    /** Avoids root's home: root runs {@code initdb} as another user, who must be able to read the directory. */
     private static Path cache() {
         Path caches = "root".equals(System.getProperty("user.name"))
                 ? Path.of("/var/cache")
@@ -55,7 +55,7 @@ public final class UserCache {
         return caches.resolve("shelfmark");
     }
 
-    /** In one step, since another build may install the same. */
+    /** Moves atomically, since another build may be installing the same program. */
     private static void move(Path fresh, Path directory) throws IOException {
         try {
             Files.move(fresh, directory, StandardCopyOption.ATOMIC_MOVE);

@@ -1,4 +1,4 @@
-/** The servers that tests, {@code bin/quickstart} and the benchmark need: found on this machine, or started. */
+/** Finds or starts the servers that the tests, the quickstart and the benchmark need. */
 @NullMarked
 package dev.shelfmark.servers;
 

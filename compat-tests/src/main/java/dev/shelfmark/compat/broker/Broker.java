@@ -1,26 +1,21 @@
 package dev.shelfmark.compat.broker;
 
 import dev.shelfmark.compat.remote.StorageControl;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.io.Writer;
+import dev.shelfmark.servers.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Kafka process: a broker, a controller or both. Its data, its properties and its log outlive the process, so that it can be
- * started again after {@link #stop} or {@link #kill}.
+ * One Kafka process: a broker, a controller or both. Its data, properties and log outlive the process, so it can be
+ * restarted after {@link #stop} or {@link #kill}.
  */
 public final class Broker {
 
-    private static final Duration FORMAT_LIMIT = Duration.ofMinutes(1);
     private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
     private static final Duration STOP_LIMIT = Duration.ofSeconds(45);
     private static final String STARTED = "Kafka Server started";
@@ -46,7 +41,7 @@ public final class Broker {
         return id;
     }
 
-    /** Its process, while it runs. */
+    /** The id of the running process. */
     public long pid() {
         return running().pid();
     }
@@ -56,12 +51,12 @@ public final class Broker {
         return directory.resolve("data");
     }
 
-    /** What it printed, since the first start. */
+    /** The file with its output since the first start. */
     public Path log() {
         return directory.resolve("broker.log");
     }
 
-    /** Steers this broker's remote storage. */
+    /** Controls this broker's remote storage. */
     public StorageControl storage() {
         return new StorageControl(controlDirectory(directory));
     }
@@ -75,13 +70,13 @@ public final class Broker {
         properties.put(key, value);
     }
 
-    /** Sets which catalogue it uses from the next start on; nothing of the other's configuration remains. */
+    /** Replaces all catalogue settings for the next start. */
     public void useCatalogue(Map<String, String> settings) {
         properties.keySet().removeIf(TestCluster::isCatalogueSetting);
         properties.putAll(settings);
     }
 
-    /** Sets these properties for the next start, in the place of all that are named with one of the prefixes. */
+    /** Sets properties for the next start, after removing those that have one of the prefixes. */
     public void reconfigure(Map<String, String> next, String... prefixes) {
         for (String prefix : prefixes) {
             properties.keySet().removeIf(key -> key.startsWith(prefix));
@@ -89,7 +84,7 @@ public final class Broker {
         properties.putAll(next);
     }
 
-    /** Whether the process is there, answering or paused. */
+    /** Whether the process is running or paused. */
     public boolean alive() {
         return process != null && process.alive();
     }
@@ -97,17 +92,17 @@ public final class Broker {
     /** Starts the process and returns; see {@link TestCluster#awaitUp}. */
     public void start() {
         if (alive()) {
-            throw new IllegalStateException(this + " runs already");
+            throw new IllegalStateException(this + " is already running");
         }
-        writeProperties();
+        FileTrees.writeProperties(propertiesFile(), properties);
         earlierStarts = Files.exists(log()) ? logLines(STARTED).size() : 0;
         process = ChildProcess.start(toString(), runtime.broker(propertiesFile()), log(), runtime.tiedToParent());
     }
 
     /**
-     * SIGTERM: a controlled shutdown.
+     * Sends SIGTERM for a controlled shutdown.
      *
-     * @throws IllegalStateException when it takes too long, or leaves no word of a clean shutdown behind
+     * @throws IllegalStateException if it takes too long or leaves no clean-shutdown marker
      */
     public void stop() {
         boolean ended = running().terminate(STOP_LIMIT);
@@ -115,40 +110,35 @@ public final class Broker {
         if (!ended) {
             throw new IllegalStateException(this + " did not stop within " + STOP_LIMIT + " and was killed");
         }
-        // A node that is only a controller writes none.
+        // A pure controller writes no marker.
         boolean hasPartitions = !"controller".equals(properties.get("process.roles"));
         if (hasPartitions && !Files.exists(data().resolve(CLEAN_SHUTDOWN))) {
             throw new IllegalStateException(this + " ended, but not by a clean shutdown");
         }
     }
 
-    /** SIGKILL: no shutdown at all. */
+    /** Sends SIGKILL. */
     public void kill() {
         running().kill();
         process = null;
     }
 
-    /** SIGSTOP: to the others it looks as if it hung. */
+    /** Sends SIGSTOP, so that the process appears to hang. */
     public void pause() {
-        running().pause();
+        running().signal("STOP");
     }
 
-    /** SIGCONT. */
+    /** Sends SIGCONT. */
     public void resume() {
-        running().resume();
+        running().signal("CONT");
     }
 
     void format(String clusterId) {
-        writeProperties();
-        Path output = directory.resolve("format.log");
-        int exit = ChildProcess.start("formatting " + this, runtime.format(clusterId, propertiesFile()), output, false)
-                .awaitExit(FORMAT_LIMIT);
-        if (exit != 0) {
-            throw new IllegalStateException("formatting " + this + " failed:\n" + ChildProcess.tail(output, TAIL));
-        }
+        FileTrees.writeProperties(propertiesFile(), properties);
+        Program.run(directory.resolve("format.log"), runtime.format(clusterId, propertiesFile()));
     }
 
-    /** Fails when the process has ended, with the last lines of its log. */
+    /** Fails with the tail of the log if the process has exited. */
     void requireAlive() {
         if (!alive()) {
             throw new IllegalStateException(this + " has ended:\n" + logTail());
@@ -164,19 +154,9 @@ public final class Broker {
         return ChildProcess.tail(log(), TAIL);
     }
 
-    /** Lines of its log that hold a text. */
+    /** Returns the log lines that contain a text. */
     public List<String> logLines(String text) {
-        try {
-            List<String> found = new ArrayList<>();
-            for (String line : Files.readAllLines(log(), java.nio.charset.StandardCharsets.ISO_8859_1)) {
-                if (line.contains(text)) {
-                    found.add(line);
-                }
-            }
-            return found;
-        } catch (IOException e) {
-            throw new UncheckedIOException("can't read " + log(), e);
-        }
+        return FileTrees.read(log()).lines().filter(line -> line.contains(text)).toList();
     }
 
     private ChildProcess running() {
@@ -188,19 +168,6 @@ public final class Broker {
 
     private Path propertiesFile() {
         return directory.resolve("server.properties");
-    }
-
-    private void writeProperties() {
-        Properties file = new Properties();
-        file.putAll(properties);
-        try {
-            Files.createDirectories(directory);
-            try (Writer writer = Files.newBufferedWriter(propertiesFile())) {
-                file.store(writer, null);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("can't write " + propertiesFile(), e);
-        }
     }
 
     @Override

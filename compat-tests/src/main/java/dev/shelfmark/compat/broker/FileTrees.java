@@ -2,24 +2,26 @@ package dev.shelfmark.compat.broker;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileVisitResult;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.utils.Utils;
 
-/** Copying and removing directories with all they hold. */
+/** File operations that the broker kit shares. */
 public final class FileTrees {
 
     private static final int ATTEMPTS = 10;
 
     private FileTrees() {}
 
-    /** Copies a directory that nobody changes meanwhile, with its files' rights. */
+    /** Copies a directory with its permissions. It must not change meanwhile. */
     public static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> all = Files.walk(from)) {
             for (Path each : (Iterable<Path>) all::iterator) {
@@ -28,42 +30,49 @@ public final class FileTrees {
         }
     }
 
-    /** Removes a directory; does nothing when it is gone. What others remove or add at the same time is no obstacle. */
+    /** Removes a directory if it exists. Retries if another process changes it meanwhile. */
     public static void delete(Path tree) {
         for (int attempt = 1; Files.exists(tree); attempt++) {
             try {
-                Files.walkFileTree(tree, new Deletion());
+                Utils.delete(tree.toFile());
             } catch (IOException e) {
                 if (attempt == ATTEMPTS) {
-                    throw new UncheckedIOException("can't remove " + tree, e);
+                    throw new UncheckedIOException("cannot remove " + tree, e);
                 }
             }
         }
     }
 
-    private static final class Deletion extends SimpleFileVisitor<Path> {
-
-        @Override
-        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-            Files.deleteIfExists(file);
-            return FileVisitResult.CONTINUE;
+    /** Returns the sorted names in a directory; none if it does not exist. */
+    static List<String> names(Path directory) {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot list " + directory, e);
         }
+    }
 
-        @Override
-        public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
-            if (failure instanceof NoSuchFileException) {
-                return FileVisitResult.CONTINUE;
-            }
-            throw failure;
+    /** Reads a log, whose last character may be incomplete. */
+    static String read(Path file) {
+        try {
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file, e);
         }
+    }
 
-        @Override
-        public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure) throws IOException {
-            if (failure != null) {
-                throw failure;
+    static void writeProperties(Path file, Map<String, String> settings) {
+        Properties properties = new Properties();
+        properties.putAll(settings);
+        try {
+            Files.createDirectories(file.resolveSibling(""));
+            try (Writer writer = Files.newBufferedWriter(file)) {
+                properties.store(writer, null);
             }
-            Files.deleteIfExists(directory);
-            return FileVisitResult.CONTINUE;
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write " + file, e);
         }
     }
 }

@@ -6,15 +6,15 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waiting for what Kafka's clients answer, never forever. */
-final class Kafka {
+/** Bounded waits for Kafka's clients. */
+public final class Kafka {
 
     static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
 
     private Kafka() {}
 
-    /** The answer; a failure names what was asked for. */
-    static <T> T answer(Future<T> future, String question) {
+    /** Returns the result of a request. A failure names the {@code question}. */
+    public static <T> T answer(Future<T> future, String question) {
         try {
             return future.get(ANSWER_LIMIT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {

@@ -2,55 +2,33 @@ package dev.shelfmark.compat.broker;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.stream.Stream;
 
 /**
- * A Kafka release as jars, as the build lays it out.
+ * The jars of a Kafka release, as the build downloads them.
  *
  * @param directory {@code kafka-<version>}, with {@code libs} in it
  */
 public record KafkaDistribution(Path directory) {
 
-    /** Names the directory when it is not where the build puts it. */
+    /** The system property that overrides the directory. */
     public static final String DIRECTORY_PROPERTY = "shelfmark.kafka.directory";
 
-    private static final Path BUILD_DIRECTORY = Path.of("kafka-broker", "target");
     private static final String PREFIX = "kafka-";
 
     public KafkaDistribution {
         if (!Files.isDirectory(directory.resolve("libs"))) {
-            throw missing(directory);
+            throw new IllegalStateException("no Kafka in " + directory + ": it has no directory 'libs'");
         }
     }
 
-    /** The newest one that the build laid out, or the one that {@link #DIRECTORY_PROPERTY} names. */
+    /** Returns the release that {@link #DIRECTORY_PROPERTY} names, or else the newest one in the build. */
     public static KafkaDistribution locate() {
         String named = System.getProperty(DIRECTORY_PROPERTY);
-        if (named != null) {
-            return new KafkaDistribution(Path.of(named));
-        }
-        Path build = module().resolve(BUILD_DIRECTORY);
-        if (!Files.isDirectory(build)) {
-            throw missing(build);
-        }
-        try (Stream<Path> entries = Files.list(build)) {
-            return entries.filter(entry -> entry.getFileName().toString().startsWith(PREFIX))
-                    .max(Comparator.naturalOrder())
-                    .map(KafkaDistribution::new)
-                    .orElseThrow(() -> missing(build));
-        } catch (IOException e) {
-            throw new UncheckedIOException("can't list " + build, e);
-        }
-    }
-
-    private static IllegalStateException missing(Path where) {
-        return new IllegalStateException(
-                "no Kafka in " + where + "; lay it out with: mvn -pl compat-tests/kafka-broker generate-resources");
+        return new KafkaDistribution(named != null ? Path.of(named) : built("compat-tests/kafka-broker", PREFIX));
     }
 
     /** Kafka's version, such as 4.4.0. */
@@ -63,7 +41,7 @@ public record KafkaDistribution(Path directory) {
         return directory.resolve("libs") + "/*";
     }
 
-    /** Where the classes of this module are, as a broker's class path can name it: a directory or a jar. */
+    /** The directory or jar with this module's classes. */
     public static Path ownClasses() {
         try {
             return Path.of(KafkaDistribution.class
@@ -72,7 +50,7 @@ public record KafkaDistribution(Path directory) {
                     .getLocation()
                     .toURI());
         } catch (URISyntaxException e) {
-            throw new IllegalStateException("this module's classes have no place", e);
+            throw new IllegalStateException("cannot locate this module's classes", e);
         }
     }
 
@@ -89,15 +67,20 @@ public record KafkaDistribution(Path directory) {
         }
     }
 
-    /** The target directory of another module. */
-    public static Path builtBy(String other) {
-        return module().toAbsolutePath().resolveSibling(other).resolve("target");
+    /** Returns the newest directory with this prefix that a module's build has produced. */
+    public static Path built(String module, String prefix) {
+        Path target = module().toAbsolutePath().resolveSibling(module).resolve("target");
+        return FileTrees.names(target).stream()
+                .filter(name -> name.startsWith(prefix))
+                .map(target::resolve)
+                .filter(Files::isDirectory)
+                .max(Comparator.naturalOrder())
+                .orElseThrow(() -> new IllegalStateException("no " + prefix + "* in " + target
+                        + "; build it with: mvn -pl " + module + " -am -DskipTests package"));
     }
 
     /** {@code compat-tests}: two levels above {@code target/classes} or {@code target/x.jar}. */
     public static Path module() {
-        Path target = ownClasses().getParent();
-        Path module = target == null ? null : target.getParent();
-        return module == null ? Path.of("") : module;
+        return ownClasses().resolve("../..").normalize();
     }
 }

@@ -1,20 +1,18 @@
 package dev.shelfmark.compat.broker;
 
+import dev.shelfmark.servers.Program;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 
 /**
- * A key and its own certificate for this machine's brokers, in a file of its own.
+ * A key and a self-signed certificate for local brokers.
  *
- * @param file of type PKCS12
- * @param password of the file and of the key in it
+ * @param file a PKCS12 file
+ * @param password protects the file and the key
  */
 public record Keystore(Path file, String password) {
 
-    private static final Duration LIMIT = Duration.ofMinutes(1);
-
-    /** Makes one; who has the file may use it to trust the certificate, too. */
+    /** Creates the keystore. Clients can use the same file as their truststore. */
     public static Keystore create(Path file, String password) {
         List<String> command = List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
@@ -33,10 +31,7 @@ public record Keystore(Path file, String password) {
                 "CN=broker",
                 "-ext",
                 "san=ip:127.0.0.1");
-        Path output = file.resolveSibling(file.getFileName() + ".log");
-        if (ChildProcess.start("keytool", command, output, false).awaitExit(LIMIT) != 0) {
-            throw new IllegalStateException("keytool failed:\n" + ChildProcess.tail(output, 20));
-        }
+        Program.run(file.resolveSibling(file.getFileName() + ".log"), command);
         return new Keystore(file, password);
     }
 }

@@ -21,8 +21,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records to one partition, remembers which offset each got, and proves that a consumer gets exactly these: every one, in
- * order, with its key and value, and none that was aborted.
+ * Writes records to one partition and remembers their offsets. It then verifies that a consumer gets exactly these
+ * records, in order, and none that was aborted.
  */
 public final class Ledger implements AutoCloseable {
 
@@ -38,13 +38,12 @@ public final class Ledger implements AutoCloseable {
     private int written;
 
     /**
-     * What a consumer saw.
+     * The result of a verification.
      *
-     * @param records how many records, all of them right
-     * @param untilFirst from the start of the consumer to the first record
-     * @param untilLast from the start of the consumer to the last record
+     * @param records the number of records read, all correct
+     * @param untilFirst the time from the consumer's start to the first record
      */
-    public record Reading(int records, Duration untilFirst, Duration untilLast) {}
+    public record Reading(int records, Duration untilFirst) {}
 
     /** A ledger of one partition of a topic. */
     public Ledger(TieredTopic topic, int partition) {
@@ -53,23 +52,23 @@ public final class Ledger implements AutoCloseable {
         this.producer = new KafkaProducer<>(producerConfig());
     }
 
-    /** How many records are written and not aborted. */
+    /** The number of records written and not aborted. */
     public int size() {
         return committed.size();
     }
 
-    /** Writes so many records and waits until all replicas in sync have them. */
+    /** Writes records and waits until all in-sync replicas have them. */
     public Ledger write(int count) {
         return write(count, null);
     }
 
-    /** The same with this timestamp, in milliseconds since 1970. */
+    /** Writes records with a timestamp, in milliseconds since the epoch. */
     public Ledger write(int count, @Nullable Long timestamp) {
         committed.putAll(send(producer, count, timestamp));
         return this;
     }
 
-    /** Writes so many records in a transaction that commits. */
+    /** Writes records in a transaction and commits it. */
     public Ledger commit(int count) {
         KafkaProducer<String, String> transactional = transactional();
         transactional.beginTransaction();
@@ -79,7 +78,7 @@ public final class Ledger implements AutoCloseable {
         return this;
     }
 
-    /** Writes so many records in a transaction that aborts. */
+    /** Writes records in a transaction and aborts it. */
     public Ledger abort(int count) {
         KafkaProducer<String, String> transactional = transactional();
         transactional.beginTransaction();
@@ -88,7 +87,7 @@ public final class Ledger implements AutoCloseable {
         return this;
     }
 
-    /** The cluster has lost every record from an offset on; new producers go on there. */
+    /** Forgets the records from an offset on, which the cluster has lost, and replaces the producers. */
     public void lost(long from) {
         committed.tailMap(from, true).clear();
         close();
@@ -145,22 +144,18 @@ public final class Ledger implements AutoCloseable {
     public Reading verify(long from, String isolation) {
         long begun = System.nanoTime();
         long first = begun;
-        long last = begun;
         List<Map.Entry<Long, Integer>> expected =
                 new ArrayList<>(committed.tailMap(from, true).entrySet());
         int seen = 0;
-        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(consumerConfig(isolation))) {
-            consumer.assign(List.of(partition));
-            consumer.seek(partition, from);
+        try (KafkaConsumer<String, String> consumer = consumer(from, isolation)) {
             long end = consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
             while (consumer.position(partition) < end) {
                 if (System.nanoTime() - begun > READ_LIMIT.toNanos()) {
                     throw new AssertionError("read " + seen + " of " + expected.size() + " records of " + partition
-                            + " within " + READ_LIMIT + "; stands at " + consumer.position(partition) + " of " + end);
+                            + " within " + READ_LIMIT + "; position " + consumer.position(partition) + " of " + end);
                 }
                 for (ConsumerRecord<String, String> record : consumer.poll(POLL)) {
-                    last = System.nanoTime();
-                    first = seen == 0 ? last : first;
+                    first = seen == 0 ? System.nanoTime() : first;
                     check(record, expected, seen++);
                 }
             }
@@ -170,23 +165,21 @@ public final class Ledger implements AutoCloseable {
                     + " are there; the first missing is at offset "
                     + expected.get(seen).getKey());
         }
-        return new Reading(seen, Duration.ofNanos(first - begun), Duration.ofNanos(last - begun));
+        return new Reading(seen, Duration.ofNanos(first - begun));
     }
 
     /**
-     * Reads from an offset on for a while, whether anything comes or not.
+     * Polls from an offset for a fixed time, whether or not records arrive.
      *
-     * @return how many records came, all of them right
-     * @throws org.apache.kafka.clients.consumer.OffsetOutOfRangeException when the broker says that the offset is not there
+     * @return the number of records read, all correct
+     * @throws org.apache.kafka.clients.consumer.OffsetOutOfRangeException if the broker rejects the offset
      */
     public int attempt(long from, Duration duration) {
         long end = System.nanoTime() + duration.toNanos();
         List<Map.Entry<Long, Integer>> expected =
                 new ArrayList<>(committed.tailMap(from, true).entrySet());
         int seen = 0;
-        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(consumerConfig("read_uncommitted"))) {
-            consumer.assign(List.of(partition));
-            consumer.seek(partition, from);
+        try (KafkaConsumer<String, String> consumer = consumer(from, "read_uncommitted")) {
             while (System.nanoTime() < end) {
                 for (ConsumerRecord<String, String> record : consumer.poll(POLL)) {
                     check(record, expected, seen++);
@@ -230,17 +223,20 @@ public final class Ledger implements AutoCloseable {
         return config;
     }
 
-    private Map<String, Object> consumerConfig(String isolation) {
+    private KafkaConsumer<String, String> consumer(long from, String isolation) {
         Map<String, Object> config = new HashMap<>();
         config.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, topic.cluster().bootstrapServers());
         config.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, StringDeserializer.class);
         config.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, StringDeserializer.class);
         config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, isolation);
-        // A consumer that is told to start over would hide a loss.
+        // An offset reset would hide a loss.
         config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
         config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
         config.put(ConsumerConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 200);
-        return config;
+        KafkaConsumer<String, String> consumer = new KafkaConsumer<>(config);
+        consumer.assign(List.of(partition));
+        consumer.seek(partition, from);
+        return consumer;
     }
 
     @Override

@@ -1,18 +1,10 @@
 package dev.shelfmark.compat.broker;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * A partition's files on one broker's disk.
- *
- * @param directory where they are, when the broker holds the partition
- */
+/** A partition's directory on one broker's disk. It exists only while the broker has a replica. */
 public record LocalLog(Path directory) {
 
     private static final String SUFFIX = ".log";
@@ -22,19 +14,11 @@ public record LocalLog(Path directory) {
         return new LocalLog(broker.data().resolve(partition.topic() + "-" + partition.partition()));
     }
 
-    /** The base offset of each segment that is not on its way out, ascending. */
+    /** The base offsets of the segments that are not marked for deletion, ascending. */
     public List<Long> baseOffsets() {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(SUFFIX))
-                    .map(name -> Long.parseLong(name.substring(0, name.length() - SUFFIX.length())))
-                    .sorted()
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException("can't list " + directory, e);
-        }
+        return FileTrees.names(directory).stream()
+                .filter(name -> name.endsWith(SUFFIX))
+                .map(name -> Long.parseLong(name.substring(0, name.length() - SUFFIX.length())))
+                .toList();
     }
 }

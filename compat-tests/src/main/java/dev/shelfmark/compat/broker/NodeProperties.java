@@ -76,9 +76,9 @@ final class NodeProperties {
     }
 
     /**
-     * A listener beside the others, where these users log in with SASL PLAIN.
+     * Adds a listener on which these users log in with SASL PLAIN.
      *
-     * @param keystore with the broker's certificate, if the listener wants TLS, too
+     * @param keystore the broker's certificate, or null for no TLS
      */
     static void addLogin(
             Map<String, String> properties, int port, Map<String, String> users, @Nullable Keystore keystore) {
@@ -98,11 +98,7 @@ final class NodeProperties {
         }
         properties.put("sasl.enabled.mechanisms", "PLAIN");
         StringBuilder jaas = new StringBuilder("org.apache.kafka.common.security.plain.PlainLoginModule required");
-        users.forEach((name, password) -> jaas.append(" user_")
-                .append(name)
-                .append("=\"")
-                .append(password)
-                .append('"'));
+        users.forEach((name, password) -> jaas.append(" user_" + name + "=\"" + password + '"'));
         properties.put(
                 "listener.name.login.plain.sasl.jaas.config", jaas.append(';').toString());
     }

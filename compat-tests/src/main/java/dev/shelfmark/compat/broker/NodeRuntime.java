@@ -8,16 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How the processes of one cluster are run: which Kafka, which JVM settings, which logging.
+ * Builds the command lines of a cluster's processes.
  *
  * @param kafka the jars
- * @param directory of the cluster; holds what all nodes share
- * @param tiedToParent whether they end with the process that started them
- * @param jvm the JVM's options
+ * @param directory the cluster's directory, for files that all nodes share
+ * @param tiedToParent whether the processes exit with this JVM
+ * @param jvm the JVM options
  */
 record NodeRuntime(KafkaDistribution kafka, Path directory, boolean tiedToParent, List<String> jvm) {
 
-    /** Small and quick to start: brokers of tests live for seconds, and several run at once. */
+    /** Options for a fast start and a small heap: test brokers live for seconds, and several run at once. */
     static final List<String> SMALL = List.of(
             "-Xmx384m", "-Xss512k", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError");
 
@@ -48,7 +48,7 @@ record NodeRuntime(KafkaDistribution kafka, Path directory, boolean tiedToParent
             log4j.appender.console.layout.ConversionPattern=%d{HH:mm:ss.SSS} %-5p [%t] %c{1} - %m%n
             """;
 
-    /** As Kafka's own scripts start a broker. */
+    /** The options of Kafka's own start script. */
     static List<String> asInProduction(long heapMib) {
         return List.of(
                 "-Xmx" + heapMib + "m",
@@ -67,7 +67,7 @@ record NodeRuntime(KafkaDistribution kafka, Path directory, boolean tiedToParent
             Files.writeString(loggingBefore4(), LOGGING_BEFORE_4);
             KafkaDistribution.copyClass(OrphanGuard.class.getName(), launcher());
         } catch (IOException e) {
-            throw new UncheckedIOException("can't prepare " + directory, e);
+            throw new UncheckedIOException("cannot prepare " + directory, e);
         }
     }
 

@@ -5,8 +5,8 @@ import java.io.OutputStream;
 import java.util.Arrays;
 
 /**
- * The main class of a broker's process: runs Kafka's, and ends the process when whoever started it is gone, however it went.
- * Standard input is a pipe from the parent that nobody writes to: its end is the parent's. Needs nothing but the JDK.
+ * The main class of a broker process. It runs Kafka, and halts when the parent process exits for any reason. It detects
+ * that by the end of standard input, a pipe from the parent. Depends on the JDK only.
  */
 public final class OrphanGuard {
 

@@ -8,51 +8,37 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.ServiceLoader;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
- * The {@code shelfmark} command that the build has packed, as processes of its own.
+ * Runs the packaged {@code shelfmark} command in child processes.
  *
- * @param directory for its configuration and what it prints
- * @param bootstrapServers of the cluster
- * @param program the command itself
- * @param javaOptions more options of its JVM; may be empty
+ * @param directory holds its configuration and output
+ * @param bootstrapServers the cluster's address
+ * @param program the launcher script
+ * @param javaOptions additional JVM options; may be empty
  */
 public record ShelfmarkCommand(Path directory, String bootstrapServers, Path program, String javaOptions) {
 
     /** Its configuration file in the directory. */
     public static final String CONFIG = "owner.properties";
 
-    /** Most runs end before the second compiler pays. */
+    /** Most runs are too short to benefit from the optimising compiler. */
     private static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
-    /** With the store's settings. */
+    /** Writes the store's settings to a directory and returns a command that uses them. */
     public static ShelfmarkCommand in(Path directory, Map<String, String> settings, String bootstrapServers) {
-        Properties file = new Properties();
-        file.putAll(settings);
-        try {
-            Files.createDirectories(directory);
-            try (Writer writer = Files.newBufferedWriter(directory.resolve(CONFIG))) {
-                file.store(writer, null);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("can't configure the command in " + directory, e);
-        }
+        FileTrees.writeProperties(directory.resolve(CONFIG), settings);
         return new ShelfmarkCommand(directory, bootstrapServers, launcher(), "");
     }
 
@@ -61,7 +47,7 @@ public record ShelfmarkCommand(Path directory, String bootstrapServers, Path pro
         return new ShelfmarkCommand(directory, bootstrapServers, program, options);
     }
 
-    /** What became of a run. */
+    /** The exit code and output of a run. */
     public record Result(int exit, String output) {
 
         /** Fails unless the command ended with this exit code. */
@@ -73,7 +59,7 @@ public record ShelfmarkCommand(Path directory, String bootstrapServers, Path pro
         }
     }
 
-    /** One that runs. */
+    /** A command that was started. */
     public static final class Run {
         private final String name;
         private final ChildProcess process;
@@ -85,16 +71,12 @@ public record ShelfmarkCommand(Path directory, String bootstrapServers, Path pro
             this.output = output;
         }
 
-        /** What it has printed. */
+        /** The output so far. */
         public String output() {
-            try {
-                return Files.readString(output, StandardCharsets.UTF_8);
-            } catch (IOException e) {
-                throw new UncheckedIOException("can't read " + output, e);
-            }
+            return FileTrees.read(output);
         }
 
-        /** Waits until it has printed something. */
+        /** Waits until the output contains a text. */
         public Run awaitOutput(String text) {
             Awaitility.await(name + " to print '" + text + "'")
                     .atMost(LIMIT)
@@ -118,12 +100,12 @@ public record ShelfmarkCommand(Path directory, String bootstrapServers, Path pro
             process.kill();
         }
 
-        /** Waits for its end. */
+        /** Waits for the command to exit. */
         public Result await() {
             return await(LIMIT);
         }
 
-        /** Waits for its end, at most so long. */
+        /** Waits for the command to exit, with a time limit. */
         public Result await(Duration limit) {
             int exit = process.awaitExit(limit);
             return new Result(exit, output());
@@ -152,36 +134,27 @@ public record ShelfmarkCommand(Path directory, String bootstrapServers, Path pro
                     ChildProcess.start("shelfmark " + arguments[0], command, output, false, directory),
                     output);
         } catch (IOException e) {
-            throw new UncheckedIOException("can't run " + command, e);
+            throw new UncheckedIOException("cannot run " + command, e);
         }
     }
 
-    /** Runs a subcommand to its end. */
+    /** Runs a subcommand that needs brokers, and waits for it. */
     public Result run(String... arguments) {
         return start(arguments).await();
     }
 
-    /** Runs a subcommand that asks no broker to its end. */
+    /** Runs a subcommand without {@code --bootstrap-server}, and waits for it. */
     public Result ask(String... arguments) {
         return start(false, arguments).await();
     }
 
-    /** Runs a subcommand that asks only the store, and must succeed; what it printed. */
+    /** Like {@link #ask}, but requires success and returns the output. */
     public String withoutBrokers(String... arguments) {
         return ask(arguments).exits(0).output();
     }
 
     public static Path launcher() {
-        Path target = KafkaDistribution.builtBy("migration-tool");
-        try (Stream<Path> entries = Files.list(target)) {
-            return entries.map(entry -> entry.resolve("bin").resolve("shelfmark"))
-                    .filter(Files::isExecutable)
-                    .max(Comparator.naturalOrder())
-                    .orElseThrow(() -> new IllegalStateException("no shelfmark command in " + target
-                            + "; build it with: mvn -pl migration-tool -am -DskipTests package"));
-        } catch (IOException e) {
-            throw new UncheckedIOException("can't list " + target, e);
-        }
+        return KafkaDistribution.built("migration-tool", "shelfmark-").resolve("bin/shelfmark");
     }
 
     /** Runs a whole command line in this JVM, which saves the seconds that a new one takes. Adds no options. */

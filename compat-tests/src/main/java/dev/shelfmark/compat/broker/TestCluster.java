@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -25,17 +26,18 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Kafka cluster of real processes with tiered storage in files.
+ * A Kafka cluster of real processes, with tiered storage in files.
  *
- * <p>One broker is its own controller. Several have a controller process beside them, so that every broker may be killed. {@link
- * #close} ends all processes and removes all files; so does the end of this JVM, and when it is killed the brokers notice by themselves.
+ * <p>A single broker is its own controller. Several brokers get a separate controller, so that any broker can be
+ * killed. {@link #close} or the exit of this JVM stops all processes and removes all files. If this JVM is killed, the
+ * brokers halt by themselves.
  */
 public final class TestCluster implements AutoCloseable {
 
-    private static final Duration TURN_LIMIT = Duration.ofMinutes(2);
+    private static final Duration FENCING_LIMIT = Duration.ofMinutes(2);
     private static final int CONTROLLER_ID = 100;
 
-    /** The properties of brokers with Kafka's own catalogue. */
+    /** The broker properties for Kafka's topic-based manager. */
     public static final Map<String, String> KAFKAS_CATALOGUE = Map.of(
             "rlmm.config.remote.log.metadata.topic.num.partitions", "3",
             "rlmm.config.remote.log.metadata.topic.replication.factor", "1",
@@ -43,37 +45,54 @@ public final class TestCluster implements AutoCloseable {
 
     private final String clusterId;
     private final Path directory;
-    private final Map<Integer, Broker> brokers;
+    private final Map<Integer, Broker> brokers = new TreeMap<>();
     private final @Nullable Broker controller;
-    private final String bootstrapServers;
-    private final String securedBootstrapServers;
+    private final StringJoiner bootstrapServers = new StringJoiner(",");
+    private final StringJoiner securedBootstrapServers = new StringJoiner(",");
     private final Duration upLimit;
     private final Thread onExit = new Thread(this::remove, "remove-test-cluster");
     private final Admin admin;
     private boolean removed;
 
-    private TestCluster(
-            String clusterId,
-            Path directory,
-            Map<Integer, Broker> brokers,
-            @Nullable Broker controller,
-            String bootstrapServers,
-            String securedBootstrapServers,
-            Duration upLimit) {
-        this.upLimit = upLimit;
-        this.securedBootstrapServers = securedBootstrapServers;
-        this.clusterId = clusterId;
+    private TestCluster(Builder spec, Path directory) {
         this.directory = directory;
-        this.brokers = brokers;
-        this.controller = controller;
-        this.bootstrapServers = bootstrapServers;
+        this.clusterId = spec.clusterId;
+        this.upLimit = spec.upLimit;
+        KafkaDistribution kafka = spec.kafka != null ? spec.kafka : KafkaDistribution.locate();
+        NodeRuntime runtime = new NodeRuntime(kafka, directory, spec.tiedToParent, spec.jvm);
+        runtime.prepare();
+        try (Ports ports = new Ports()) {
+            int controllerPort = ports.next();
+            Map<String, String> properties = NodeProperties.controller(CONTROLLER_ID, controllerPort);
+            Path node = directory.resolve("controller");
+            this.controller = spec.brokers == 1 ? null : new Broker(CONTROLLER_ID, node, runtime, properties);
+            for (int id = 1; id <= spec.brokers; id++) {
+                addBroker(id, spec, runtime, ports, controllerPort);
+            }
+        }
         Map<String, Object> adminConfig = new HashMap<>();
-        adminConfig.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
+        adminConfig.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers());
         adminConfig.put(AdminClientConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 200);
         this.admin = Admin.create(adminConfig);
     }
 
-    /** Begins the description of a cluster. */
+    private void addBroker(int id, Builder spec, NodeRuntime runtime, Ports ports, int controllerPort) {
+        int clientPort = id == 1 && spec.port != 0 ? spec.port : ports.next();
+        Map<String, String> properties = spec.brokers == 1
+                ? NodeProperties.combined(id, clientPort, controllerPort, spec.brokers)
+                : NodeProperties.broker(id, clientPort, CONTROLLER_ID, controllerPort, spec.brokers);
+        Path node = directory.resolve("broker-" + id);
+        properties.putAll(NodeProperties.remoteStorage(remoteTier().directory(), Broker.controlDirectory(node)));
+        properties.putAll(spec.config);
+        if (!spec.users.isEmpty()) {
+            int securedPort = ports.next();
+            NodeProperties.addLogin(properties, securedPort, spec.users, spec.keystore);
+            securedBootstrapServers.add("127.0.0.1:" + securedPort);
+        }
+        brokers.put(id, new Broker(id, node, runtime, properties));
+        bootstrapServers.add("127.0.0.1:" + clientPort);
+    }
+
     public static Builder builder() {
         return new Builder();
     }
@@ -97,7 +116,7 @@ public final class TestCluster implements AutoCloseable {
             config.putAll(KAFKAS_CATALOGUE);
         }
 
-        /** How many brokers; one unless said otherwise. */
+        /** The number of brokers. Default: 1. */
         public Builder brokers(int count) {
             this.brokers = count;
             return this;
@@ -115,8 +134,8 @@ public final class TestCluster implements AutoCloseable {
         }
 
         /**
-         * The catalogue to use instead of Kafka's own: the properties {@code remote.log.metadata.manager.*} and {@code
-         * rlmm.config.*}. Nothing of the other's configuration remains.
+         * Replaces Kafka's own manager with these {@code remote.log.metadata.manager.*} and {@code rlmm.config.*}
+         * properties.
          */
         public Builder catalogue(Map<String, String> properties) {
             config.keySet().removeIf(TestCluster::isCatalogueSetting);
@@ -124,48 +143,48 @@ public final class TestCluster implements AutoCloseable {
             return this;
         }
 
-        /** Kafka's cluster id; a random one unless said otherwise. */
+        /** Kafka's cluster id. Default: random. */
         public Builder clusterId(String id) {
             this.clusterId = id;
             return this;
         }
 
-        /** Where to keep everything; must not exist. A temporary directory unless said otherwise. */
+        /** The directory for all files, which must not exist. Default: a temporary one. */
         public Builder directory(Path place) {
             this.directory = place;
             return this;
         }
 
-        /** The port of the first broker; a free one unless said otherwise. */
+        /** The port of the first broker. Default: a free one. */
         public Builder port(int first) {
             this.port = first;
             return this;
         }
 
-        /** The brokers go on when this JVM ends and the cluster was not closed. */
+        /** Keeps the brokers running after this JVM exits, unless the cluster is closed. */
         public Builder outlivingParent() {
             this.tiedToParent = false;
             return this;
         }
 
-        /** A second listener on every broker, for clients that log in with SASL PLAIN: names and their passwords. */
+        /** Adds a SASL PLAIN listener to every broker, with these user names and passwords. */
         public Builder users(Map<String, String> passwords) {
             this.users = Map.copyOf(passwords);
             return this;
         }
 
-        /** The listener for those who log in wants TLS, too. */
+        /** Enables TLS on the SASL listener. */
         public Builder certificate(Keystore certificate) {
             this.keystore = certificate;
             return this;
         }
 
-        /** With the heap, collector and compilers of a broker that is to be measured, rather than to be up soon. */
+        /** Uses the JVM options of Kafka's own start script, for measurements. */
         public Builder asInProduction() {
             return asInProduction(1024);
         }
 
-        /** The same, with another heap than the 1,024 MiB of Kafka's own scripts. */
+        /** Like {@link #asInProduction()}, with a heap other than 1,024 MiB. */
         public Builder asInProduction(long heapMib) {
             this.jvm = NodeRuntime.asInProduction(heapMib);
             return this;
@@ -179,13 +198,13 @@ public final class TestCluster implements AutoCloseable {
             return this;
         }
 
-        /** How long the brokers may take to start; two minutes unless said otherwise. */
+        /** How long the brokers may take to start. Default: two minutes. */
         public Builder upWithin(Duration limit) {
             this.upLimit = limit;
             return this;
         }
 
-        /** Another Kafka than the one that the build laid out. */
+        /** The Kafka release. Default: the build's. */
         public Builder kafka(KafkaDistribution distribution) {
             this.kafka = distribution;
             return this;
@@ -196,7 +215,7 @@ public final class TestCluster implements AutoCloseable {
             return startAfter(id -> {});
         }
 
-        /** The same, after something was done with the cluster's id, such as registering it. */
+        /** Like {@link #start}, but first passes the cluster id to a callback, for example to register it. */
         public TestCluster startAfter(Consumer<String> preparation) {
             TestCluster cluster = create();
             try {
@@ -215,53 +234,9 @@ public final class TestCluster implements AutoCloseable {
                 Path place = directory != null
                         ? Files.createDirectories(directory)
                         : Files.createTempDirectory("shelfmark-cluster-");
-                NodeRuntime runtime =
-                        new NodeRuntime(kafka != null ? kafka : KafkaDistribution.locate(), place, tiedToParent, jvm);
-                runtime.prepare();
-                return create(place, runtime);
+                return new TestCluster(this, place);
             } catch (IOException e) {
-                throw new UncheckedIOException("can't create the cluster's directory", e);
-            }
-        }
-
-        private TestCluster create(Path place, NodeRuntime runtime) {
-            try (Ports ports = new Ports()) {
-                int controllerPort = ports.next();
-                Broker controller = brokers == 1
-                        ? null
-                        : new Broker(
-                                CONTROLLER_ID,
-                                place.resolve("controller"),
-                                runtime,
-                                NodeProperties.controller(CONTROLLER_ID, controllerPort));
-                Map<Integer, Broker> nodes = new TreeMap<>();
-                List<String> addresses = new ArrayList<>();
-                List<String> securedAddresses = new ArrayList<>();
-                for (int id = 1; id <= brokers; id++) {
-                    int clientPort = id == 1 && port != 0 ? port : ports.next();
-                    Map<String, String> properties = brokers == 1
-                            ? NodeProperties.combined(id, clientPort, controllerPort, brokers)
-                            : NodeProperties.broker(id, clientPort, CONTROLLER_ID, controllerPort, brokers);
-                    Path node = place.resolve("broker-" + id);
-                    properties.putAll(
-                            NodeProperties.remoteStorage(place.resolve("remote-tier"), Broker.controlDirectory(node)));
-                    properties.putAll(config);
-                    if (!users.isEmpty()) {
-                        int securedPort = ports.next();
-                        NodeProperties.addLogin(properties, securedPort, users, keystore);
-                        securedAddresses.add("127.0.0.1:" + securedPort);
-                    }
-                    nodes.put(id, new Broker(id, node, runtime, properties));
-                    addresses.add("127.0.0.1:" + clientPort);
-                }
-                return new TestCluster(
-                        clusterId,
-                        place,
-                        nodes,
-                        controller,
-                        String.join(",", addresses),
-                        String.join(",", securedAddresses),
-                        upLimit);
+                throw new UncheckedIOException("cannot create the cluster's directory", e);
             }
         }
     }
@@ -296,12 +271,12 @@ public final class TestCluster implements AutoCloseable {
     /** Waits until the controller has taken a broker out of service. */
     public void awaitDown(Broker broker) {
         Awaitility.await(broker + " to be gone")
-                .atMost(TURN_LIMIT)
+                .atMost(FENCING_LIMIT)
                 .pollInterval(Duration.ofMillis(100))
                 .until(() -> !servingBrokers().contains(broker.id()));
     }
 
-    /** Stops a broker as an operator does, starts it again with its data and waits until it serves. */
+    /** Shuts a broker down cleanly, restarts it and waits until it serves. */
     public void restart(Broker broker) {
         broker.stop();
         broker.start();
@@ -323,19 +298,19 @@ public final class TestCluster implements AutoCloseable {
         return clusterId;
     }
 
-    /** Where everything is kept. */
+    /** The directory with all files of the cluster. */
     public Path directory() {
         return directory;
     }
 
     /** The address of every broker. */
     public String bootstrapServers() {
-        return bootstrapServers;
+        return bootstrapServers.toString();
     }
 
     /** The address of every broker for clients that log in; empty without {@link Builder#users}. */
     public String securedBootstrapServers() {
-        return securedBootstrapServers;
+        return securedBootstrapServers.toString();
     }
 
     /** A broker by its node id, from 1. */
@@ -347,7 +322,7 @@ public final class TestCluster implements AutoCloseable {
         return broker;
     }
 
-    /** The process that is only a controller, if there is one. */
+    /** The separate controller, if there is one. */
     public Optional<Broker> controller() {
         return Optional.ofNullable(controller);
     }
@@ -387,8 +362,7 @@ public final class TestCluster implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(onExit);
         } catch (IllegalStateException exiting) {
-            // The JVM is going down, and the hook with it.
-            return;
+            // The JVM is already shutting down.
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.shelfmark.compat.broker;
 
 /**
- * Where a partition's log stands, as its leader says.
+ * A partition's offsets, as its leader reports them.
  *
  * @param start the first offset that can be read, from whichever tier
  * @param localStart the first offset on the broker's own disk

@@ -1,14 +1,11 @@
 package dev.shelfmark.compat.broker;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -25,9 +22,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.ConditionFactory;
 
-/** A topic of a {@link TestCluster}: where its log stands in each tier, and what an operator does with it. */
+/** A topic of a {@link TestCluster}: its offsets in each tier, and administrative operations. */
 public final class TieredTopic {
 
     private static final Duration TIER_LIMIT = Duration.ofSeconds(90);
@@ -75,7 +72,7 @@ public final class TieredTopic {
         return new TopicPartition(name, number);
     }
 
-    /** Where a partition's log stands. */
+    /** Returns a partition's current offsets. */
     public TierOffsets offsets(int partition) {
         return new TierOffsets(
                 offset(partition, OffsetSpec.earliest()),
@@ -92,26 +89,16 @@ public final class TieredTopic {
                 .offset();
     }
 
-    /** Waits until a partition's log stands as it should; a failure says where it stands instead. */
+    /** Waits until a partition's offsets meet a condition. A failure reports the last offsets. */
     public TierOffsets await(int partition, String what, Predicate<TierOffsets> condition) {
-        AtomicReference<TierOffsets> last = new AtomicReference<>();
-        try {
-            Awaitility.await(partition(partition) + " " + what)
-                    .atMost(TIER_LIMIT)
-                    .pollInterval(POLL)
-                    // A broker may learn of a new topic after the one that told its leader.
-                    .ignoreExceptionsMatching(e -> e.getCause() instanceof UnknownTopicOrPartitionException)
-                    .until(() -> {
-                        TierOffsets now = offsets(partition);
-                        last.set(now);
-                        return condition.test(now);
-                    });
-        } catch (ConditionTimeoutException e) {
-            throw new IllegalStateException(
-                    partition(partition) + " is not " + what + " after " + TIER_LIMIT + "; it stands at " + last.get(),
-                    e);
-        }
-        return Objects.requireNonNull(last.get());
+        return polling(partition(partition) + " to be " + what)
+                // The leader may learn of a new topic later than the broker that named it as leader.
+                .ignoreExceptionsMatching(e -> e.getCause() instanceof UnknownTopicOrPartitionException)
+                .until(() -> offsets(partition), condition);
+    }
+
+    private static ConditionFactory polling(String what) {
+        return Awaitility.await(what).atMost(TIER_LIMIT).pollInterval(POLL);
     }
 
     /** Waits until all but the active segment is in the remote tier, and there only. */
@@ -124,7 +111,7 @@ public final class TieredTopic {
                         && activeSegmentOnly(partition, now));
     }
 
-    /** The log on the leader's disk: its first segment file is the active one, when nothing else is left to tier. */
+    /** Whether the active segment is the only one on the leader's disk. */
     private boolean activeSegmentOnly(int partition, TierOffsets now) {
         return LocalLog.of(leader(partition), partition(partition))
                 .baseOffsets()
@@ -135,22 +122,13 @@ public final class TieredTopic {
         return awaitLeader(partition, leader -> true);
     }
 
-    /** Waits for a leader of which something is true. */
+    /** Waits for a leader that meets a condition. */
     public Broker awaitLeader(int partition, Predicate<Broker> condition) {
-        return awaitLeader(partition, condition, TIER_LIMIT);
-    }
-
-    private Broker awaitLeader(int partition, Predicate<Broker> condition, Duration limit) {
-        AtomicReference<Broker> found = new AtomicReference<>();
-        Awaitility.await("a leader of " + partition(partition))
-                .atMost(limit)
-                .pollInterval(POLL)
-                .until(() -> {
-                    Optional<Broker> leader = leaderNow(partition);
-                    leader.ifPresent(found::set);
-                    return leader.isPresent() && condition.test(leader.get());
-                });
-        return Objects.requireNonNull(found.get());
+        return polling("a leader of " + partition(partition))
+                .until(
+                        () -> leaderNow(partition),
+                        leader -> leader.filter(condition).isPresent())
+                .orElseThrow();
     }
 
     private Optional<Broker> leaderNow(int partition) {
@@ -172,15 +150,16 @@ public final class TieredTopic {
 
     /** Waits until exactly these brokers are in sync. */
     public void awaitInSync(int partition, Set<Integer> brokers) {
-        Awaitility.await("the in-sync replicas of " + partition(partition) + " to be " + brokers)
-                .atMost(TIER_LIMIT)
-                .pollInterval(POLL)
+        polling("the in-sync replicas of " + partition(partition) + " to be " + brokers)
                 .until(() -> inSync(partition, brokers));
     }
 
     /** Moves a partition to these brokers and waits until they are in sync. */
     public void moveTo(int partition, List<Integer> brokers) {
-        beginMove(partition, brokers);
+        var move = Map.of(partition(partition), Optional.of(new NewPartitionReassignment(brokers)));
+        Kafka.answer(
+                cluster.admin().alterPartitionReassignments(move).all(),
+                "moving " + partition(partition) + " to " + brokers);
         awaitInSync(partition, Set.copyOf(brokers));
     }
 
@@ -193,34 +172,15 @@ public final class TieredTopic {
                 .isPresent();
     }
 
-    /** Begins to move a partition to these brokers. */
-    private void beginMove(int partition, List<Integer> brokers) {
-        Kafka.answer(
-                cluster.admin()
-                        .alterPartitionReassignments(Map.of(
-                                partition(partition),
-                                Optional.of(new NewPartitionReassignment(new ArrayList<>(brokers)))))
-                        .all(),
-                "moving " + partition(partition) + " to " + brokers);
-    }
-
-    /** Makes one of its brokers lead, as the first of the replicas. */
+    /** Moves the leadership to a broker, which must be the first of the replicas. */
     public void lead(int partition, int leader, List<Integer> replicas) {
         moveTo(partition, replicas);
         if (leader(partition).id() == leader) {
             return;
         }
-        electPreferred(partition);
+        var election = cluster.admin().electLeaders(ElectionType.PREFERRED, Set.of(partition(partition)));
+        Kafka.answer(election.all(), "electing the preferred leader of " + partition(partition));
         awaitLeader(partition, broker -> broker.id() == leader);
-    }
-
-    /** Has the first of the replicas lead, if it is in sync. */
-    private void electPreferred(int partition) {
-        Kafka.answer(
-                cluster.admin()
-                        .electLeaders(ElectionType.PREFERRED, Set.of(partition(partition)))
-                        .all(),
-                "electing the preferred leader of " + partition(partition));
     }
 
     /** Changes the topic's configuration. */
@@ -234,7 +194,7 @@ public final class TieredTopic {
                 "setting " + key + " of " + name);
     }
 
-    /** Deletes the topic; its remote segments go a little later. */
+    /** Deletes the topic. The brokers delete its remote segments asynchronously. */
     public void delete() {
         Kafka.answer(cluster.admin().deleteTopics(List.of(name)).all(), "deleting topic " + name);
     }

@@ -1,12 +1,13 @@
 package dev.shelfmark.compat.broker;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * A tiered topic to create: segments of a few kilobytes, of which only the active one stays on the brokers once the others are
- * in the remote tier, and which nothing deletes.
+ * Describes a tiered topic with segments of a few kilobytes and unlimited retention. Only the active segment stays on
+ * the brokers.
  *
  * @param name the topic's name
  * @param replicas for each partition the brokers that hold it, the preferred leader first
@@ -38,14 +39,14 @@ public record TopicSpec(String name, List<List<Integer>> replicas, Map<String, S
                         "retention.bytes", "-1"));
     }
 
-    /** The same with another value of the topic's configuration. */
+    /** Returns a copy with one setting changed. */
     public TopicSpec with(String key, String value) {
         Map<String, String> changed = new HashMap<>(config);
         changed.put(key, value);
         return new TopicSpec(name, replicas, changed);
     }
 
-    /** The same as brokers before 4.1 understand it, which have another name for small segments. */
+    /** Returns a copy for brokers before 4.1, which have no {@code internal.segment.bytes}. */
     public TopicSpec before41() {
         Map<String, String> changed = new HashMap<>(config);
         String bytes = changed.remove("internal.segment.bytes");
@@ -55,8 +56,8 @@ public record TopicSpec(String name, List<List<Integer>> replicas, Map<String, S
         return new TopicSpec(name, replicas, changed);
     }
 
-    /** The same with so many partitions, each on the brokers of the first. */
+    /** Returns a copy with this many partitions, all on the brokers of the first. */
     public TopicSpec partitions(int count) {
-        return new TopicSpec(name, java.util.Collections.nCopies(count, replicas.get(0)), config);
+        return new TopicSpec(name, Collections.nCopies(count, replicas.get(0)), config);
     }
 }

@@ -1,9 +1,9 @@
 /**
- * Real Kafka brokers as processes of their own, for tests and the quickstart.
+ * Real Kafka brokers in child processes, for tests and the quickstart.
  *
- * <p>{@link dev.shelfmark.compat.broker.TestCluster} is the way in: it starts brokers from Kafka's published jars, kills, pauses and
- * restarts them, and removes every trace when it is closed. {@link dev.shelfmark.compat.broker.Ledger} writes records and proves
- * that each can be read back. Nothing here runs inside a broker but {@link dev.shelfmark.compat.broker.OrphanGuard}.
+ * <p>Start with {@link dev.shelfmark.compat.broker.TestCluster}, which starts, kills, pauses and restarts brokers.
+ * {@link dev.shelfmark.compat.broker.Ledger} writes records and verifies that they can be read back. Only
+ * {@link dev.shelfmark.compat.broker.OrphanGuard} runs inside a broker.
  */
 @NullMarked
 package dev.shelfmark.compat.broker;

@@ -9,7 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
-/** Answers every request as DynamoDB answers one that is signed with a key it does not know: emulators take any key. */
+/** Rejects every request as DynamoDB rejects an unknown access key. Emulators accept any key. */
 final class DenyingEndpoint implements AutoCloseable {
 
     private static final byte[] ANSWER = """

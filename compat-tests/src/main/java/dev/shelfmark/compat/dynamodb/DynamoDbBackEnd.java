@@ -2,8 +2,9 @@ package dev.shelfmark.compat.dynamodb;
 
 import dev.shelfmark.compat.harness.StoreBackEnd;
 import dev.shelfmark.compat.harness.StoreHarness;
+import dev.shelfmark.store.admin.StoreAdministration;
 
-/** DynamoDB, or what speaks its protocol here. */
+/** Runs the suite on a DynamoDB test server. */
 public final class DynamoDbBackEnd implements StoreBackEnd {
 
     @Override
@@ -14,7 +15,9 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
     @Override
     public StoreHarness start() {
         DynamoDbHarness harness = new DynamoDbHarness(DynamoDbServer.start());
-        harness.createTable();
+        try (StoreAdministration administration = harness.administration()) {
+            administration.migrate();
+        }
         return harness;
     }
 }

@@ -1,8 +1,8 @@
 package dev.shelfmark.compat.dynamodb;
 
+import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.compat.harness.FaultProxy;
 import dev.shelfmark.compat.harness.FaultyStore;
-import dev.shelfmark.compat.harness.SpoilableHarness;
 import dev.shelfmark.dynamodb.DynamoDbStoreProvider;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
@@ -20,8 +20,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 
-/** A table of its own on a server. */
-final class DynamoDbHarness implements SpoilableHarness {
+/** One table on a DynamoDB test server. */
+final class DynamoDbHarness implements CorruptibleHarness {
 
     /** An emulator on a busy machine is slower than DynamoDB. */
     private static final Map<String, String> PATIENT =
@@ -33,17 +33,9 @@ final class DynamoDbHarness implements SpoilableHarness {
     private final DynamoDbServer server;
     private final DenyingEndpoint denying = new DenyingEndpoint();
     private final String table = "shelfmark-compat-" + UUID.randomUUID();
-    private final Map<String, String> settings;
 
     DynamoDbHarness(DynamoDbServer server) {
         this.server = server;
-        this.settings = DynamoDbSettings.of(server, table);
-    }
-
-    void createTable() {
-        try (StoreAdministration administration = administration()) {
-            administration.migrate();
-        }
     }
 
     @Override
@@ -55,17 +47,12 @@ final class DynamoDbHarness implements SpoilableHarness {
     public FaultyStore openFaulty(StoreListener listener) {
         URI endpoint = server.endpoint();
         FaultProxy proxy = new FaultProxy(endpoint.getHost(), endpoint.getPort());
-        Map<String, String> more = Map.of(
-                "dynamodb.endpoint",
-                "http://" + proxy.host() + ":" + proxy.port(),
-                "dynamodb.connect.timeout.ms",
-                "300",
-                "dynamodb.request.timeout.ms",
-                "500",
-                "dynamodb.call.timeout.ms",
-                Long.toString(CALL_LIMIT.toMillis()),
-                "dynamodb.load.timeout.ms",
-                Long.toString(CALL_LIMIT.toMillis()));
+        Map<String, String> more = new HashMap<>();
+        more.put("dynamodb.endpoint", "http://" + proxy.host() + ":" + proxy.port());
+        more.put("dynamodb.connect.timeout.ms", "300");
+        more.put("dynamodb.request.timeout.ms", "500");
+        more.put("dynamodb.call.timeout.ms", Long.toString(CALL_LIMIT.toMillis()));
+        more.put("dynamodb.load.timeout.ms", Long.toString(CALL_LIMIT.toMillis()));
         return new FaultyStore(provider.open(context(more, A_DAY, listener)), proxy);
     }
 
@@ -91,16 +78,12 @@ final class DynamoDbHarness implements SpoilableHarness {
 
     @Override
     public void forgetProgress(String clusterId, int brokerId) {
-        try (TableSpoiler spoiler = new TableSpoiler(server.endpoint(), table)) {
-            spoiler.delete("progress#" + clusterId, String.format(Locale.ROOT, "%010d", brokerId));
-        }
+        server.deleteItem(table, "progress#" + clusterId, String.format(Locale.ROOT, "%010d", brokerId));
     }
 
     @Override
     public void loseHead(PartitionKey key) {
-        try (TableSpoiler spoiler = new TableSpoiler(server.endpoint(), table)) {
-            spoiler.delete("partition#" + key, "HEAD");
-        }
+        server.deleteItem(table, "partition#" + key, "HEAD");
     }
 
     @Override
@@ -119,28 +102,22 @@ final class DynamoDbHarness implements SpoilableHarness {
     }
 
     @Override
-    public void spoilClusterState(String clusterId) {
-        spoilState("clusters", clusterId);
+    public void corruptClusterState(String clusterId) {
+        server.corruptState(table, "clusters", clusterId);
     }
 
     @Override
-    public void spoilSegmentState(PartitionKey key, UUID segmentId) {
-        spoilState("partition#" + key, "SEGMENT#" + TextualId.of(segmentId));
-    }
-
-    private void spoilState(String pk, String sk) {
-        try (TableSpoiler spoiler = new TableSpoiler(server.endpoint(), table)) {
-            spoiler.spoilState(pk, sk);
-        }
+    public void corruptSegmentState(PartitionKey key, UUID segmentId) {
+        server.corruptState(table, "partition#" + key, "SEGMENT#" + TextualId.of(segmentId));
     }
 
     private StoreContext context(Map<String, String> more, Retention retention, StoreListener listener) {
-        Map<String, String> all = new HashMap<>(settings);
+        Map<String, String> all = server.settings(table);
         all.putAll(more);
         return new StoreContext(provider.configDef().parse(all), retention, "shelfmark-compat", listener);
     }
 
-    /** The table stays on a server that is not ours: it is the server's owner who throws it away. */
+    /** Does not delete the table from an external server. */
     @Override
     public void close() {
         denying.close();

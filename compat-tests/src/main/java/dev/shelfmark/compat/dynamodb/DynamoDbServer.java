@@ -1,55 +1,176 @@
 package dev.shelfmark.compat.dynamodb;
 
 import dev.shelfmark.servers.Docker;
+import dev.shelfmark.servers.MissingPrerequisite;
+import dev.shelfmark.servers.Ports;
+import dev.shelfmark.servers.Program;
+import dev.shelfmark.servers.Setting;
+import dev.shelfmark.servers.UserCache;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+import org.testcontainers.containers.GenericContainer;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
- * A server that speaks DynamoDB's protocol. The first of these that can be had:
+ * A DynamoDB server for tests. It is the first of these that is available:
  *
  * <ol>
  *   <li>the endpoint that {@code -Dcompat.dynamodb.endpoint} or the variable {@code COMPAT_DYNAMODB_ENDPOINT} names;
  *   <li>{@code amazon/dynamodb-local} in Docker, when an engine answers;
  *   <li>{@code dynoxide}, a single binary that npm installs into the user's cache.
  * </ol>
+ *
+ * @param description names the server in messages
+ * @param stop stops the server, unless it is an external one
  */
-public interface DynamoDbServer extends AutoCloseable {
+public record DynamoDbServer(URI endpoint, String description, Runnable stop) implements AutoCloseable {
 
-    /** Where to send requests. */
-    URI endpoint();
-
-    /** What it is, for messages. */
-    String description();
-
-    /** Stops what was started, and nothing else. */
-    @Override
-    void close();
+    private static final String IMAGE = "amazon/dynamodb-local:3.3.1";
+    private static final int IMAGE_PORT = 8000;
+    private static final String DYNOXIDE_VERSION = "1.2.1";
+    private static final Duration START_LIMIT = Duration.ofSeconds(20);
+    private static final AwsBasicCredentials CREDENTIALS = AwsBasicCredentials.create("AKIDTEST", "of-no-worth");
 
     /**
-     * Starts one. It ends with this JVM at the latest.
+     * Starts a server that keeps its data in memory and stops when this JVM exits.
      *
-     * @throws NoEmulatorException when none can be had, saying what to install
+     * @throws MissingPrerequisite if none is available
      */
-    static DynamoDbServer start() {
-        return ExternalDynamoDb.named()
-                .<DynamoDbServer>map(ExternalDynamoDb::new)
-                .orElseGet(() -> Docker.isAvailable() ? DynamoDbContainer.start() : DynoxideServer.start());
+    public static DynamoDbServer start() {
+        return external().orElseGet(() -> Docker.isAvailable() ? container() : dynoxide(null));
     }
 
     /**
-     * Starts one whose process, if it is one of this machine, has its data in a directory and names it in its arguments: by that it
-     * is found and ended, when nobody calls {@link #close}.
+     * Like {@link #start}, but a local process keeps its data in an existing directory. The directory appears in its
+     * command line, by which the quickstart finds and stops it later.
      *
-     * @param directory exists
-     * @param lasting whether it must go on when this JVM ends, as a container does not
-     * @throws NoEmulatorException when none can be had, saying what to install
+     * @param lasting whether the server must outlive this JVM, which rules out a container
      */
-    static DynamoDbServer startIn(Path directory, boolean lasting) {
-        return ExternalDynamoDb.named()
-                .<DynamoDbServer>map(ExternalDynamoDb::new)
-                .orElseGet(() -> {
-                    boolean container = !lasting && Docker.isAvailable();
-                    return container ? DynamoDbContainer.start() : DynoxideServer.startIn(directory);
-                });
+    public static DynamoDbServer startIn(Path directory, boolean lasting) {
+        return external().orElseGet(() -> !lasting && Docker.isAvailable() ? container() : dynoxide(directory));
+    }
+
+    private static Optional<DynamoDbServer> external() {
+        return Setting.of("compat.dynamodb.endpoint")
+                .map(endpoint -> new DynamoDbServer(URI.create(endpoint), "an external server", () -> {}));
+    }
+
+    @SuppressWarnings("resource") // Closed by close(), or by Testcontainers when the JVM ends.
+    private static DynamoDbServer container() {
+        GenericContainer<?> container = new GenericContainer<>(IMAGE)
+                .withExposedPorts(IMAGE_PORT)
+                .withCommand("-jar", "DynamoDBLocal.jar", "-inMemory", "-sharedDb");
+        container.start();
+        URI endpoint = URI.create("http://" + container.getHost() + ":" + container.getMappedPort(IMAGE_PORT));
+        return new DynamoDbServer(endpoint, IMAGE + " in Docker", container::stop);
+    }
+
+    private static DynamoDbServer dynoxide(@Nullable Path directory) {
+        int port = Ports.free();
+        String binary = installDynoxide().toString();
+        List<String> command =
+                new ArrayList<>(List.of(binary, "--host", "127.0.0.1", "--port", Integer.toString(port)));
+        if (directory != null) {
+            command.addAll(List.of("--db-path", directory + "/dynamodb.sqlite"));
+        }
+        Process process = Program.start(Path.of("/dev/null"), command);
+        if (directory == null) {
+            Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly, "dynoxide-stop"));
+        }
+        Awaitility.await(binary)
+                .atMost(START_LIMIT)
+                .pollInterval(Duration.ofMillis(20))
+                .failFast(binary + " has ended", () -> !process.isAlive())
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
+        String description = "dynoxide " + DYNOXIDE_VERSION + ", process " + process.pid();
+        return new DynamoDbServer(URI.create("http://127.0.0.1:" + port), description, () -> {
+            process.destroyForcibly();
+            process.onExit()
+                    .orTimeout(START_LIMIT.toSeconds(), TimeUnit.SECONDS)
+                    .join();
+        });
+    }
+
+    /** Installs the binary for this platform once. npm checks its digest. */
+    private static Path installDynoxide() {
+        String system = System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("mac") ? "darwin" : "linux";
+        String architecture = List.of("aarch64", "arm64").contains(System.getProperty("os.arch")) ? "arm64" : "x64";
+        String platform = system + "-" + architecture;
+        String dynoxide = "@dynoxide/" + platform;
+        UserCache.Installer npm = directory -> Program.run(
+                directory.resolve("npm.log"),
+                List.of("npm", "install", "--prefix=" + directory, "--no-save", dynoxide + "@" + DYNOXIDE_VERSION));
+        try {
+            return UserCache.directory(platform + "-" + DYNOXIDE_VERSION, npm)
+                    .resolve("node_modules/" + dynoxide + "/dynoxide");
+        } catch (IllegalStateException | UncheckedIOException e) {
+            throw new MissingPrerequisite("npm could not install " + dynoxide
+                    + ". For the DynamoDB store, start Docker, install npm (it comes with Node.js), or set"
+                    + " COMPAT_DYNAMODB_ENDPOINT; in tests, -Dcompat.skip=dynamodb leaves the store untested. "
+                    + e.getMessage());
+        }
+    }
+
+    /** Returns the store's settings for a table on this server, as a mutable map. */
+    public Map<String, String> settings(String table) {
+        Map<String, String> settings = new HashMap<>();
+        settings.put("dynamodb.region", Region.EU_CENTRAL_1.id());
+        settings.put("dynamodb.endpoint", endpoint.toString());
+        settings.put("dynamodb.table", table);
+        settings.put("dynamodb.credentials.access.key.id", CREDENTIALS.accessKeyId());
+        settings.put("dynamodb.credentials.secret.access.key", CREDENTIALS.secretAccessKey());
+        return settings;
+    }
+
+    /** Gives an existing item a state that no version knows. */
+    void corruptState(String table, String pk, String sk) {
+        try (DynamoDbClient client = client()) {
+            client.updateItem(request -> request.tableName(table)
+                    .key(Map.of("pk", AttributeValue.fromS(pk), "sk", AttributeValue.fromS(sk)))
+                    .updateExpression("SET #state = :unknown")
+                    .conditionExpression("attribute_exists(#state)")
+                    .expressionAttributeNames(Map.of("#state", "state"))
+                    .expressionAttributeValues(Map.of(":unknown", AttributeValue.fromS("FROM_A_NEWER_BUILD"))));
+        }
+    }
+
+    /** Deletes an existing item, bypassing the store. */
+    public void deleteItem(String table, String pk, String sk) {
+        try (DynamoDbClient client = client()) {
+            client.deleteItem(request -> request.tableName(table)
+                    .key(Map.of("pk", AttributeValue.fromS(pk), "sk", AttributeValue.fromS(sk)))
+                    .conditionExpression("attribute_exists(pk)"));
+        }
+    }
+
+    private DynamoDbClient client() {
+        return DynamoDbClient.builder()
+                .region(Region.EU_CENTRAL_1)
+                .endpointOverride(endpoint)
+                .credentialsProvider(() -> CREDENTIALS)
+                .build();
+    }
+
+    @Override
+    public void close() {
+        stop.run();
     }
 }

@@ -1,7 +1,4 @@
-/**
- * A DynamoDB for the suite: an endpoint that is given, else Amazon's emulator in Docker, else the {@code dynoxide} emulator from
- * npm. The suite's DynamoDB tests call in; below lie the emulators' processes.
- */
+/** The suite's back end for DynamoDB, on an emulator or an external endpoint. */
 @NullMarked
 package dev.shelfmark.compat.dynamodb;
 

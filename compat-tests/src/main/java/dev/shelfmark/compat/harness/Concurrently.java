@@ -1,5 +1,6 @@
 package dev.shelfmark.compat.harness;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -12,28 +13,33 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Runs tasks on threads of their own that all begin at once; a failure of one is the failure of all. */
+/** Runs tasks on separate threads that start together. If one task fails, the call fails. */
 public final class Concurrently {
 
-    private static final long LIMIT_MINUTES = 10;
+    private static final Duration LIMIT = Duration.ofMinutes(10);
 
     private Concurrently() {}
 
-    /** Their results, in order. */
+    /** Runs the tasks and returns their results in order. */
     public static <T> List<T> run(List<? extends Callable<T>> tasks) {
+        return run(tasks, LIMIT);
+    }
+
+    /** Like {@link #run(List)}, with a time limit other than ten minutes. */
+    public static <T> List<T> run(List<? extends Callable<T>> tasks, Duration limit) {
         CyclicBarrier start = new CyclicBarrier(tasks.size());
         ExecutorService threads = Executors.newFixedThreadPool(tasks.size());
         try {
             List<Future<T>> running = new ArrayList<>();
             for (Callable<T> task : tasks) {
                 running.add(threads.submit(() -> {
-                    start.await(LIMIT_MINUTES, TimeUnit.MINUTES);
+                    start.await(limit.toSeconds(), TimeUnit.SECONDS);
                     return task.call();
                 }));
             }
             List<T> results = new ArrayList<>();
             for (Future<T> future : running) {
-                results.add(future.get(LIMIT_MINUTES, TimeUnit.MINUTES));
+                results.add(future.get(limit.toSeconds(), TimeUnit.SECONDS));
             }
             return results;
         } catch (ExecutionException e) {
@@ -42,7 +48,7 @@ public final class Concurrently {
             }
             throw new IllegalStateException("one of the threads failed: " + e.getCause(), e.getCause());
         } catch (TimeoutException e) {
-            throw new IllegalStateException("the threads took longer than " + LIMIT_MINUTES + " minutes", e);
+            throw new IllegalStateException("the threads took longer than " + limit, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
@@ -51,7 +57,7 @@ public final class Concurrently {
         }
     }
 
-    /** The results of so many of the same task. */
+    /** Runs one task on several threads and returns the results. */
     public static <T> List<T> run(int times, Callable<T> task) {
         return run(Collections.nCopies(times, task));
     }

@@ -10,9 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A TCP proxy on this machine between a store and its server that can misbehave. It knows nothing of what it carries.
- */
+/** A local TCP proxy that injects faults between a store and its server. It works with any protocol. */
 public final class FaultProxy extends Faults {
 
     private static final long STOP_MILLIS = 5_000;
@@ -24,7 +22,7 @@ public final class FaultProxy extends Faults {
     private @Nullable Thread acceptor;
     private boolean closed;
 
-    /** In front of a server; healthy at first. */
+    /** Starts a proxy for a server, without faults at first. */
     public FaultProxy(String host, int serverPort) {
         this.server = new InetSocketAddress(host, serverPort);
         try {
@@ -36,7 +34,7 @@ public final class FaultProxy extends Faults {
         }
     }
 
-    /** Where the store has to connect to. */
+    /** The host to which the store must connect. */
     public String host() {
         return InetAddress.getLoopbackAddress().getHostAddress();
     }
@@ -65,15 +63,14 @@ public final class FaultProxy extends Faults {
         while (!socket.isClosed()) {
             try {
                 Socket client = socket.accept();
-                ProxiedConnection connection = new ProxiedConnection(client, server, plan, connections::remove);
+                ProxiedConnection connection = new ProxiedConnection(client, server, this, connections::remove);
                 connections.add(connection);
                 connection.start();
                 if (socket.isClosed()) {
                     connection.cut();
                 }
             } catch (IOException e) {
-                // Either the listening socket was closed, which ends the loop, or one client went away while it
-                // connected.
+                // The listening socket was closed, which ends the loop, or a client left while connecting.
             }
         }
     }
@@ -90,7 +87,7 @@ public final class FaultProxy extends Faults {
         }
         try {
             listening.close();
-            // The system goes on accepting until the thread that waits for clients has noticed.
+            // The operating system accepts connections until the blocked thread has returned.
             acceptor.join(STOP_MILLIS);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -108,7 +105,7 @@ public final class FaultProxy extends Faults {
 
     @Override
     public synchronized void heal() {
-        plan.clear();
+        super.heal();
         if (listening == null && !closed) {
             try {
                 listen(bind(port));
@@ -122,6 +119,6 @@ public final class FaultProxy extends Faults {
     public synchronized void close() {
         closed = true;
         refuse();
-        plan.clear();
+        super.heal();
     }
 }

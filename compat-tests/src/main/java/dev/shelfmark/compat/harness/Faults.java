@@ -1,59 +1,109 @@
 package dev.shelfmark.compat.harness;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What can go wrong between a store and its server. A fault lasts until {@link #heal}, except those of a single request, which
- * happen once. A "request" is what a client sends before it waits for an answer.
+ * Injects faults between a store and its server. A fault of a single request happens once; the others last until
+ * {@link #heal}. A request is whatever a client sends before it waits for a response.
  */
 public abstract class Faults implements AutoCloseable {
 
-    /** What is due; whoever carries requests asks it about each. */
-    protected final FaultPlan plan = new FaultPlan();
-
-    /** Connections are cut and new ones refused, as if the server were down. */
-    public abstract void refuse();
-
-    /** Connections are cut; new ones work. */
-    public abstract void cut();
-
-    /**
-     * A request to come does not reach the server: its connection is cut instead.
-     *
-     * @param requests which one, from 1 for the next
-     */
-    public final void cutBeforeRequest(int requests) {
-        plan.arm(FaultPlan.Single.CUT_BEFORE, requests);
+    /** A fault of a single request. */
+    protected enum Single {
+        CUT_BEFORE,
+        SWALLOW_ANSWER
     }
 
-    /**
-     * A request to come reaches the server, but its answer does not come back: the connection is cut instead.
-     *
-     * @param requests which one, from 1 for the next
-     */
-    public final void swallowAnswer(int requests) {
-        plan.arm(FaultPlan.Single.SWALLOW_ANSWER, requests);
+    private static final long POLL_MILLIS = 5;
+
+    private final Object lock = new Object();
+    private @Nullable Single armed;
+    private int requestsUntilArmed;
+    private volatile boolean happened;
+    private volatile boolean holding;
+    private volatile Duration delay = Duration.ZERO;
+
+    /** Cuts all connections and refuses new ones, as if the server were down. */
+    public abstract void refuse();
+
+    /** Cuts all connections. New ones succeed. */
+    public abstract void cut();
+
+    /** Cuts the connection before a request reaches the server. Requests count from 1, the next one. */
+    public final void cutBeforeRequest(int request) {
+        arm(Single.CUT_BEFORE, request);
+    }
+
+    /** Delivers a request, then cuts the connection before the response. Requests count from 1, the next one. */
+    public final void swallowAnswer(int request) {
+        arm(Single.SWALLOW_ANSWER, request);
+    }
+
+    private void arm(Single fault, int request) {
+        synchronized (lock) {
+            armed = fault;
+            requestsUntilArmed = request;
+            happened = false;
+        }
     }
 
     /** Whether the last fault of a single request has happened. */
     public final boolean happened() {
-        return plan.happened();
+        return happened;
     }
 
-    /** Every request takes so much longer. */
+    /** Delays every request. */
     public final void delay(Duration delay) {
-        plan.delay(delay);
+        this.delay = delay;
     }
 
-    /** Connections are accepted and nothing passes, in either direction; what was sent is delivered late, after {@link #heal}. */
+    /** Accepts connections but holds all traffic. Held data is delivered after {@link #heal}. */
     public final void blackHole() {
-        plan.hold();
+        holding = true;
     }
 
-    /** All is well again. Connections that were cut stay cut. */
-    public abstract void heal();
+    /** Ends all faults. Connections that were cut stay cut. */
+    public void heal() {
+        synchronized (lock) {
+            armed = null;
+            holding = false;
+            delay = Duration.ZERO;
+        }
+    }
 
-    /** Ends for good. */
     @Override
     public abstract void close();
+
+    /** Counts a request and returns the fault to inject into it, if any. */
+    protected final @Nullable Single requestBegins() {
+        synchronized (lock) {
+            if (armed == null || --requestsUntilArmed > 0) {
+                return null;
+            }
+            Single due = armed;
+            armed = null;
+            happened = true;
+            return due;
+        }
+    }
+
+    /**
+     * Waits until traffic may pass: a request's delay is over, and there is no black hole.
+     *
+     * @return false if the limit ran out or the caller cancelled
+     */
+    protected final boolean letPass(boolean request, Duration limit, BooleanSupplier cancelled)
+            throws InterruptedException {
+        long start = System.nanoTime();
+        long delayNanos = request ? delay.toNanos() : 0;
+        while (holding || System.nanoTime() - start < delayNanos) {
+            if (System.nanoTime() - start >= limit.toNanos() || cancelled.getAsBoolean()) {
+                return false;
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+        return true;
+    }
 }

@@ -2,12 +2,7 @@ package dev.shelfmark.compat.harness;
 
 import dev.shelfmark.store.CatalogueStore;
 
-/**
- * A store and what can go wrong between it and its server.
- *
- * @param store the store under test
- * @param faults disturbs it
- */
+/** A store under test, and the means to inject faults into its connections. */
 public record FaultyStore(CatalogueStore store, Faults faults) implements AutoCloseable {
 
     @Override

@@ -6,6 +6,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.apache.kafka.common.utils.Utils;
 
 /** One connection of a {@link FaultProxy}: two threads, one for each direction. */
 final class ProxiedConnection {
@@ -17,16 +18,15 @@ final class ProxiedConnection {
     private final Socket client;
     private final Socket server = new Socket();
     private final InetSocketAddress address;
-    private final FaultPlan plan;
+    private final Faults faults;
     private final Consumer<ProxiedConnection> whenDone;
     private final AtomicBoolean answered = new AtomicBoolean(true);
     private volatile boolean swallowing;
 
-    /** Carries nothing until it is started. */
-    ProxiedConnection(Socket client, InetSocketAddress address, FaultPlan plan, Consumer<ProxiedConnection> whenDone) {
+    ProxiedConnection(Socket client, InetSocketAddress address, Faults faults, Consumer<ProxiedConnection> whenDone) {
         this.client = client;
         this.address = address;
-        this.plan = plan;
+        this.faults = faults;
         this.whenDone = whenDone;
     }
 
@@ -34,81 +34,68 @@ final class ProxiedConnection {
         thread("requests", this::requests);
     }
 
-    private void thread(String name, Runnable body) {
+    private interface Pump {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /** Forwards one direction, and cuts the connection when that ends for any reason. */
+    private void thread(String name, Pump pump) {
+        Runnable body = () -> {
+            try {
+                pump.run();
+            } catch (IOException | InterruptedException ended) {
+                // One side has closed the connection. Cutting it tells the other.
+            } finally {
+                cut();
+            }
+        };
         Thread thread = new Thread(body, "fault-proxy-" + name + "-" + client.getPort());
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void requests() {
-        try {
-            hold(false);
-            client.setTcpNoDelay(true);
-            server.setTcpNoDelay(true);
-            server.connect(new InetSocketAddress(address.getHostString(), address.getPort()), CONNECT_MILLIS);
-            thread("answers", this::answers);
-            byte[] chunk = new byte[CHUNK];
-            for (int read; (read = client.getInputStream().read(chunk)) >= 0; ) {
-                hold(true);
-                if (answered.getAndSet(false)) {
-                    FaultPlan.Single fault = plan.requestBegins();
-                    if (fault == FaultPlan.Single.CUT_BEFORE) {
-                        cut();
-                        return;
-                    }
-                    swallowing = fault == FaultPlan.Single.SWALLOW_ANSWER;
+    private void requests() throws IOException, InterruptedException {
+        hold(false);
+        client.setTcpNoDelay(true);
+        server.setTcpNoDelay(true);
+        server.connect(new InetSocketAddress(address.getHostString(), address.getPort()), CONNECT_MILLIS);
+        thread("answers", this::answers);
+        byte[] chunk = new byte[CHUNK];
+        for (int read; (read = client.getInputStream().read(chunk)) >= 0; ) {
+            hold(true);
+            if (answered.getAndSet(false)) {
+                Faults.Single fault = faults.requestBegins();
+                if (fault == Faults.Single.CUT_BEFORE) {
+                    return;
                 }
-                server.getOutputStream().write(chunk, 0, read);
+                swallowing = fault == Faults.Single.SWALLOW_ANSWER;
             }
-            // What the client sent before it went away has been delivered by now, as a network would.
-            cut();
-        } catch (IOException e) {
-            cut();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            cut();
+            server.getOutputStream().write(chunk, 0, read);
         }
     }
 
-    private void answers() {
-        try {
-            byte[] chunk = new byte[CHUNK];
-            for (int read; (read = server.getInputStream().read(chunk)) >= 0; ) {
-                if (swallowing) {
-                    break;
-                }
-                hold(false);
-                answered.set(true);
-                client.getOutputStream().write(chunk, 0, read);
+    private void answers() throws IOException, InterruptedException {
+        byte[] chunk = new byte[CHUNK];
+        for (int read; (read = server.getInputStream().read(chunk)) >= 0; ) {
+            if (swallowing) {
+                break;
             }
-            cut();
-        } catch (IOException e) {
-            cut();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            cut();
+            hold(false);
+            answered.set(true);
+            client.getOutputStream().write(chunk, 0, read);
         }
     }
 
     private void hold(boolean request) throws InterruptedException, IOException {
-        if (!plan.letPass(request, LONGEST_HOLD, client::isClosed)) {
+        if (!faults.letPass(request, LONGEST_HOLD, client::isClosed)) {
             throw new IOException("cut while it was held");
         }
     }
 
-    /** Both ends see the connection end; may be called by anyone, at any time. */
+    /** Closes both ends. Safe to call from any thread at any time. */
     void cut() {
-        closeQuietly(client);
-        closeQuietly(server);
+        Utils.closeQuietly(client, "the client's socket");
+        Utils.closeQuietly(server, "the server's socket");
         whenDone.accept(this);
-    }
-
-    private static void closeQuietly(Socket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            // A socket that can't be closed is as good as cut: nothing more passes through it.
-            return;
-        }
     }
 }

@@ -3,14 +3,14 @@ package dev.shelfmark.compat.harness;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 
-/** {@code -Dcompat.skip=postgres,dynamodb}: the only way not to test with one of them, and never a silent one. */
+/** Implements {@code -Dcompat.skip=postgres,dynamodb}, the only way to skip a back end. */
 public final class SkippedBackEnds {
 
     private static final String PROPERTY = "compat.skip";
 
     private SkippedBackEnds() {}
 
-    /** Says loudly that something is not tested, and aborts the test, when it is named. */
+    /** If the back end is to be skipped, prints a warning and aborts the test. */
     public static void abortIfNamed(String backEnd) {
         if (List.of(System.getProperty(PROPERTY, "").split(",", -1)).contains(backEnd)) {
             String loud = "NOT TESTED: '" + backEnd + "', because of -D" + PROPERTY;

@@ -4,15 +4,15 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** A kind of store that the suite can be run on. {@code @ExtendWith} on a test class gives it to the themes nested there. */
+/** Connects the suite to one kind of store. Name it in {@code @ExtendWith} on your test class. */
 public interface StoreBackEnd extends ParameterResolver {
 
-    /** What {@code -Dcompat.skip} calls it, such as {@code postgres}. */
+    /** Its name for {@code -Dcompat.skip}, such as {@code postgres}. */
     String name();
 
     /**
-     * A database without any cluster in it, its schema ready. Fails, loudly and with the next step, when the server that it needs is
-     * missing: a back end that is missing is a failed test, never a skipped one.
+     * Creates a database that has the schema and no clusters. If the server is missing, throw an exception that says
+     * what to install: a missing back end must fail the test, not skip it.
      */
     StoreHarness start();
 

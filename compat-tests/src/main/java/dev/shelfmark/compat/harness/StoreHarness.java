@@ -8,52 +8,43 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import java.time.Duration;
 
-/** One database, and every way into it that the suite needs. Tests share it: each works under cluster ids of its own. */
+/**
+ * One database, and the ways in which the suite opens it. Tests share the database, and each uses its own cluster ids.
+ * The test closes whatever it opens. Pass each {@code listener} to the store, which reports its requests to it.
+ */
 public interface StoreHarness extends AutoCloseable {
 
-    /** For stores whose retention is not what a test is about. */
+    /** The retention for tests that do not depend on it. */
     Retention A_DAY = new Retention(Duration.ofDays(1), Duration.ofDays(1));
 
-    /**
-     * Another store on this database, as another broker would have it: nothing is shared with the stores opened before but the
-     * server. The test closes it.
-     *
-     * @param retention as in {@link dev.shelfmark.store.StoreContext}
-     * @param listener is told what it does
-     */
+    /** Opens a store as another broker would: it shares only the server with the stores opened before. */
     CatalogueStore open(Retention retention, StoreListener listener);
 
     /**
-     * A store like {@link #open}'s whose way to the server can be disturbed, usually through a {@link FaultProxy}. Its own limits
-     * are as short as it allows, so that waiting for them is quick. The test closes it.
-     *
-     * @param listener is told what it does
+     * Opens a store into whose connections the test can inject faults, usually through a {@link FaultProxy}. Give it
+     * the shortest timeouts that it allows, because tests wait for them.
      */
     FaultyStore openFaulty(StoreListener listener);
 
-    /** Within what time a call of an {@link #openFaulty} store must have ended, whatever happens. */
+    /** The longest time that any call of an {@link #openFaulty} store can take. */
     Duration callLimit();
 
-    /** What registers clusters in this database. The test closes it. */
+    /** Opens the administration, with the owner's rights. */
     StoreAdministration administration();
 
-    /**
-     * What goes through everything in this database, with no more than an auditor's rights. The test closes it.
-     *
-     * @param listener is told what it does
-     */
+    /** Opens a listing, with only an auditor's rights. */
     CatalogueListing listing(StoreListener listener);
 
-    /** Whether the back end itself removes records of deleted segments, so that {@link CatalogueStore#purgeDeleted} has no work. */
+    /** Whether the database expires records by itself, so that {@link CatalogueStore#purgeDeleted} has no work. */
     boolean recordsExpireByThemselves();
 
-    /** Removes a broker's progress, as the restore of a backup from before its first change does. */
+    /** Removes a broker's progress record, as restoring an old backup would. */
     void forgetProgress(String clusterId, int brokerId);
 
-    /** Removes a partition's head by hand and leaves its segments, as a restore that ended half way does. */
+    /** Removes a partition's head and leaves its segments, as an incomplete restore might. */
     void loseHead(PartitionKey key);
 
-    /** Gives up the database. */
+    /** Releases the database. */
     @Override
     void close();
 }

@@ -1,7 +1,7 @@
 /**
- * What the author of a store writes for the suite, and what helps to write it: a {@link dev.shelfmark.compat.harness.StoreBackEnd} starts
- * databases, its {@link dev.shelfmark.compat.harness.StoreHarness} opens stores on one, and a
- * {@link dev.shelfmark.compat.harness.FaultProxy} disturbs the connection between them.
+ * What a store's author implements. A {@link dev.shelfmark.compat.harness.StoreBackEnd} creates databases, and its
+ * {@link dev.shelfmark.compat.harness.StoreHarness} opens stores on one. A
+ * {@link dev.shelfmark.compat.harness.FaultProxy} injects faults between the two.
  */
 @NullMarked
 package dev.shelfmark.compat.harness;

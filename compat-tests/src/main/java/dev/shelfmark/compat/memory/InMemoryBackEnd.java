@@ -13,8 +13,14 @@ import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.store.memory.InMemoryCatalogueListing;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 
-/** The reference store. */
+/** Runs the suite on the reference store. */
 public final class InMemoryBackEnd implements StoreBackEnd {
 
     @Override
@@ -31,8 +37,14 @@ public final class InMemoryBackEnd implements StoreBackEnd {
 
         private static final Duration CALL_LIMIT = Duration.ofMillis(200);
 
+        private final AtomicReference<Instant> time = new AtomicReference<>(Instant.EPOCH);
+
+        /** Never returns the same instant twice, as on a server, where time passes between two requests. */
+        private final InstantSource clock =
+                () -> time.updateAndGet(last -> Collections.max(List.of(Instant.now(), last.plusNanos(1))));
+
         private final InMemoryCatalogueStore.Database database =
-                new InMemoryCatalogueStore.Database(new NeverTwiceClock());
+                new InMemoryCatalogueStore.Database(clock.withZone(ZoneOffset.UTC));
 
         @Override
         public CatalogueStore open(Retention retention, StoreListener listener) {
@@ -41,8 +53,8 @@ public final class InMemoryBackEnd implements StoreBackEnd {
 
         @Override
         public FaultyStore openFaulty(StoreListener listener) {
-            FaultyInMemoryStore faulty = new FaultyInMemoryStore(open(A_DAY, listener), CALL_LIMIT);
-            return new FaultyStore(faulty, faulty);
+            InMemoryFaults faulty = new InMemoryFaults(open(A_DAY, listener), CALL_LIMIT);
+            return new FaultyStore(faulty.store(), faulty);
         }
 
         @Override
@@ -77,7 +89,7 @@ public final class InMemoryBackEnd implements StoreBackEnd {
 
         @Override
         public void close() {
-            // Nothing outlives the object.
+            // There is nothing to release.
         }
     }
 }

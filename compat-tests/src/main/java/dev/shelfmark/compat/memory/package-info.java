@@ -1,7 +1,4 @@
-/**
- * The reference store in the suite, and a template for yours: {@link dev.shelfmark.compat.memory.InMemoryBackEnd} is all that the suite
- * needs to know of a store.
- */
+/** The back end of the reference store. Use it as a template for yours. */
 @NullMarked
 package dev.shelfmark.compat.memory;
 

@@ -7,8 +7,8 @@ import java.util.Set;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /**
- * Names the difference between an answer of Kafka's cache and ours, if it is a known one and what is said of it holds. Looks only at Kafka's
- * cache and the two answers, never at our rules.
+ * Decides whether a difference between Kafka's answer and ours is a {@link KnownDifference}. It uses only Kafka's cache
+ * and the two answers, never our rules.
  */
 final class DifferenceJudge {
 
@@ -35,7 +35,7 @@ final class DifferenceJudge {
                 : Optional.empty();
     }
 
-    /** Whether it is a finished segment just as Kafka knows it. */
+    /** Whether the segment is finished and equal to Kafka's record of it. */
     private boolean real(RemoteLogSegmentMetadata segment) {
         return Epochs.finished(segment) && segment.equals(kafka.segments().get(segment.remoteLogSegmentId()));
     }
@@ -62,7 +62,7 @@ final class DifferenceJudge {
         return earlier ? Optional.of(KnownDifference.TXN_EARLIER_OVERLAP) : Optional.empty();
     }
 
-    /** The differences of two lists of an epoch; empty when one of them is not a known one. */
+    /** Classifies the differences between two lists of an epoch. Empty if any of them is unknown. */
     Optional<Set<KnownDifference>> list(
             int epoch, Optional<List<RemoteLogSegmentMetadata>> theirs, List<RemoteLogSegmentMetadata> ours) {
         Set<RemoteLogSegmentMetadata> live = Set.copyOf(kafka.segments().values());
@@ -90,11 +90,9 @@ final class DifferenceJudge {
         return Optional.of(differences);
     }
 
-    /** Whether sizes are the sums of the lists, so that they differ as the lists do. */
-    static boolean sums(long size, List<RemoteLogSegmentMetadata> list) {
-        return size
-                == list.stream()
-                        .mapToLong(RemoteLogSegmentMetadata::segmentSizeInBytes)
-                        .sum();
+    static long size(List<RemoteLogSegmentMetadata> list) {
+        return list.stream()
+                .mapToLong(RemoteLogSegmentMetadata::segmentSizeInBytes)
+                .sum();
     }
 }

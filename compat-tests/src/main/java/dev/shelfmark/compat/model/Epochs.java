@@ -4,7 +4,7 @@ import java.util.Map;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 
-/** What a segment holds of an epoch, straight from Kafka's record. */
+/** Computes a segment's offset range within an epoch from Kafka's record. */
 final class Epochs {
 
     private Epochs() {}

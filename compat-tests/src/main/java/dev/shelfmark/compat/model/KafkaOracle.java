@@ -14,28 +14,23 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 
-/** Kafka's own cache, fed as Kafka's own manager feeds it, and what is needed to judge differences, learned from it alone. */
-final class KafkaOracle {
+/** Kafka's own cache, fed as Kafka's manager feeds it, plus the history that is needed to judge differences. */
+final class KafkaOracle extends OpenRemoteLogMetadataCache {
 
-    private final OpenRemoteLogMetadataCache cache = new OpenRemoteLogMetadataCache();
     private final Set<RemoteLogSegmentId> deleted = new HashSet<>();
     private final Map<RemoteLogSegmentId, Integer> finishedAt = new HashMap<>();
     private final Map<RemoteLogSegmentId, Set<Integer>> everyEpoch = new HashMap<>();
     private Map<RemoteLogSegmentId, RemoteLogSegmentMetadata> segments = Map.of();
     private int step;
 
-    /**
-     * Feeds an add.
-     *
-     * @return false when it was kept from Kafka's cache, which would have created a deleted segment anew
-     */
+    /** Adds a segment. Returns false and skips it if it was deleted, because Kafka's cache would recreate it. */
     boolean add(RemoteLogSegmentMetadata segment) {
         step++;
         RemoteLogSegmentId id = segment.remoteLogSegmentId();
         if (deleted.contains(id)) {
             return false;
         }
-        cache.add(segment);
+        applyAdd(segment);
         refresh();
         if (segment.equals(segments().get(id))) {
             everyEpoch
@@ -50,7 +45,7 @@ final class KafkaOracle {
         RemoteLogSegmentId id = update.remoteLogSegmentId();
         RemoteLogSegmentMetadata before = segments().get(id);
         try {
-            cache.update(update);
+            applyUpdate(update);
             refresh();
         } catch (RemoteResourceNotFoundException e) {
             // Kafka's manager logs it and reports success; nothing has changed.
@@ -71,27 +66,15 @@ final class KafkaOracle {
 
     private void refresh() {
         Map<RemoteLogSegmentId, RemoteLogSegmentMetadata> all = new HashMap<>();
-        cache.list().forEachRemaining(segment -> all.put(segment.remoteLogSegmentId(), segment));
+        listAll().forEachRemaining(segment -> all.put(segment.remoteLogSegmentId(), segment));
         segments = Map.copyOf(all);
-    }
-
-    Optional<RemoteLogSegmentMetadata> lookup(int epoch, long offset) {
-        return cache.lookup(epoch, offset);
-    }
-
-    Optional<RemoteLogSegmentMetadata> nextWithTxnIndex(int epoch, long offset) {
-        return cache.nextWithTxnIndex(epoch, offset);
-    }
-
-    Optional<Long> highestOffset(int epoch) {
-        return cache.highestOffset(epoch);
     }
 
     /** Empty when Kafka's cache throws instead of answering. */
     Optional<List<RemoteLogSegmentMetadata>> list(int epoch) {
         List<RemoteLogSegmentMetadata> segments = new ArrayList<>();
         try {
-            cache.list(epoch).forEachRemaining(segments::add);
+            listEpoch(epoch).forEachRemaining(segments::add);
             return Optional.of(segments);
         } catch (RemoteResourceNotFoundException e) {
             return Optional.empty();
@@ -104,7 +87,7 @@ final class KafkaOracle {
                 > finishedAt.getOrDefault(than.remoteLogSegmentId(), -1);
     }
 
-    /** Whether a segment once had an epoch, by an add that was repeated with other epochs since. */
+    /** Whether a segment ever had an epoch. A repeated add may have replaced its epochs since. */
     boolean onceHad(RemoteLogSegmentId id, int epoch) {
         return everyEpoch.getOrDefault(id, Set.of()).contains(epoch);
     }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Replays sequences on a subject. May be used by several threads when its sequences do not restart brokers. */
+/** Replays random sequences on a subject. Thread-safe unless the sequences restart brokers. */
 public final class ModelCheck {
 
     private final ModelSubject subject;
@@ -14,42 +14,45 @@ public final class ModelCheck {
     private final Map<KnownDifference, Long> differences = new EnumMap<>(KnownDifference.class);
 
     /**
-     * A check of a subject.
+     * Creates a check.
      *
-     * @param restarts whether brokers are restarted in the middle
-     * @param zombies whether the broker that does not lead reports too; the leader must then trust its memory for no time
+     * @param restarts whether sequences restart brokers
+     * @param staleLeaders whether the follower reports too; the leader must then allow no staleness
      */
-    public ModelCheck(ModelSubject subject, boolean restarts, boolean zombies) {
+    public ModelCheck(ModelSubject subject, boolean restarts, boolean staleLeaders) {
         this.subject = subject;
-        this.features = new SequenceGenerator.Features(restarts, zombies);
+        this.features = new SequenceGenerator.Features(restarts, staleLeaders);
     }
 
     /**
      * Replays the sequence of a seed.
      *
-     * @throws AssertionError on a difference that is none of the known ones, with the smallest sequence that shows it
+     * @throws AssertionError on an unknown difference, with the shortest sequence that shows it
      */
     public void check(long seed) {
         List<Operation> sequence = SequenceGenerator.sequence(seed, features);
-        Optional<Mismatch> mismatch = run(this::count).replay(sequence);
+        Optional<String> mismatch = run(this::count).replay(sequence);
         if (mismatch.isEmpty()) {
             return;
         }
         List<Operation> smallest = Shrinker.shrink(
                 sequence, less -> run(ignored -> {}).replay(less).isPresent());
-        Mismatch shown = run(ignored -> {}).replay(smallest).orElse(mismatch.get());
-        throw new AssertionError(shown.report(seed, smallest));
+        StringBuilder report = new StringBuilder("seed " + seed + ", shrunk to:\n");
+        for (int i = 0; i < smallest.size(); i++) {
+            report.append("  " + i + ": " + smallest.get(i) + "\n");
+        }
+        throw new AssertionError(report + run(ignored -> {}).replay(smallest).orElse(mismatch.get()));
     }
 
     private ModelRun run(Consumer<KnownDifference> met) {
-        return new ModelRun(subject, !features.zombies(), met);
+        return new ModelRun(subject, !features.staleLeaders(), met);
     }
 
     private synchronized void count(KnownDifference difference) {
         differences.merge(difference, 1L, Long::sum);
     }
 
-    /** How often each known difference was met so far. */
+    /** How often each known difference has occurred. */
     public synchronized Map<KnownDifference, Long> differences() {
         return new EnumMap<>(differences);
     }

@@ -1,8 +1,8 @@
 package dev.shelfmark.compat.model;
 
-import java.util.ArrayList;
+import static org.apache.kafka.common.utils.Utils.toList;
+
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,17 +14,17 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
-import org.jspecify.annotations.Nullable;
 
-/** One replay of a sequence on a new partition: the subject, our rules and Kafka's cache side by side, compared after each step. */
+/** Replays a sequence on a new partition, and compares the subject, our rules and Kafka's cache after each step. */
 final class ModelRun {
 
     private static final int UNKNOWN_EPOCH = 77;
     private static final long WRITE_SECONDS = 60;
-    /** One in so many of the questions about offsets is asked where each answer may cost a read of the store. */
+    /** Where each lookup may read the store, only one in this many is made. */
     private static final int SHARE_FROM_STORE = 23;
 
     private final ModelSubject subject;
@@ -40,9 +40,9 @@ final class ModelRun {
     private int step;
 
     /**
-     * A replay to come.
+     * Prepares a replay.
      *
-     * @param fromMemory whether the leader answers from memory, so that it may be asked everything
+     * @param fromMemory whether the leader answers from memory, so that every lookup is affordable
      */
     ModelRun(ModelSubject subject, boolean fromMemory, Consumer<KnownDifference> differences) {
         this.subject = subject;
@@ -51,26 +51,28 @@ final class ModelRun {
         lead(0);
     }
 
-    /** The first difference that is none of the known ones. */
-    Optional<Mismatch> replay(List<Operation> sequence) {
-        for (step = 0; step < sequence.size(); step++) {
-            Mismatch mismatch;
-            try {
-                mismatch = apply(sequence.get(step));
-            } catch (RemoteStorageException e) {
-                return Optional.of(new Mismatch(step, "the report itself", e, "a future", "a future"));
+    /** Describes the first unknown difference or failed call, if there is one. */
+    Optional<String> replay(List<Operation> sequence) {
+        try {
+            for (step = 0; step < sequence.size(); step++) {
+                apply(sequence.get(step));
+                compare(subject.broker(leader), leaderShare);
+                compare(subject.broker(1 - leader), SHARE_FROM_STORE);
             }
-            if (mismatch == null) {
-                mismatch = compare(subject.broker(leader), leaderShare);
-            }
-            if (mismatch == null) {
-                mismatch = compare(subject.broker(1 - leader), SHARE_FROM_STORE);
-            }
-            if (mismatch != null) {
-                return Optional.of(mismatch);
-            }
+            return Optional.empty();
+        } catch (AssertionError mismatch) {
+            return Optional.of("after step " + step + ", " + mismatch.getMessage());
+        } catch (RemoteStorageException | RuntimeException e) {
+            return Optional.of("after step " + step + ", " + Utils.stackTrace(e));
         }
-        return Optional.empty();
+    }
+
+    /** Requires that our answer equals that of the rules, and that any difference from Kafka's is explained. */
+    private static void require(String question, Object ours, Object expected, Object theirs, boolean explained) {
+        if (!ours.equals(expected) || !explained) {
+            throw new AssertionError(
+                    question + "\n  ours:  " + ours + "\n  rules: " + expected + "\n  kafka: " + theirs);
+        }
     }
 
     private void lead(int broker) {
@@ -79,20 +81,20 @@ final class ModelRun {
         subject.broker(leader).onPartitionLeadershipChanges(Set.of(partition), Set.of());
     }
 
-    private @Nullable Mismatch apply(Operation operation) throws RemoteStorageException {
+    private void apply(Operation operation) throws RemoteStorageException {
         if (operation instanceof Operation.Add add) {
             RemoteLogSegmentMetadata segment = add.segment().started(partition, step);
             know(add.segment());
             if (!kafka.add(segment)) {
                 differences.accept(KnownDifference.RECREATED_AFTER_DELETE);
             }
-            return compareWrites(
+            compareWrites(
                     operation,
                     rules.addRemoteLogSegmentMetadata(segment),
                     writer(add.stale()).addRemoteLogSegmentMetadata(segment));
         } else if (operation instanceof Operation.Update update) {
             kafka.update(update.update(partition));
-            return compareWrites(
+            compareWrites(
                     operation,
                     rules.updateRemoteLogSegmentMetadata(update.update(partition)),
                     writer(update.stale()).updateRemoteLogSegmentMetadata(update.update(partition)));
@@ -105,7 +107,6 @@ final class ModelRun {
             subject.broker(leader).onStopPartitions(Set.of(partition));
             lead(leader);
         }
-        return null;
     }
 
     private RemoteLogMetadataManager writer(boolean stale) {
@@ -122,13 +123,9 @@ final class ModelRun {
         }
     }
 
-    private @Nullable Mismatch compareWrites(
-            Operation operation, CompletableFuture<Void> ruled, CompletableFuture<Void> ours) {
-        String expected = outcome(ruled);
-        String actual = outcome(ours);
-        return expected.equals(actual)
-                ? null
-                : new Mismatch(step, "the outcome of " + operation, actual, expected, "always done");
+    private static void compareWrites(
+            Operation operation, CompletableFuture<Void> expected, CompletableFuture<Void> ours) {
+        require("the outcome of " + operation, outcome(ours), outcome(expected), "always done", true);
     }
 
     private static String outcome(CompletableFuture<Void> future) {
@@ -145,91 +142,60 @@ final class ModelRun {
         }
     }
 
-    private @Nullable Mismatch compare(RemoteLogMetadataManager ours, int share) {
-        String question = "";
-        try {
-            question = "list";
-            List<RemoteLogSegmentMetadata> all = toList(ours.listRemoteLogSegments(partition));
-            List<RemoteLogSegmentMetadata> ruled = toList(rules.listRemoteLogSegments(partition));
-            Set<RemoteLogSegmentMetadata> theirs = Set.copyOf(kafka.segments().values());
-            if (!all.equals(ruled) || !Set.copyOf(all).equals(theirs)) {
-                return new Mismatch(step, question, all, ruled, theirs);
-            }
-            int count = step;
-            for (int epoch : epochs) {
-                question = "epoch " + epoch;
-                Mismatch mismatch = compareEpoch(ours, epoch);
-                if (mismatch != null) {
-                    return mismatch;
-                }
-                for (long offset : offsets) {
-                    if (count++ % share != 0) {
-                        continue;
-                    }
-                    question = "epoch " + epoch + ", offset " + offset;
-                    mismatch = compareOffset(ours, epoch, offset);
-                    if (mismatch != null) {
-                        return mismatch;
-                    }
+    private void compare(RemoteLogMetadataManager ours, int share) throws RemoteStorageException {
+        List<RemoteLogSegmentMetadata> all = toList(ours.listRemoteLogSegments(partition));
+        List<RemoteLogSegmentMetadata> expected = toList(rules.listRemoteLogSegments(partition));
+        Set<RemoteLogSegmentMetadata> theirs = Set.copyOf(kafka.segments().values());
+        require("list", all, expected, theirs, Set.copyOf(all).equals(theirs));
+        int count = step;
+        for (int epoch : epochs) {
+            compareEpoch(ours, epoch);
+            for (long offset : offsets) {
+                if (count++ % share == 0) {
+                    compareOffset(ours, epoch, offset);
                 }
             }
-            return null;
-        } catch (RemoteStorageException | RuntimeException e) {
-            return new Mismatch(step, question, e, "an answer", "not asked");
         }
     }
 
-    private static List<RemoteLogSegmentMetadata> toList(Iterator<RemoteLogSegmentMetadata> segments) {
-        List<RemoteLogSegmentMetadata> list = new ArrayList<>();
-        segments.forEachRemaining(list::add);
-        return list;
-    }
-
-    private @Nullable Mismatch compareEpoch(RemoteLogMetadataManager manager, int epoch) throws RemoteStorageException {
+    private void compareEpoch(RemoteLogMetadataManager manager, int epoch) throws RemoteStorageException {
         Optional<Long> highest = manager.highestOffsetForEpoch(partition, epoch);
-        Optional<Long> ruledHighest = rules.highestOffsetForEpoch(partition, epoch);
+        Optional<Long> expectedHighest = rules.highestOffsetForEpoch(partition, epoch);
         Optional<Long> theirHighest = kafka.highestOffset(epoch);
-        if (!highest.equals(ruledHighest) || !highest.equals(theirHighest)) {
-            return new Mismatch(step, "highest offset of epoch " + epoch, highest, ruledHighest, theirHighest);
-        }
+        require(
+                "highest offset of epoch " + epoch,
+                highest,
+                expectedHighest,
+                theirHighest,
+                highest.equals(theirHighest));
         List<RemoteLogSegmentMetadata> list = toList(manager.listRemoteLogSegments(partition, epoch));
-        List<RemoteLogSegmentMetadata> ruled = toList(rules.listRemoteLogSegments(partition, epoch));
+        List<RemoteLogSegmentMetadata> expected = toList(rules.listRemoteLogSegments(partition, epoch));
         Optional<List<RemoteLogSegmentMetadata>> theirs = kafka.list(epoch);
         Optional<Set<KnownDifference>> known = judge.list(epoch, theirs, list);
-        if (!list.equals(ruled) || known.isEmpty()) {
-            return new Mismatch(step, "list of epoch " + epoch, list, ruled, theirs);
-        }
-        known.get().forEach(differences);
+        require("list of epoch " + epoch, list, expected, theirs, known.isPresent());
+        known.orElseThrow().forEach(differences);
         long size = manager.remoteLogSize(partition, epoch);
-        if (!DifferenceJudge.sums(size, ruled)) {
-            return new Mismatch(step, "size of epoch " + epoch, size, rules.remoteLogSize(partition, epoch), theirs);
-        }
-        if (theirs.isPresent() && !DifferenceJudge.sums(size, theirs.get())) {
+        require("size of epoch " + epoch, size, DifferenceJudge.size(expected), theirs, true);
+        if (theirs.isPresent() && size != DifferenceJudge.size(theirs.get())) {
             differences.accept(KnownDifference.SIZE_FOLLOWS_LIST);
         }
-        return null;
     }
 
-    private @Nullable Mismatch compareOffset(RemoteLogMetadataManager manager, int epoch, long offset)
-            throws RemoteStorageException {
+    private void compareOffset(RemoteLogMetadataManager manager, int epoch, long offset) throws RemoteStorageException {
         String where = " in epoch " + epoch + " at " + offset;
         Optional<RemoteLogSegmentMetadata> found = manager.remoteLogSegmentMetadata(partition, epoch, offset);
-        Optional<RemoteLogSegmentMetadata> ruled = rules.remoteLogSegmentMetadata(partition, epoch, offset);
+        Optional<RemoteLogSegmentMetadata> expected = rules.remoteLogSegmentMetadata(partition, epoch, offset);
         Optional<RemoteLogSegmentMetadata> theirs = kafka.lookup(epoch, offset);
         Optional<KnownDifference> known =
                 found.equals(theirs) ? Optional.empty() : judge.lookup(epoch, offset, theirs, found);
-        if (!found.equals(ruled) || (known.isEmpty() && !found.equals(theirs))) {
-            return new Mismatch(step, "lookup" + where, found, ruled, theirs);
-        }
+        require("lookup" + where, found, expected, theirs, found.equals(theirs) || known.isPresent());
         known.ifPresent(differences);
         Optional<RemoteLogSegmentMetadata> next = manager.nextSegmentWithTxnIndex(partition, epoch, offset);
-        Optional<RemoteLogSegmentMetadata> ruledNext = rules.nextSegmentWithTxnIndex(partition, epoch, offset);
+        Optional<RemoteLogSegmentMetadata> expectedNext = rules.nextSegmentWithTxnIndex(partition, epoch, offset);
         Optional<RemoteLogSegmentMetadata> theirNext = kafka.nextWithTxnIndex(epoch, offset);
         known = next.equals(theirNext) ? Optional.empty() : judge.nextWithTxnIndex(epoch, offset, theirNext, next);
-        if (!next.equals(ruledNext) || (known.isEmpty() && !next.equals(theirNext))) {
-            return new Mismatch(step, "next with transaction index" + where, next, ruledNext, theirNext);
-        }
+        boolean explained = next.equals(theirNext) || known.isPresent();
+        require("next with transaction index" + where, next, expectedNext, theirNext, explained);
         known.ifPresent(differences);
-        return null;
     }
 }

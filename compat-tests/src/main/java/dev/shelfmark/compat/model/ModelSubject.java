@@ -2,20 +2,12 @@ package dev.shelfmark.compat.model;
 
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 
-/** What is checked: two brokers' managers on one catalogue. */
+/** The subject of the model check: the managers of brokers 0 and 1, on one catalogue. */
 public interface ModelSubject {
 
-    /**
-     * The manager of a broker, ready.
-     *
-     * @param number 0 or 1
-     */
+    /** Returns a broker's manager, which is ready. */
     RemoteLogMetadataManager broker(int number);
 
-    /**
-     * Shuts a broker's manager down and starts another in its place, ready.
-     *
-     * @param number 0 or 1
-     */
+    /** Closes a broker's manager, starts a new one and waits until it is ready. */
     void restart(int number);
 }

@@ -22,8 +22,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundExceptio
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
 /**
- * Our rules in the plainest form: lists, loops and no cache, written independently of the catalogue. What the plugin answers must equal what this
- * answers, in every field and in order. For one thread.
+ * Our rules as plain loops over lists, written independently of the catalogue. The plugin's answers must equal these in
+ * every field and in order. Not thread-safe.
  */
 class NaiveCatalogue implements RemoteLogMetadataManager {
 
@@ -151,27 +151,14 @@ class NaiveCatalogue implements RemoteLogMetadataManager {
     }
 
     @Override
-    public void onPartitionLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
-        // Holds no cache that leadership would change.
-    }
+    public void onPartitionLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {}
 
     @Override
-    public void onStopPartitions(Set<TopicIdPartition> stopped) {
-        // As above.
-    }
+    public void onStopPartitions(Set<TopicIdPartition> stopped) {}
 
     @Override
-    public boolean isReady(TopicIdPartition partition) {
-        return true;
-    }
+    public void configure(Map<String, ?> configs) {}
 
     @Override
-    public void configure(Map<String, ?> configs) {
-        // Has no settings.
-    }
-
-    @Override
-    public void close() {
-        // Holds nothing that must be given up.
-    }
+    public void close() {}
 }

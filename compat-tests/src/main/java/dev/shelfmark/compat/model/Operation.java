@@ -7,12 +7,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 /** One step of a sequence. */
 sealed interface Operation {
 
-    /**
-     * An upload begins.
-     *
-     * @param segment the segment
-     * @param stale whether the broker that does not lead reports it
-     */
+    /** An upload begins. If {@code stale}, the follower reports it. */
     record Add(SegmentSpec segment, boolean stale) implements Operation {
         @Override
         public String toString() {
@@ -21,13 +16,11 @@ sealed interface Operation {
     }
 
     /**
-     * A segment reaches a state.
+     * A segment reaches a state. If {@code stale}, the follower reports it.
      *
-     * @param number the segment's
-     * @param state the state
-     * @param custom as {@link SegmentSpec#custom(int)}
-     * @param stamp told apart repeats: broker and time are made of it
-     * @param stale as above
+     * @param number identifies the segment
+     * @param custom see {@link SegmentSpec#custom(int)}
+     * @param stamp distinguishes repeats; the broker id and the time are derived from it
      */
     record Update(int number, RemoteLogSegmentState state, int custom, int stamp, boolean stale) implements Operation {
 
@@ -50,9 +43,9 @@ sealed interface Operation {
     /** The other broker becomes the leader. */
     record MoveLeadership() implements Operation {}
 
-    /** The leader is shut down, comes back with nothing in memory, and leads again. */
+    /** The leader restarts with an empty cache and leads again. */
     record RestartLeader() implements Operation {}
 
-    /** The leader loses the partition from its memory. */
+    /** The leader evicts the partition from its cache. */
     record EvictFromLeader() implements Operation {}
 }

@@ -13,7 +13,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata.Custo
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 
 /**
- * A segment as a sequence names it, of no particular partition, so that a sequence can be replayed.
+ * A segment of a sequence. It belongs to no partition, so that the sequence can be replayed.
  *
  * @param number stands for the segment's id
  * @param start first offset
@@ -42,7 +42,7 @@ record SegmentSpec(
         return new RemoteLogSegmentId(partition, new Uuid(bits, -number));
     }
 
-    /** 0 for none, else one byte fewer of metadata. */
+    /** Returns no custom metadata for 0, otherwise {@code custom - 1} bytes. */
     static Optional<CustomMetadata> custom(int custom) {
         if (custom == 0) {
             return Optional.empty();

@@ -7,7 +7,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 
-/** Makes sequences from a seed: the same seed, the same sequence, forever. */
+/** Generates sequences. The same seed always gives the same sequence. */
 final class SequenceGenerator {
 
     private static final List<RemoteLogSegmentState> TARGETS = List.of(
@@ -21,13 +21,8 @@ final class SequenceGenerator {
     private final NavigableMap<Integer, Long> history = new TreeMap<>();
     private final List<SegmentSpec> added = new ArrayList<>();
 
-    /**
-     * What a sequence may hold beside reports.
-     *
-     * @param restarts leaders that are restarted
-     * @param zombies reports by the broker that does not lead
-     */
-    record Features(boolean restarts, boolean zombies) {}
+    /** The optional operations: restarts of the leader, and reports by the follower. */
+    record Features(boolean restarts, boolean staleLeaders) {}
 
     private SequenceGenerator(long seed, Features features) {
         this.random = new Random(seed);
@@ -36,7 +31,7 @@ final class SequenceGenerator {
         long start = 0;
         for (int epoch = random.nextInt(3); history.size() < 5; epoch += 1 + random.nextInt(2)) {
             history.put(epoch, start);
-            // Epochs without a record happen: a leader that was elected and lost before it was written to.
+            // An epoch is empty if its leader was replaced before it received a record.
             start += random.nextInt(4) == 0 ? 0 : 1 + random.nextInt(20);
         }
     }
@@ -78,7 +73,7 @@ final class SequenceGenerator {
     }
 
     private boolean stale() {
-        return features.zombies() && random.nextInt(6) == 0;
+        return features.staleLeaders() && random.nextInt(6) == 0;
     }
 
     private Operation update(int number, RemoteLogSegmentState target) {
@@ -137,7 +132,7 @@ final class SequenceGenerator {
                 random.nextInt(4));
     }
 
-    /** As a broker cuts a segment's epochs from its log's history. */
+    /** Takes a segment's epochs from the log's history, as a broker does. */
     private NavigableMap<Integer, Long> slice(long start, long end) {
         NavigableMap<Integer, Long> epochs = new TreeMap<>();
         int first = history.firstKey();
@@ -152,7 +147,7 @@ final class SequenceGenerator {
         return epochs;
     }
 
-    /** Whatever the records allow: other lineages, empty epochs anywhere. */
+    /** Generates any epochs that Kafka's records allow, including other lineages and empty epochs. */
     private NavigableMap<Integer, Long> wild(long start, long end) {
         NavigableMap<Integer, Long> epochs = new TreeMap<>();
         long from = start;

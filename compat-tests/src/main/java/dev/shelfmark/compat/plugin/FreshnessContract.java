@@ -1,5 +1,6 @@
 package dev.shelfmark.compat.plugin;
 
+import static org.apache.kafka.common.utils.Utils.toList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -18,8 +18,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What answers cost, counted in requests to the store and in rows. */
-@DisplayName("Freshness: what is known is not asked again, and what may have changed is")
+/** The cost of reads, counted in store requests and rows. */
+@DisplayName("Freshness: the plugin reads from the store only what may have changed")
 public abstract class FreshnessContract extends PluginContract {
 
     private static final CountingListener.Cost NOTHING = new CountingListener.Cost(0, 0);
@@ -33,49 +33,41 @@ public abstract class FreshnessContract extends PluginContract {
         }
     }
 
-    private static void askEverything(CatalogueRemoteLogMetadataManager manager, TopicIdPartition partition)
-            throws Exception {
-        for (Callable<Object> read : everyRead(manager, partition).values()) {
-            read.call();
-        }
-    }
-
     @Test
-    @DisplayName(
-            "No request on lookups, lists and highest offsets of a led partition within the freshness that the setting allows")
+    @DisplayName("Reads of a led partition make no request within the allowed staleness")
     void ledPartition() throws Exception {
         CountingListener counted = new CountingListener();
         CatalogueRemoteLogMetadataManager manager = counted(counted, newCluster(), PATIENT);
         TopicIdPartition partition = Uploads.newPartition();
         manager.onPartitionLeadershipChanges(Set.of(partition), Set.of());
-        Uploads.toList(manager.listRemoteLogSegments(partition));
+        toList(manager.listRemoteLogSegments(partition));
         fill(manager, partition, 10);
         assertThat(counted.costOf(() -> {
                     for (int i = 0; i < 200; i++) {
-                        askEverything(manager, partition);
+                        readAll(manager, partition);
                     }
                 }))
                 .isEqualTo(NOTHING);
-        assertThat(Uploads.toList(manager.listRemoteLogSegments(partition))).hasSize(10);
+        assertThat(toList(manager.listRemoteLogSegments(partition))).hasSize(10);
     }
 
     @Test
-    @DisplayName("With no staleness allowed each answer is one read of the version, and no row of a segment")
+    @DisplayName("With no staleness allowed, each read checks the version and fetches no segment")
     void strictLeader() throws Exception {
         CountingListener counted = new CountingListener();
         CatalogueRemoteLogMetadataManager manager = counted(counted, newCluster(), STRICT);
         TopicIdPartition partition = Uploads.newPartition();
         manager.onPartitionLeadershipChanges(Set.of(partition), Set.of());
         fill(manager, partition, 20);
-        Uploads.toList(manager.listRemoteLogSegments(partition));
+        toList(manager.listRemoteLogSegments(partition));
         int reads = everyRead(manager, partition).size();
-        CountingListener.Cost cost = counted.costOf(() -> askEverything(manager, partition));
+        CountingListener.Cost cost = counted.costOf(() -> readAll(manager, partition));
         assertThat(cost.requests()).isBetween(1L, (long) reads);
         assertThat(cost.rows()).isLessThanOrEqualTo(reads);
     }
 
     @Test
-    @DisplayName("A partition is loaded once, however many ask for it at the same time")
+    @DisplayName("Concurrent readers share one load of a partition")
     void oneLoad() throws Exception {
         String cluster = newCluster();
         TopicIdPartition partition = Uploads.newPartition();
@@ -85,7 +77,7 @@ public abstract class FreshnessContract extends PluginContract {
         CatalogueRemoteLogMetadataManager manager = counted(counted, cluster, PATIENT);
         manager.onPartitionLeadershipChanges(Set.of(partition), Set.of());
         CountingListener.Cost cost = counted.costOf(() -> Concurrently.run(50, () -> {
-            assertThat(Uploads.toList(manager.listRemoteLogSegments(partition))).hasSize(segments);
+            assertThat(toList(manager.listRemoteLogSegments(partition))).hasSize(segments);
             return 0;
         }));
         assertThat(cost.rows()).isBetween((long) segments, segments + 10L);
@@ -93,8 +85,7 @@ public abstract class FreshnessContract extends PluginContract {
     }
 
     @Test
-    @DisplayName(
-            "A broker that neither leads nor follows a partition gets every answer, each at once and for the same few requests")
+    @DisplayName("A broker without a replica gets current answers at a constant cost")
     void neitherLeaderNorFollower() throws Exception {
         String cluster = newCluster();
         CatalogueRemoteLogMetadataManager leader = broker(cluster);
@@ -125,20 +116,14 @@ public abstract class FreshnessContract extends PluginContract {
     }
 
     @Test
-    @DisplayName(
-            "A retention pass over a hundred led partitions costs nothing while they are fresh, and no row of a segment when they are not")
+    @DisplayName("A retention pass costs nothing while partitions are fresh, and only version checks otherwise")
     void retentionPass() throws Exception {
         String cluster = newCluster();
         CountingListener counted = new CountingListener();
         CatalogueRemoteLogMetadataManager patient = counted(counted, cluster, PATIENT);
         CountingListener countedToo = new CountingListener();
         CatalogueRemoteLogMetadataManager strict = counted(countedToo, cluster, STRICT);
-        List<TopicIdPartition> led = new ArrayList<>();
-        for (int i = 0; i < 100; i++) {
-            TopicIdPartition partition = new TopicIdPartition(Uuid.randomUuid(), i, "orders");
-            led.add(partition);
-            fill(patient, partition, 3);
-        }
+        List<TopicIdPartition> led = filled(patient, 100);
         for (CatalogueRemoteLogMetadataManager manager : List.of(patient, strict)) {
             manager.onPartitionLeadershipChanges(Set.copyOf(led), Set.of());
             pass(manager, led);
@@ -149,28 +134,37 @@ public abstract class FreshnessContract extends PluginContract {
         assertThat(cost.rows()).isLessThanOrEqualTo(3L * led.size());
     }
 
-    /** What RemoteLogManager asks of each leader partition every 30 seconds. */
+    /** Creates partitions of three segments each. */
+    private static List<TopicIdPartition> filled(CatalogueRemoteLogMetadataManager manager, int count)
+            throws Exception {
+        List<TopicIdPartition> partitions = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            partitions.add(new TopicIdPartition(Uuid.randomUuid(), i, "orders"));
+            fill(manager, partitions.get(i), 3);
+        }
+        return partitions;
+    }
+
+    /** Makes the calls that RemoteLogManager makes for each led partition every 30 seconds. */
     private static void pass(CatalogueRemoteLogMetadataManager manager, List<TopicIdPartition> led) throws Exception {
         for (TopicIdPartition partition : led) {
             assertThat(manager.isReady(partition)).isTrue();
-            assertThat(Uploads.toList(manager.listRemoteLogSegments(partition))).hasSize(3);
-            assertThat(Uploads.toList(manager.listRemoteLogSegments(partition, 0)))
-                    .hasSize(3);
+            assertThat(toList(manager.listRemoteLogSegments(partition))).hasSize(3);
+            assertThat(toList(manager.listRemoteLogSegments(partition, 0))).hasSize(3);
             assertThat(manager.highestOffsetForEpoch(partition, 0)).contains(29L);
         }
     }
 
     @Test
-    @DisplayName(
-            "A leader that has lost its leadership without noticing sees what the new one did within the staleness allowed")
-    void zombieNotices() throws Exception {
+    @DisplayName("A stale leader sees the new leader's changes within the allowed staleness")
+    void staleLeaderCatchesUp() throws Exception {
         String cluster = newCluster();
         CatalogueRemoteLogMetadataManager stale = broker(cluster, 1, Map.of("cache.leader.max.staleness.ms", "400"));
         CatalogueRemoteLogMetadataManager leader = broker(cluster, 2, Map.of());
         TopicIdPartition partition = Uploads.newPartition();
         stale.onPartitionLeadershipChanges(Set.of(partition), Set.of());
         fill(stale, partition, 2);
-        assertThat(Uploads.toList(stale.listRemoteLogSegments(partition))).hasSize(2);
+        assertThat(toList(stale.listRemoteLogSegments(partition))).hasSize(2);
         leader.onPartitionLeadershipChanges(Set.of(partition), Set.of());
         RemoteLogSegmentMetadata copied = Uploads.copy(leader, Uploads.started(partition, 20, 29));
         Awaitility.await()
@@ -181,7 +175,7 @@ public abstract class FreshnessContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("A stale leader's own report is decided on what the new leader did, and shows it the rest at once")
+    @DisplayName("A stale leader's write builds on the new leader's changes and refreshes its cache")
     void staleLeaderReports() throws Exception {
         String cluster = newCluster();
         CatalogueRemoteLogMetadataManager stale = broker(cluster, 1, PATIENT);
@@ -190,26 +184,21 @@ public abstract class FreshnessContract extends PluginContract {
         stale.onPartitionLeadershipChanges(Set.of(partition), Set.of());
         RemoteLogSegmentMetadata started = Uploads.started(partition, 0, 9);
         Uploads.done(stale.addRemoteLogSegmentMetadata(started));
-        assertThat(Uploads.toList(stale.listRemoteLogSegments(partition))).hasSize(1);
+        assertThat(toList(stale.listRemoteLogSegments(partition))).hasSize(1);
         leader.onPartitionLeadershipChanges(Set.of(partition), Set.of());
         RemoteLogSegmentMetadata copied = Uploads.copy(leader, Uploads.started(partition, 0, 19));
         RemoteLogSegmentMetadata late = Uploads.copy(stale, started);
-        assertThat(Uploads.toList(stale.listRemoteLogSegments(partition))).containsExactlyInAnyOrder(copied, late);
+        assertThat(toList(stale.listRemoteLogSegments(partition))).containsExactlyInAnyOrder(copied, late);
         assertThat(stale.remoteLogSegmentMetadata(partition, 0, 15)).contains(copied);
         assertThat(stale.highestOffsetForEpoch(partition, 0)).contains(19L);
     }
 
     @Test
-    @DisplayName("More segments than the cache may hold are answered all the same")
+    @DisplayName("Reads are correct when the partitions do not fit in the cache")
     void smallCache() throws Exception {
         String cluster = newCluster();
         CatalogueRemoteLogMetadataManager manager = broker(cluster, 1, Map.of("cache.max.segments", "1000"));
-        List<TopicIdPartition> led = new ArrayList<>();
-        for (int i = 0; i < 130; i++) {
-            TopicIdPartition partition = new TopicIdPartition(Uuid.randomUuid(), i, "orders");
-            led.add(partition);
-            fill(manager, partition, 3);
-        }
+        List<TopicIdPartition> led = filled(manager, 130);
         manager.onPartitionLeadershipChanges(Set.copyOf(led), Set.of());
         pass(manager, led);
         pass(manager, led);

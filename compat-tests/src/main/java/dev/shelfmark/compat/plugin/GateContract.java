@@ -7,27 +7,21 @@ import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.compat.harness.FaultyStore;
 import dev.shelfmark.compat.harness.StoreHarness;
 import dev.shelfmark.compat.store.CountingListener;
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
-import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
-import java.util.concurrent.Callable;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
@@ -36,30 +30,21 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starting, stopping, and whether the catalogue may speak for a cluster. */
-@DisplayName("Gate: nothing is answered, least of all as empty, until the cluster is known and ready")
+/** Starting, stopping, and the conditions under which the plugin serves a cluster. */
+@DisplayName("Gate: the plugin gives no answer, not even an empty one, until the cluster is known and ready")
 public abstract class GateContract extends PluginContract {
 
     private static final Duration SOON = Duration.ofSeconds(15);
     private static final String PROGRESS = "shelfmark-catalogue-checkpoint";
 
-    private void set(String cluster, ClusterState state, long revision) {
-        try (StoreAdministration administration = harness().administration()) {
-            ClusterRecord next = new ClusterRecord(cluster, state, revision, Instant.EPOCH, "test", "");
-            assertThat(administration.putCluster(next)).isTrue();
-        }
+    private static void awaitClosed(CatalogueRemoteLogMetadataManager manager, String inMessage) {
+        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(manager, inMessage));
     }
 
     private static void assertClosed(CatalogueRemoteLogMetadataManager manager, String inMessage) throws Exception {
         TopicIdPartition partition = Uploads.newPartition();
         assertThat(manager.isReady(partition)).isFalse();
-        for (Map.Entry<String, Callable<Object>> read :
-                everyRead(manager, partition).entrySet()) {
-            assertThatThrownBy(read.getValue()::call)
-                    .as(read.getKey())
-                    .isInstanceOf(RetriableException.class)
-                    .hasMessageContaining(inMessage);
-        }
+        assertReadsRetriable(manager, partition, inMessage);
         assertThatThrownBy(() -> Uploads.done(manager.addRemoteLogSegmentMetadata(Uploads.started(partition, 0, 9))))
                 .hasCauseInstanceOf(RemoteStorageException.class);
         manager.onPartitionLeadershipChanges(Set.of(partition), Set.of());
@@ -67,34 +52,32 @@ public abstract class GateContract extends PluginContract {
     }
 
     @Test
-    @DisplayName(
-            "An unknown cluster is not an empty one: reads throw what is retried, writes fail, the command to run is named")
+    @DisplayName("For an unknown cluster, reads throw a retriable error that names the command, and writes fail")
     void unknownCluster() throws Exception {
         String cluster = newClusterId();
         CatalogueRemoteLogMetadataManager manager = start(harness()::open, cluster, Map.of());
-        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(manager, "shelfmark init"));
-        set(cluster, ClusterState.READY, 1);
-        PluginBroker.awaitReady(manager);
+        awaitClosed(manager, "shelfmark init");
+        setState(harness(), cluster, ClusterState.READY, 1);
+        awaitReady(manager);
         Uploads.copy(manager, Uploads.started(Uploads.newPartition(), 0, 9));
     }
 
     @Test
-    @DisplayName(
-            "While history is imported or a backup restored, nothing is answered; a change of state is noticed by itself")
+    @DisplayName("The plugin is closed during an import or restore, and notices state changes by itself")
     void importingAndRestoring() throws Exception {
         String cluster = newClusterId();
-        set(cluster, ClusterState.IMPORTING, 1);
+        setState(harness(), cluster, ClusterState.IMPORTING, 1);
         CatalogueRemoteLogMetadataManager manager = start(harness()::open, cluster, Map.of());
-        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(manager, "import"));
-        set(cluster, ClusterState.READY, 2);
-        PluginBroker.awaitReady(manager);
+        awaitClosed(manager, "import");
+        setState(harness(), cluster, ClusterState.READY, 2);
+        awaitReady(manager);
         TopicIdPartition partition = Uploads.newPartition();
         manager.onPartitionLeadershipChanges(Set.of(partition), Set.of());
         Uploads.copy(manager, Uploads.started(partition, 0, 9));
-        set(cluster, ClusterState.RESTORING, 3);
-        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(manager, "restor"));
-        set(cluster, ClusterState.READY, 4);
-        PluginBroker.awaitReady(manager);
+        setState(harness(), cluster, ClusterState.RESTORING, 3);
+        awaitClosed(manager, "restor");
+        setState(harness(), cluster, ClusterState.READY, 4);
+        awaitReady(manager);
         assertThat(manager.remoteLogSegmentMetadata(partition, 0, 5)).isPresent();
     }
 
@@ -110,12 +93,6 @@ public abstract class GateContract extends PluginContract {
                 .orElseThrow();
     }
 
-    private static PartitionKey key(String cluster, TopicIdPartition partition) {
-        Uuid topic = partition.topicId();
-        UUID topicId = new UUID(topic.getMostSignificantBits(), topic.getLeastSignificantBits());
-        return new PartitionKey(cluster, topicId, partition.partition());
-    }
-
     private static void awaitFile(Path directory, String name, String start) {
         Path file = directory.resolve(name);
         Awaitility.await(file + " holds " + start)
@@ -126,20 +103,14 @@ public abstract class GateContract extends PluginContract {
 
     private void accept(String cluster) {
         try (StoreAdministration administration = harness().administration()) {
-            StoreAdministration acceptance = administration;
-            CatalogueProgress progress = acceptance.progress(cluster).orElseThrow();
-            assertThat(acceptance.accept(
-                            cluster,
-                            Optional.of(progress.catalogueId()),
-                            newClusterId(),
-                            Set.of(progress.catalogueId())))
+            String id = administration.progress(cluster).orElseThrow().catalogueId();
+            assertThat(administration.accept(cluster, Optional.of(id), newClusterId(), Set.of(id)))
                     .isTrue();
         }
     }
 
     @Test
-    @DisplayName(
-            "A database that went back is noticed while the broker runs and after its restart, until it is accepted")
+    @DisplayName("A restored database is refused, also after a restart, until an operator accepts it")
     void wentBack(@TempDir Path directory) throws Exception {
         String cluster = newCluster();
         Map<String, ?> settings = Map.of("log.dir", directory.toString());
@@ -149,22 +120,22 @@ public abstract class GateContract extends PluginContract {
         awaitFile(directory, PROGRESS, "counter 1 ");
 
         harness().forgetProgress(cluster, 1);
-        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(manager, "went back"));
+        awaitClosed(manager, "went back");
         manager.close();
 
         CatalogueRemoteLogMetadataManager restarted = start(harness()::open, cluster, settings);
-        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(restarted, "shelfmark state accept-restored"));
+        awaitClosed(restarted, "shelfmark state accept-restored");
 
         accept(cluster);
-        PluginBroker.awaitReady(restarted);
+        awaitReady(restarted);
         restarted.close();
         CatalogueRemoteLogMetadataManager again = start(harness()::open, cluster, settings);
-        PluginBroker.awaitReady(again);
+        awaitReady(again);
         Uploads.copy(again, Uploads.started(Uploads.newPartition(), 0, 9));
     }
 
     @Test
-    @DisplayName("A partition whose record is lost is refused, not empty, also after a restart; the others go on")
+    @DisplayName("A partition whose head is lost is refused, also after a restart; other partitions still work")
     void lostHead(@TempDir Path directory) throws Exception {
         String cluster = newCluster();
         Map<String, ?> settings = Map.of("log.dir", directory.toString());
@@ -175,10 +146,10 @@ public abstract class GateContract extends PluginContract {
         Uploads.copy(manager, Uploads.started(whole, 0, 9));
         manager.close();
 
-        harness().loseHead(key(cluster, lost));
+        harness().loseHead(KafkaMapping.key(cluster, lost));
 
         CatalogueRemoteLogMetadataManager restarted = start(harness()::open, cluster, settings);
-        PluginBroker.awaitReady(restarted);
+        awaitReady(restarted);
         restarted.onPartitionLeadershipChanges(Set.of(lost, whole), Set.of());
         assertThatThrownBy(() -> restarted.listRemoteLogSegments(lost))
                 .isInstanceOf(RetriableException.class)
@@ -217,11 +188,11 @@ public abstract class GateContract extends PluginContract {
         }
 
         CatalogueRemoteLogMetadataManager twin = start(harness()::open, cluster, Map.of("log.dir", copy.toString()));
-        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(twin, "another process runs as broker 1"));
+        awaitClosed(twin, "another process runs as broker 1");
         assertThat(manager.isReady(Uploads.newPartition())).isTrue();
 
         Files.delete(copy.resolve(PROGRESS));
-        PluginBroker.awaitReady(twin);
+        awaitReady(twin);
     }
 
     @Test
@@ -233,7 +204,7 @@ public abstract class GateContract extends PluginContract {
         // The second one waits for two polls of its own, which leaves the first one time on a busy machine.
         CatalogueRemoteLogMetadataManager second =
                 start(harness()::open, cluster, Map.of("cluster.state.poll.ms", "2000"));
-        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(second, "and restart this one"));
+        awaitClosed(second, "and restart this one");
         Uploads.copy(first, Uploads.started(Uploads.newPartition(), 0, 9));
 
         first.close();
@@ -245,7 +216,7 @@ public abstract class GateContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("After a broker was killed, its next process reads at once, and writes when nobody has answered")
+    @DisplayName("After a kill, the next process reads at once and writes once its predecessor fails to respond")
     void afterAKill() throws Exception {
         String cluster = newCluster();
         CatalogueStore store = open();
@@ -272,16 +243,14 @@ public abstract class GateContract extends PluginContract {
         store.putPresence(cluster, 3, Presence.STOPPED);
 
         CatalogueRemoteLogMetadataManager moved = start(harness()::open, cluster, settings);
-        Awaitility.await()
-                .atMost(SOON)
-                .untilAsserted(() -> assertClosed(moved, "the brokers [2, 3] do not answer there"));
+        awaitClosed(moved, "the brokers [2, 3] do not answer there");
         broker(cluster, 3, Map.of());
         broker(cluster, 2, Map.of());
-        PluginBroker.awaitReady(moved);
+        awaitReady(moved);
     }
 
     @Test
-    @DisplayName("A follower knows what was tiered before it leads, and refuses a partition whose record is lost")
+    @DisplayName("A follower tracks versions, so it refuses a partition with a lost head when it becomes leader")
     void lostHeadOfAFollower(@TempDir Path directory) throws Exception {
         String cluster = newCluster();
         TopicIdPartition partition = Uploads.newPartition();
@@ -290,7 +259,7 @@ public abstract class GateContract extends PluginContract {
         follower.onPartitionLeadershipChanges(Set.of(), Set.of(partition));
         awaitFile(directory, "shelfmark-partitions-checkpoint", partition.topicId() + " 0 2 2");
 
-        harness().loseHead(key(cluster, partition));
+        harness().loseHead(KafkaMapping.key(cluster, partition));
 
         follower.onPartitionLeadershipChanges(Set.of(partition), Set.of());
         assertThatThrownBy(() -> follower.listRemoteLogSegments(partition))
@@ -299,7 +268,7 @@ public abstract class GateContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("What one broker noticed keeps the others closed, also one that has seen nothing yet")
+    @DisplayName("A restore that one broker detects closes the others, even a new one")
     void warned(@TempDir Path first, @TempDir Path second) throws Exception {
         String cluster = newCluster();
         CatalogueRemoteLogMetadataManager manager = broker(cluster, 1, Map.of("log.dir", first.toString()));
@@ -307,19 +276,19 @@ public abstract class GateContract extends PluginContract {
         awaitCounted(cluster, 1);
         awaitFile(first, PROGRESS, "counter 1 ");
         harness().forgetProgress(cluster, 1);
-        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(manager, "went back"));
+        awaitClosed(manager, "went back");
         // A late write of the counter replaces the notice, which is then written again.
         open().putProgress(cluster, new BrokerProgress(1, 0, BrokerProgress.Regression.NONE));
-        CatalogueRemoteLogMetadataManager other = closeLater(PluginBroker.start(
-                PluginBroker.settings(harness()::open, cluster, 2, Map.of("log.dir", second.toString()))));
-        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(other, "broker 1 reports"));
+        CatalogueRemoteLogMetadataManager other =
+                start(harness()::open, cluster, 2, Map.of("log.dir", second.toString()));
+        awaitClosed(other, "broker 1 reports");
         accept(cluster);
-        PluginBroker.awaitReady(manager);
-        PluginBroker.awaitReady(other);
+        awaitReady(manager);
+        awaitReady(other);
     }
 
     @Test
-    @DisplayName("Another database that answers behind the same name is noticed after a restart")
+    @DisplayName("A different database at the same address is detected after a restart")
     void anotherDatabase(@TempDir Path directory) throws Exception {
         String cluster = newCluster();
         Map<String, ?> settings = Map.of("log.dir", directory.toString());
@@ -327,41 +296,35 @@ public abstract class GateContract extends PluginContract {
         awaitFile(directory, PROGRESS, "source-of-truth yes");
         try (StoreHarness another = another()) {
             CatalogueRemoteLogMetadataManager moved = start(another::open, cluster, settings);
-            Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(moved, "is unknown to the database"));
-            try (StoreAdministration administration = another.administration()) {
-                assertThat(administration.putCluster(
-                                new ClusterRecord(cluster, ClusterState.READY, 1, Instant.EPOCH, "test", "")))
-                        .isTrue();
-            }
-            Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(moved, "but this broker has worked with"));
+            awaitClosed(moved, "is unknown to the database");
+            setState(another, cluster, ClusterState.READY, 1);
+            awaitClosed(moved, "but this broker has worked with");
             moved.close();
         }
-        PluginBroker.awaitReady(start(harness()::open, cluster, settings));
+        awaitReady(start(harness()::open, cluster, settings));
     }
 
     @Test
-    @DisplayName(
-            "A file that is damaged, or was copied from another broker, keeps the broker closed; without one it starts")
+    @DisplayName("A damaged or foreign checkpoint file keeps the plugin closed until it is removed")
     void badFile(@TempDir Path directory) throws Exception {
         String cluster = newCluster();
         Map<String, ?> settings = Map.of("log.dir", directory.toString());
         broker(cluster, 1, settings).close();
         awaitFile(directory, PROGRESS, "source-of-truth yes");
-        CatalogueRemoteLogMetadataManager other =
-                closeLater(PluginBroker.start(PluginBroker.settings(harness()::open, cluster, 2, settings)));
-        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(other, "copied from elsewhere"));
+        CatalogueRemoteLogMetadataManager other = start(harness()::open, cluster, 2, settings);
+        awaitClosed(other, "copied from elsewhere");
         other.close();
         Path file = directory.resolve(PROGRESS);
         Files.writeString(file, "version 1\ncluster");
         CatalogueRemoteLogMetadataManager damaged = start(harness()::open, cluster, settings);
-        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(damaged, "damaged"));
+        awaitClosed(damaged, "damaged");
         Files.delete(file);
-        PluginBroker.awaitReady(damaged);
+        awaitReady(damaged);
     }
 
     @Test
-    @DisplayName("isReady never throws, and callbacks never do: before configure, after a failed one, after close")
-    void outsideItsLife() {
+    @DisplayName("isReady and the callbacks never throw: before configure, after it fails, or after close")
+    void notRunning() {
         TopicIdPartition partition = Uploads.newPartition();
         CatalogueRemoteLogMetadataManager unconfigured = new CatalogueRemoteLogMetadataManager();
         assertThat(unconfigured.isReady(partition)).isFalse();
@@ -389,19 +352,16 @@ public abstract class GateContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("A key that means nothing is refused by name, with the nearest that means something")
+    @DisplayName("An unknown setting is refused by name, with the closest known one")
     void unknownKeys() {
-        Map<String, Object> settings =
-                new HashMap<>(PluginBroker.settings(harness()::open, newClusterId(), 1, Map.of()));
-        settings.put("cache.max.segmnets", "5000");
-        assertThatThrownBy(() -> PluginBroker.start(settings))
+        assertThatThrownBy(() -> start(harness()::open, newClusterId(), Map.of("cache.max.segmnets", "5000")))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("cache.max.segmnets")
                 .hasMessageContaining("cache.max.segments");
     }
 
     @Test
-    @DisplayName("A value that can't be is refused by its key")
+    @DisplayName("An invalid value is refused with the name of its setting")
     void badValues() {
         for (Map.Entry<String, String> bad : Map.of(
                         "write.timeout.ms", "soon",
@@ -409,16 +369,14 @@ public abstract class GateContract extends PluginContract {
                         "cache.max.segments", "-1",
                         "cluster.state.poll.ms", "1")
                 .entrySet()) {
-            assertThatThrownBy(() -> PluginBroker.start(PluginBroker.settings(
-                            harness()::open, newClusterId(), 1, Map.of(bad.getKey(), bad.getValue()))))
+            assertThatThrownBy(() -> start(harness()::open, newClusterId(), Map.ofEntries(bad)))
                     .isInstanceOf(ConfigException.class)
                     .hasMessageContaining(bad.getKey());
         }
     }
 
     @Test
-    @DisplayName(
-            "configure returns at once and the broker starts, though the store is down; it is ready when the store is")
+    @DisplayName("configure returns at once if the store is down, and the plugin becomes ready when it is up")
     void storeDownAtStart() throws Exception {
         String cluster = newCluster();
         FaultyStore faulty = openFaulty(StoreListener.NONE);
@@ -428,12 +386,12 @@ public abstract class GateContract extends PluginContract {
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(2));
         assertClosed(manager, "");
         faulty.faults().heal();
-        PluginBroker.awaitReady(manager);
+        awaitReady(manager);
         Uploads.copy(manager, Uploads.started(Uploads.newPartition(), 0, 9));
     }
 
     @Test
-    @DisplayName("Starting costs the same however many segments there are")
+    @DisplayName("The cost of starting does not depend on the number of segments")
     void startingCost() throws Exception {
         String cluster = newCluster();
         CountingListener empty = new CountingListener();

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** Lets a plugin be configured with a store that a test has made: its one setting is what opens it. */
+/** Lets the plugin use a store that a test provides. Its only setting is the function that opens the store. */
 public final class HarnessStoreProvider implements StoreProvider {
 
     private static final String NAME = "compat";
@@ -24,10 +24,7 @@ public final class HarnessStoreProvider implements StoreProvider {
         CatalogueStore open(Retention retention, StoreListener listener);
     }
 
-    /** For {@link java.util.ServiceLoader}. */
-    public HarnessStoreProvider() {}
-
-    /** The settings that make a plugin use a store. Kafka's settings have no type for objects, but leave what is in a list alone. */
+    /** The plugin's settings for a store. Kafka has no setting type for objects, but passes list elements through. */
     static Map<String, Object> settings(Opener opener) {
         return Map.of("store", NAME, OPENER, List.of(opener));
     }
@@ -63,11 +60,11 @@ public final class HarnessStoreProvider implements StoreProvider {
 
     @Override
     public StoreAdministration administration(StoreContext context) {
-        throw new UnsupportedOperationException("a test asks its harness");
+        throw new UnsupportedOperationException("use StoreHarness.administration");
     }
 
     @Override
     public CatalogueListing listing(StoreContext context) {
-        throw new UnsupportedOperationException("a test asks its harness");
+        throw new UnsupportedOperationException("use StoreHarness.listing");
     }
 }

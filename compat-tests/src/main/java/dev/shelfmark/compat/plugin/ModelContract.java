@@ -1,8 +1,9 @@
 package dev.shelfmark.compat.plugin;
 
+import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.compat.model.ModelCheck;
-import dev.shelfmark.compat.store.StoreContract;
+import dev.shelfmark.compat.model.ModelSubject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,12 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The model check on the plugin on top of a store. {@code -Dcompat.model.seed} chooses where the seeds begin, {@code -Dcompat.model.sequences}
- * how many there are.
+ * Runs the model check on the plugin. {@code -Dcompat.model.seed} sets the first seed, and
+ * {@code -Dcompat.model.sequences} the number of sequences.
  */
-@Timeout(300) // CPU, and little else: on a busy machine it takes a multiple of its half minute.
-@DisplayName("Model check: every answer is Kafka's, or differs in a way that is named and verified")
-public abstract class ModelContract extends StoreContract {
+@Timeout(300) // CPU-bound: half a minute, but several times that on a busy machine.
+@DisplayName("Model check: every answer equals Kafka's, or differs in a known and verified way")
+public abstract class ModelContract extends PluginContract {
 
     private static final long FIRST_SEED = Long.getLong("compat.model.seed", 1);
     private static final int SEQUENCES = Integer.getInteger("compat.model.sequences", 0);
@@ -31,6 +32,24 @@ public abstract class ModelContract extends StoreContract {
         return SEQUENCES > 0 ? SEQUENCES : sequences();
     }
 
+    /** Starts two plugins on a new cluster. */
+    private ModelSubject twoBrokers(Map<String, ?> settings) {
+        String cluster = newCluster();
+        CatalogueRemoteLogMetadataManager[] brokers = {broker(cluster, 0, settings), broker(cluster, 1, settings)};
+        return new ModelSubject() {
+            @Override
+            public CatalogueRemoteLogMetadataManager broker(int number) {
+                return brokers[number];
+            }
+
+            @Override
+            public void restart(int number) {
+                brokers[number].close();
+                brokers[number] = ModelContract.this.broker(cluster, number, settings);
+            }
+        };
+    }
+
     private static void check(ModelCheck check, long firstSeed, int count) {
         for (long seed = firstSeed; seed < firstSeed + count; seed++) {
             check.check(seed);
@@ -38,24 +57,23 @@ public abstract class ModelContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Leadership moves, leaders restart and forget; the leader answers from memory")
-    void inTurns() {
-        PluginPair brokers = closeLater(new PluginPair(harness(), newCluster(), Map.of()));
+    @DisplayName("The leader answers from memory while leadership moves, brokers restart and caches are evicted")
+    void leadershipMoves() {
+        ModelSubject brokers = twoBrokers(Map.of());
         check(new ModelCheck(brokers, true, false), FIRST_SEED, count());
     }
 
     @Test
-    @DisplayName("Both brokers report; with no staleness allowed a leader misses nothing of the other's")
-    void zombies() {
-        PluginPair brokers =
-                closeLater(new PluginPair(harness(), newCluster(), Map.of("cache.leader.max.staleness.ms", "0")));
+    @DisplayName("With no staleness allowed, a leader sees every write of a stale leader")
+    void staleLeaders() {
+        ModelSubject brokers = twoBrokers(Map.of("cache.leader.max.staleness.ms", "0"));
         check(new ModelCheck(brokers, false, true), FIRST_SEED + 100_000, count());
     }
 
     @Test
-    @DisplayName("Several partitions at once don't disturb each other")
+    @DisplayName("Concurrent partitions do not affect each other")
     void severalPartitions() throws Exception {
-        PluginPair brokers = closeLater(new PluginPair(harness(), newCluster(), Map.of()));
+        ModelSubject brokers = twoBrokers(Map.of());
         ModelCheck check = new ModelCheck(brokers, false, false);
         List<Callable<Integer>> tasks = new ArrayList<>();
         for (int thread = 0; thread < 4; thread++) {

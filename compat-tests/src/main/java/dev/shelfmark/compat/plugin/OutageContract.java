@@ -1,5 +1,6 @@
 package dev.shelfmark.compat.plugin;
 
+import static org.apache.kafka.common.utils.Utils.toList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +11,6 @@ import dev.shelfmark.store.StoreListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,29 +24,27 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A broker whose store is away, slow, or loses answers. */
-@DisplayName("Outages: bounded in every direction, never an empty answer, never a lost report")
+/** The plugin while its store is down, is slow, or loses responses. */
+@DisplayName("Outages: every wait is bounded, no answer is falsely empty, and no report is lost")
 public abstract class OutageContract extends PluginContract {
 
-    /** For a machine that is busy with other things. What hangs does so for longer. */
-    private static final Duration SLACK = Duration.ofSeconds(30);
-
-    /** A ready plugin and what disturbs its store. */
+    /** A ready plugin, and the faults of its store. */
     private record Disturbed(CatalogueRemoteLogMetadataManager manager, Faults faults, String cluster) {}
 
     private Disturbed disturbed(Map<String, String> settings) {
         String cluster = newCluster();
         FaultyStore faulty = openFaulty(StoreListener.NONE);
         CatalogueRemoteLogMetadataManager manager = start((retention, listener) -> faulty.store(), cluster, settings);
-        PluginBroker.awaitReady(manager);
+        awaitReady(manager);
         return new Disturbed(manager, faulty.faults(), cluster);
     }
 
     @Test
-    @DisplayName("A leader answers from memory for the configured time, and not longer; then it throws what is retried")
+    @DisplayName("A leader answers from memory for the configured time, then throws a retriable error")
     void leaderAnswersForABoundedTime() throws Exception {
         Duration limit = Duration.ofSeconds(10);
         Disturbed broker = disturbed(Map.of(
@@ -57,51 +55,38 @@ public abstract class OutageContract extends PluginContract {
         TopicIdPartition led = Uploads.newPartition();
         broker.manager().onPartitionLeadershipChanges(Set.of(led), Set.of());
         Uploads.copy(broker.manager(), Uploads.started(led, 0, 9));
-        Map<String, Callable<Object>> reads = everyRead(broker.manager(), led);
-        Map<String, Object> right = new LinkedHashMap<>();
-        for (Map.Entry<String, Callable<Object>> read : reads.entrySet()) {
-            // The list loads the partition; what is asked before it may come from the store alone.
-            right.put(read.getKey(), read.getValue().call());
-        }
+        // The list loads the partition; the reads before it may go to the store.
+        Map<String, Object> right = readAll(broker.manager(), led);
         long since = System.nanoTime();
         broker.faults().refuse();
-        for (Map.Entry<String, Callable<Object>> read : reads.entrySet()) {
-            assertThat(read.getValue().call()).as(read.getKey()).isEqualTo(right.get(read.getKey()));
-        }
+        assertThat(readAll(broker.manager(), led)).isEqualTo(right);
         Awaitility.await()
                 .atMost(limit.plus(SLACK))
                 .until(() -> throwsRetriable(() -> broker.manager().remoteLogSegmentMetadata(led, 0, 5)));
         assertThat(Duration.ofNanos(System.nanoTime() - since)).isGreaterThan(limit.dividedBy(2));
-        for (Map.Entry<String, Callable<Object>> read : reads.entrySet()) {
-            assertThatThrownBy(read.getValue()::call).as(read.getKey()).isInstanceOf(RetriableException.class);
-        }
+        assertReadsRetriable(broker.manager(), led, "");
         broker.faults().heal();
-        Awaitility.await().atMost(Duration.ofSeconds(20)).ignoreExceptions().untilAsserted(() -> {
-            for (Map.Entry<String, Callable<Object>> read : reads.entrySet()) {
-                assertThat(read.getValue().call()).as(read.getKey()).isEqualTo(right.get(read.getKey()));
-            }
-        });
+        awaitRecovery(() -> assertThat(readAll(broker.manager(), led)).isEqualTo(right));
+    }
+
+    private static void awaitRecovery(ThrowingRunnable check) {
+        Awaitility.await().atMost(Duration.ofSeconds(20)).ignoreExceptions().untilAsserted(check);
     }
 
     @Test
-    @DisplayName(
-            "Retention gets no answer from memory: it could delete nothing, and would move the log start offset with"
-                    + " each pass")
+    @DisplayName("Retention gets no answer from memory, since it would move the log start without deleting")
     void retentionWaitsForTheStore() throws Exception {
         Disturbed broker = disturbed(Map.of("cache.leader.max.staleness.ms", "100"));
         TopicIdPartition led = Uploads.newPartition();
         broker.manager().onPartitionLeadershipChanges(Set.of(led), Set.of());
         Uploads.copy(broker.manager(), Uploads.started(led, 0, 9));
-        Callable<Object> list = () -> Uploads.toList(broker.manager().listRemoteLogSegments(led));
+        Callable<Object> list = () -> toList(broker.manager().listRemoteLogSegments(led));
         Object right = list.call();
         broker.faults().refuse();
         Awaitility.await().atMost(SLACK).until(() -> throwsRetriable(() -> onRetentionThread(list)));
         assertThat(list.call()).isEqualTo(right);
         broker.faults().heal();
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(20))
-                .ignoreExceptions()
-                .untilAsserted(() -> assertThat(onRetentionThread(list)).isEqualTo(right));
+        awaitRecovery(() -> assertThat(onRetentionThread(list)).isEqualTo(right));
     }
 
     /** The plugin knows Kafka's threads by their names. */
@@ -126,32 +111,26 @@ public abstract class OutageContract extends PluginContract {
     }
 
     @Test
-    @DisplayName(
-            "Who does not lead a partition answers nothing that it can't vouch for: it throws what is retried, at once"
-                    + " or in bounded time")
+    @DisplayName("A follower does not answer from memory: it throws a retriable error in bounded time")
     void followerThrows() throws Exception {
         Disturbed broker = disturbed(Map.of());
         TopicIdPartition followed = Uploads.newPartition();
         broker.manager().onPartitionLeadershipChanges(Set.of(), Set.of(followed));
         Uploads.copy(broker.manager(), Uploads.started(followed, 0, 9));
-        for (Callable<Object> read : everyRead(broker.manager(), followed).values()) {
-            read.call();
-        }
+        readAll(broker.manager(), followed);
         for (Runnable fault : List.<Runnable>of(broker.faults()::refuse, broker.faults()::blackHole)) {
             fault.run();
             for (Map.Entry<String, Callable<Object>> read :
                     everyRead(broker.manager(), followed).entrySet()) {
                 long start = System.nanoTime();
                 assertThatThrownBy(read.getValue()::call).as(read.getKey()).isInstanceOf(RetriableException.class);
-                assertThat(Duration.ofNanos(System.nanoTime() - start))
-                        .isLessThan(harness().callLimit().multipliedBy(2).plus(SLACK));
+                assertWithinCallLimit(start, 2, read.getKey());
             }
         }
     }
 
     @Test
-    @DisplayName(
-            "Every future ends in its time when the store hangs, failed as Kafka expects it, and callbacks never block")
+    @DisplayName("When the store hangs, every future fails by its deadline and callbacks do not block")
     void storeHangs() throws Exception {
         Disturbed broker = disturbed(Map.of("write.timeout.ms", "1000", "close.timeout.ms", "500"));
         broker.faults().blackHole();
@@ -177,13 +156,11 @@ public abstract class OutageContract extends PluginContract {
         assertThat(Duration.ofNanos(System.nanoTime() - start)).as("callbacks").isLessThan(SLACK);
         start = System.nanoTime();
         broker.manager().close();
-        assertThat(Duration.ofNanos(System.nanoTime() - start))
-                .as("close")
-                .isLessThan(harness().callLimit().plusMillis(500).plus(SLACK));
+        assertWithinCallLimit(start, 1, "close");
     }
 
     @Test
-    @DisplayName("close with reports under way: each future ends, done or failed")
+    @DisplayName("close completes or fails the future of every pending report")
     void closeWithReportsUnderWay() throws Exception {
         Disturbed broker = disturbed(Map.of("close.timeout.ms", "200"));
         broker.faults().delay(Duration.ofMillis(50));
@@ -202,7 +179,7 @@ public abstract class OutageContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("An answer that is lost costs nothing: the report is found done or repeated, never applied twice")
+    @DisplayName("After a lost response, the report is confirmed or retried, and never applied twice")
     void lostAnswers() throws Exception {
         Disturbed broker = disturbed(Map.of());
         TopicIdPartition partition = Uploads.newPartition();
@@ -218,30 +195,23 @@ public abstract class OutageContract extends PluginContract {
             broker.faults().heal();
         }
         CatalogueRemoteLogMetadataManager other = broker(broker.cluster(), 2, Map.of());
-        assertThat(Set.copyOf(Uploads.toList(other.listRemoteLogSegments(partition))))
-                .isEqualTo(expected);
+        assertThat(Set.copyOf(toList(other.listRemoteLogSegments(partition)))).isEqualTo(expected);
         assertThat(other.highestOffsetForEpoch(partition, 0)).contains(119L);
     }
 
     @Test
-    @DisplayName("A report that was given up is told to have failed, and may be made again")
+    @DisplayName("A report that timed out fails and can be repeated")
     void repeatedAfterFailure() throws Exception {
         Disturbed broker = disturbed(Map.of("write.timeout.ms", "300"));
         TopicIdPartition partition = Uploads.newPartition();
         RemoteLogSegmentMetadata segment = Uploads.started(partition, 0, 9);
         Uploads.done(broker.manager().addRemoteLogSegmentMetadata(segment));
         broker.faults().refuse();
-        assertThatThrownBy(() -> Uploads.done(broker.manager()
-                        .updateRemoteLogSegmentMetadata(
-                                Uploads.update(segment, RemoteLogSegmentState.COPY_SEGMENT_FINISHED))))
+        var finished = Uploads.update(segment, RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
+        assertThatThrownBy(() -> Uploads.done(broker.manager().updateRemoteLogSegmentMetadata(finished)))
                 .hasCauseInstanceOf(RemoteStorageException.class);
         broker.faults().heal();
-        Awaitility.await().atMost(Duration.ofSeconds(20)).ignoreExceptions().until(() -> {
-            Uploads.done(broker.manager()
-                    .updateRemoteLogSegmentMetadata(
-                            Uploads.update(segment, RemoteLogSegmentState.COPY_SEGMENT_FINISHED)));
-            return true;
-        });
+        awaitRecovery(() -> Uploads.done(broker.manager().updateRemoteLogSegmentMetadata(finished)));
         assertThat(broker.manager().highestOffsetForEpoch(partition, 0)).contains(9L);
     }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.compat.plugin;
 
+import static org.apache.kafka.common.utils.Utils.toList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,8 +34,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What brokers report is kept, in full and in order, and seen by every other broker at once. */
-@DisplayName("Reports: what a broker reports is kept in full and in order, and seen by every other broker at once")
+/** Writes through the plugin. */
+@DisplayName("Reports: every report is stored completely and in order, and other brokers see it at once")
 public abstract class ReportsContract extends PluginContract {
 
     private static final RemoteLogSegmentState FINISHED = RemoteLogSegmentState.COPY_SEGMENT_FINISHED;
@@ -42,8 +43,7 @@ public abstract class ReportsContract extends PluginContract {
     private static final RemoteLogSegmentState DELETED = RemoteLogSegmentState.DELETE_SEGMENT_FINISHED;
 
     @Test
-    @DisplayName(
-            "Every field comes back, on another broker too: custom metadata replaced and cleared, empty epochs, no transaction index")
+    @DisplayName("Every field round-trips to another broker, including custom metadata and empty epochs")
     void fields() throws Exception {
         String cluster = newCluster();
         CatalogueRemoteLogMetadataManager writer = broker(cluster, 1, Map.of());
@@ -82,31 +82,30 @@ public abstract class ReportsContract extends PluginContract {
     private static void assertListed(
             RemoteLogMetadataManager manager, TopicIdPartition partition, RemoteLogSegmentMetadata expected)
             throws Exception {
-        assertThat(Uploads.toList(manager.listRemoteLogSegments(partition))).containsExactly(expected);
+        assertThat(toList(manager.listRemoteLogSegments(partition))).containsExactly(expected);
         for (int epoch : expected.segmentLeaderEpochs().keySet()) {
-            assertThat(Uploads.toList(manager.listRemoteLogSegments(partition, epoch)))
-                    .containsExactly(expected);
+            assertThat(toList(manager.listRemoteLogSegments(partition, epoch))).containsExactly(expected);
         }
         Optional<RemoteLogSegmentMetadata> found = manager.remoteLogSegmentMetadata(partition, 5, 299);
         assertThat(found).isEqualTo(expected.state() == FINISHED ? Optional.of(expected) : Optional.empty());
     }
 
     @Test
-    @DisplayName("A topic that was deleted and created again under its old name is another topic")
+    @DisplayName("A topic recreated under the same name is a different topic")
     void topicCreatedAgain() throws Exception {
         CatalogueRemoteLogMetadataManager manager = broker(newCluster());
         TopicIdPartition old = new TopicIdPartition(Uuid.randomUuid(), 0, "orders");
         TopicIdPartition recreated = new TopicIdPartition(Uuid.randomUuid(), 0, "orders");
         RemoteLogSegmentMetadata first = Uploads.copy(manager, Uploads.started(old, 0, 99));
-        assertThat(Uploads.toList(manager.listRemoteLogSegments(recreated))).isEmpty();
+        assertThat(toList(manager.listRemoteLogSegments(recreated))).isEmpty();
         assertThat(manager.highestOffsetForEpoch(recreated, 0)).isEmpty();
         RemoteLogSegmentMetadata second = Uploads.copy(manager, Uploads.started(recreated, 0, 9));
-        assertThat(Uploads.toList(manager.listRemoteLogSegments(old))).containsExactly(first);
-        assertThat(Uploads.toList(manager.listRemoteLogSegments(recreated))).containsExactly(second);
+        assertThat(toList(manager.listRemoteLogSegments(old))).containsExactly(first);
+        assertThat(toList(manager.listRemoteLogSegments(recreated))).containsExactly(second);
     }
 
     @Test
-    @DisplayName("The topic's name is information only: under another name the same id has the same segments")
+    @DisplayName("Segments belong to the topic id, regardless of the topic's name")
     void topicRenamed() throws Exception {
         CatalogueRemoteLogMetadataManager manager = broker(newCluster());
         TopicIdPartition before = new TopicIdPartition(Uuid.randomUuid(), 3, "before");
@@ -118,11 +117,11 @@ public abstract class ReportsContract extends PluginContract {
                 .isEqualTo(segment.remoteLogSegmentId().id());
         assertThat(found.topicIdPartition()).isEqualTo(after);
         Uploads.copy(manager, Uploads.started(after, 100, 199));
-        assertThat(Uploads.toList(manager.listRemoteLogSegments(before))).hasSize(2);
+        assertThat(toList(manager.listRemoteLogSegments(before))).hasSize(2);
     }
 
     @Test
-    @DisplayName("Reports of one partition are applied in the order in which they were made, without waiting for each")
+    @DisplayName("Pipelined reports of one partition are applied in order")
     void order() throws Exception {
         CatalogueRemoteLogMetadataManager manager = broker(newCluster());
         TopicIdPartition partition = Uploads.newPartition();
@@ -141,15 +140,14 @@ public abstract class ReportsContract extends PluginContract {
             }
         }
         Uploads.done(CompletableFuture.allOf(reports.toArray(new CompletableFuture<?>[0])));
-        assertThat(Uploads.toList(manager.listRemoteLogSegments(partition)))
+        assertThat(toList(manager.listRemoteLogSegments(partition)))
                 .hasSameSizeAs(kept)
                 .containsAll(kept)
                 .isSortedAccordingTo(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset));
     }
 
     @Test
-    @DisplayName(
-            "What one broker has committed is seen by another at once, led or followed, cached or not, before any callback too")
+    @DisplayName("Another broker sees a commit at once, whatever its role and cache")
     void seenAtOnce() throws Exception {
         String cluster = newCluster();
         CatalogueRemoteLogMetadataManager leader = broker(cluster, 1, Map.of());
@@ -165,8 +163,7 @@ public abstract class ReportsContract extends PluginContract {
                 assertThat(manager.remoteLogSegmentMetadata(partition, 0, i * 10L + 5))
                         .contains(copied);
                 assertThat(manager.highestOffsetForEpoch(partition, 0)).contains(i * 10L + 9);
-                assertThat(Uploads.toList(manager.listRemoteLogSegments(partition)))
-                        .hasSize(i + 1);
+                assertThat(toList(manager.listRemoteLogSegments(partition))).hasSize(i + 1);
                 assertThat(manager.nextSegmentWithTxnIndex(partition, 0, i * 10L))
                         .contains(copied);
             }
@@ -174,7 +171,7 @@ public abstract class ReportsContract extends PluginContract {
                 CatalogueRemoteLogMetadataManager next = follower;
                 follower = leader;
                 leader = next;
-                // The new leader is told; the old one may not be for a while, but does not write any more.
+                // The new leader learns first. The old one may learn later, but writes no more.
                 leader.onPartitionLeadershipChanges(Set.of(partition), Set.of());
                 follower.onPartitionLeadershipChanges(Set.of(), Set.of(partition));
             }
@@ -182,7 +179,7 @@ public abstract class ReportsContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("Two brokers that report on one partition at once lose nothing")
+    @DisplayName("Concurrent reports of two brokers on one partition are all kept")
     void twoBrokersAtOnce() throws Exception {
         String cluster = newCluster();
         TopicIdPartition partition = Uploads.newPartition();
@@ -206,14 +203,13 @@ public abstract class ReportsContract extends PluginContract {
         Concurrently.run(tasks).forEach(expected::addAll);
         brokers.forEach(manager -> manager.onPartitionLeadershipChanges(Set.of(partition), Set.of()));
         for (CatalogueRemoteLogMetadataManager manager : brokers) {
-            assertThat(Set.copyOf(Uploads.toList(manager.listRemoteLogSegments(partition))))
+            assertThat(Set.copyOf(toList(manager.listRemoteLogSegments(partition))))
                     .isEqualTo(expected);
         }
     }
 
     @Test
-    @DisplayName(
-            "A deletion of the whole partition: reads go on until it is finished, then it is not found; no step may be skipped")
+    @DisplayName("A partition is readable until its deletion finishes, and no step of the deletion can be skipped")
     void partitionDeletion() throws Exception {
         CatalogueRemoteLogMetadataManager manager = broker(newCluster());
         TopicIdPartition partition = Uploads.newPartition();
@@ -241,7 +237,7 @@ public abstract class ReportsContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("Reports that can't be meant are refused at once: an add that is not a start, an update to a start")
+    @DisplayName("An add in a later state, or an update to COPY_SEGMENT_STARTED, is refused at once")
     void impossibleReports() {
         CatalogueRemoteLogMetadataManager manager = broker(newCluster());
         RemoteLogSegmentMetadata segment = Uploads.started(Uploads.newPartition(), 0, 9);
@@ -254,8 +250,7 @@ public abstract class ReportsContract extends PluginContract {
     }
 
     @Test
-    @DisplayName(
-            "An iterator is whole: it goes on over what was there, whatever happens meanwhile, even when the plugin is closed")
+    @DisplayName("An iterator keeps its snapshot despite later changes, even after close")
     void iterators() throws Exception {
         CatalogueRemoteLogMetadataManager manager = broker(newCluster());
         TopicIdPartition partition = Uploads.newPartition();
@@ -270,7 +265,7 @@ public abstract class ReportsContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("The deletion of a topic with hundreds of segments is a handful of requests, and its futures all end")
+    @DisplayName("Deleting a topic with hundreds of segments takes few requests and completes every future")
     void topicDeletion() throws Exception {
         CountingListener counted = new CountingListener();
         CatalogueRemoteLogMetadataManager manager = counted(counted, newCluster(), Map.of());
@@ -287,19 +282,14 @@ public abstract class ReportsContract extends PluginContract {
         CountingListener.Cost cost = counted.costOf(() -> {
             for (RemoteLogSegmentState state : List.of(DELETING, DELETED)) {
                 CompletableFuture<?>[] updates = segments.stream()
-                        .map(segment -> report(manager, segment, state))
+                        .map(segment -> manager.updateRemoteLogSegmentMetadata(Uploads.update(segment, state)))
                         .toArray(CompletableFuture<?>[]::new);
                 CompletableFuture.allOf(updates).get(60, TimeUnit.SECONDS);
             }
         });
-        assertThat(Uploads.toList(manager.listRemoteLogSegments(partition))).isEmpty();
-        // 600 reports; how many fit into one commit is the store's to say.
+        assertThat(toList(manager.listRemoteLogSegments(partition))).isEmpty();
+        // There are 600 reports; the store decides how many fit into one commit.
         int commits = 2 * (300 / store().maxSegmentsPerCommit() + 1);
         assertThat(cost.requests()).isLessThan(20L + 8L * commits);
-    }
-
-    private static CompletableFuture<Void> report(
-            CatalogueRemoteLogMetadataManager manager, RemoteLogSegmentMetadata segment, RemoteLogSegmentState state) {
-        return manager.updateRemoteLogSegmentMetadata(Uploads.update(segment, state));
     }
 }

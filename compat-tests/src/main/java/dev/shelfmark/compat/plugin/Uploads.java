@@ -1,8 +1,5 @@
 package dev.shelfmark.compat.plugin;
 
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +13,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata.Custo
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 
-/** What a broker's copy and expiration tasks report, in Kafka's own records. */
+/** Builds and sends the reports of a broker's copy and expiration tasks. */
 final class Uploads {
 
     private static final long WAIT_SECONDS = 60;
@@ -28,11 +25,6 @@ final class Uploads {
     }
 
     static RemoteLogSegmentMetadata started(TopicIdPartition partition, long start, long end) {
-        return started(partition, start, end, Map.of(0, start));
-    }
-
-    static RemoteLogSegmentMetadata started(
-            TopicIdPartition partition, long start, long end, Map<Integer, Long> epochs) {
         return new RemoteLogSegmentMetadata(
                 new RemoteLogSegmentId(partition, Uuid.randomUuid()),
                 start,
@@ -43,7 +35,7 @@ final class Uploads {
                 1_024,
                 Optional.empty(),
                 RemoteLogSegmentState.COPY_SEGMENT_STARTED,
-                epochs,
+                Map.of(0, start),
                 false);
     }
 
@@ -56,7 +48,7 @@ final class Uploads {
         return new RemoteLogSegmentMetadataUpdate(segment.remoteLogSegmentId(), 1_700_000_002_000L, custom, state, 2);
     }
 
-    /** Reports an upload from its beginning to its end; how it is listed then. */
+    /** Reports the start and the finish of an upload, and returns the finished segment. */
     static RemoteLogSegmentMetadata copy(RemoteLogMetadataManager manager, RemoteLogSegmentMetadata started)
             throws Exception {
         RemoteLogSegmentMetadataUpdate finished = update(started, RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
@@ -67,11 +59,5 @@ final class Uploads {
 
     static void done(CompletableFuture<Void> future) throws Exception {
         future.get(WAIT_SECONDS, TimeUnit.SECONDS);
-    }
-
-    static List<RemoteLogSegmentMetadata> toList(Iterator<RemoteLogSegmentMetadata> segments) {
-        List<RemoteLogSegmentMetadata> list = new ArrayList<>();
-        segments.forEachRemaining(list::add);
-        return list;
     }
 }

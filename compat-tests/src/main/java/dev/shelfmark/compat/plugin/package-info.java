@@ -1,6 +1,4 @@
-/**
- * What the plugin does on top of any store, one abstract test class for each theme. {@link dev.shelfmark.compat.PluginSuite} names them.
- */
+/** The contracts of the plugin on top of any store. {@link dev.shelfmark.compat.PluginSuite} lists them. */
 @NullMarked
 package dev.shelfmark.compat.plugin;
 

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 
-/** One database of a {@link PostgresServer}, and the settings that lead to it. Each role's password is its name. */
+/** One database on a {@link PostgresServer}, and the settings for it. Each role's password is its name. */
 public final class PostgresDatabase implements AutoCloseable {
 
     /** May create the schema. */
@@ -20,7 +20,7 @@ public final class PostgresDatabase implements AutoCloseable {
     private final PostgresServer server;
     private final String name;
 
-    /** Creates an empty one, in which {@link #OWNER} may create a schema. */
+    /** Creates an empty database in which {@link #OWNER} may create a schema. */
     public PostgresDatabase(PostgresServer server) {
         this.server = server;
         this.name = "shelfmark_" + UUID.randomUUID().toString().replace('-', '_');
@@ -34,12 +34,12 @@ public final class PostgresDatabase implements AutoCloseable {
         return server;
     }
 
-    /** Its URL by way of another address, such as a proxy's. */
+    /** The database's URL at another address, such as a proxy's. */
     public String url(String host, int port) {
         return "jdbc:postgresql://" + host + ":" + port + "/" + name;
     }
 
-    /** The settings of a role, to be changed at will. */
+    /** Returns the settings of a role, as a mutable map. */
     public Map<String, String> settings(String role) {
         Map<String, String> settings = new HashMap<>();
         settings.put("jdbc.url", url(server.host(), server.port()));
@@ -56,12 +56,12 @@ public final class PostgresDatabase implements AutoCloseable {
         return settings;
     }
 
-    /** Runs a statement with every right. */
+    /** Runs a statement as superuser. */
     public void execute(String sql) {
         server.execute(name, sql);
     }
 
-    /** Removes it, whoever is still connected. */
+    /** Drops the database, even if clients are connected. */
     @Override
     public void close() {
         server.dropDatabase(name);

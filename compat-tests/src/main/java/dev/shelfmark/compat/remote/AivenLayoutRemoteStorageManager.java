@@ -4,15 +4,15 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.EnumMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
@@ -21,14 +21,15 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata.Custo
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps uploaded segments as files below a directory, named and described exactly as version 1 of Aiven's RemoteStorageManager does, without
- * compression and encryption; for tests.
+ * Stores segments as files in the layout of version 1 of Aiven's RemoteStorageManager, without compression or
+ * encryption. For tests.
  *
- * <p>It keeps {@code REMOTE_SIZE} and {@code OBJECT_KEY} as custom metadata, and refuses to fetch with any other bytes: so a catalogue that lost
- * them is found out by the first consumer.
+ * <p>It returns {@code REMOTE_SIZE} and {@code OBJECT_KEY} as custom metadata and refuses a fetch with other bytes, so
+ * the first consumer exposes a catalogue that has lost them.
  */
 public final class AivenLayoutRemoteStorageManager implements RemoteStorageManager {
 
@@ -39,9 +40,6 @@ public final class AivenLayoutRemoteStorageManager implements RemoteStorageManag
 
     private volatile @Nullable Path root;
 
-    /** Where a part of the indexes' object begins, and how long it is. */
-    private record Part(int position, int size) {}
-
     @Override
     public void configure(Map<String, ?> configs) {
         root = Path.of(String.valueOf(configs.get(FileSystemRemoteStorageManager.DIRECTORY)));
@@ -51,7 +49,7 @@ public final class AivenLayoutRemoteStorageManager implements RemoteStorageManag
         return metadata.topicIdPartition().topic() + "-"
                 + metadata.topicIdPartition().topicId() + "/"
                 + metadata.topicIdPartition().partition() + "/"
-                + String.format(java.util.Locale.ROOT, "%020d", metadata.startOffset()) + "-"
+                + String.format(Locale.ROOT, "%020d", metadata.startOffset()) + "-"
                 + metadata.remoteLogSegmentId().id();
     }
 
@@ -72,32 +70,20 @@ public final class AivenLayoutRemoteStorageManager implements RemoteStorageManag
             byte[] content = Files.readAllBytes(data.logSegment());
             Files.write(log, content);
             ByteArrayOutputStream indexes = new ByteArrayOutputStream();
-            Map<IndexType, Part> parts = new EnumMap<>(IndexType.class);
-            add(parts, indexes, IndexType.OFFSET, Files.readAllBytes(data.offsetIndex()));
-            add(parts, indexes, IndexType.TIMESTAMP, Files.readAllBytes(data.timeIndex()));
-            add(parts, indexes, IndexType.PRODUCER_SNAPSHOT, Files.readAllBytes(data.producerSnapshotIndex()));
-            ByteBuffer epochs = data.leaderEpochIndex().duplicate();
-            byte[] checkpoint = new byte[epochs.remaining()];
-            epochs.get(checkpoint);
-            add(parts, indexes, IndexType.LEADER_EPOCH, checkpoint);
-            if (data.transactionIndex().isPresent()) {
-                add(
-                        parts,
-                        indexes,
-                        IndexType.TRANSACTION,
-                        Files.readAllBytes(data.transactionIndex().get()));
+            StringJoiner parts = new StringJoiner(",");
+            SegmentDirectory.indexes(data).forEach((type, index) -> {
+                parts.add("\"" + name(type) + "\":{\"position\":" + indexes.size() + ",\"size\":" + index.length + "}");
+                indexes.writeBytes(index);
+            });
+            if (data.transactionIndex().isEmpty()) {
+                parts.add("\"transaction\":null");
             }
             Files.write(file(metadata, "indexes"), indexes.toByteArray());
             Files.writeString(file(metadata, "rsm-manifest"), manifest(metadata, content.length, parts));
             return Optional.of(new CustomMetadata(custom(metadata)));
         } catch (IOException e) {
-            throw new RemoteStorageException("can't keep " + path(metadata), e);
+            throw new RemoteStorageException("cannot keep " + path(metadata), e);
         }
-    }
-
-    private static void add(Map<IndexType, Part> parts, ByteArrayOutputStream indexes, IndexType type, byte[] content) {
-        parts.put(type, new Part(indexes.size(), content.length));
-        indexes.writeBytes(content);
     }
 
     private static String name(IndexType type) {
@@ -110,26 +96,9 @@ public final class AivenLayoutRemoteStorageManager implements RemoteStorageManag
         };
     }
 
-    private static String manifest(RemoteLogSegmentMetadata metadata, int size, Map<IndexType, Part> parts) {
-        StringBuilder indexes = new StringBuilder();
-        parts.forEach((type, part) -> indexes.append(indexes.isEmpty() ? "" : ",")
-                .append('"')
-                .append(name(type))
-                .append("\":{\"position\":")
-                .append(part.position())
-                .append(",\"size\":")
-                .append(part.size())
-                .append('}'));
-        if (!parts.containsKey(IndexType.TRANSACTION)) {
-            indexes.append(",\"transaction\":null");
-        }
-        StringBuilder epochs = new StringBuilder();
-        metadata.segmentLeaderEpochs()
-                .forEach((epoch, start) -> epochs.append(epochs.isEmpty() ? "" : ",")
-                        .append('"')
-                        .append(epoch)
-                        .append("\":")
-                        .append(start));
+    private static String manifest(RemoteLogSegmentMetadata metadata, int size, StringJoiner indexes) {
+        StringJoiner epochs = new StringJoiner(",");
+        metadata.segmentLeaderEpochs().forEach((epoch, start) -> epochs.add("\"" + epoch + "\":" + start));
         return "{\"version\":\"1\",\"chunkIndex\":{\"type\":\"fixed\",\"originalChunkSize\":4194304,\"originalFileSize\":"
                 + size
                 + ",\"transformedChunkSize\":4194304,\"finalTransformedChunkSize\":" + size + "},\"segmentIndexes\":{"
@@ -210,13 +179,13 @@ public final class AivenLayoutRemoteStorageManager implements RemoteStorageManag
             if (metadata.customMetadata().isEmpty()
                     || !Arrays.equals(metadata.customMetadata().get().value(), custom(metadata))) {
                 throw new RemoteStorageException(
-                        "the custom metadata handed over for " + path(metadata) + " is not what its upload returned");
+                        "the custom metadata passed for " + path(metadata) + " is not what its upload returned");
             }
             return content;
         } catch (NoSuchFileException e) {
             throw new RemoteResourceNotFoundException("no such object: " + path(metadata), e);
         } catch (IOException e) {
-            throw new RemoteStorageException("can't read " + path(metadata), e);
+            throw new RemoteStorageException("cannot read " + path(metadata), e);
         }
     }
 
@@ -227,7 +196,7 @@ public final class AivenLayoutRemoteStorageManager implements RemoteStorageManag
                 Files.deleteIfExists(file(metadata, suffix));
             }
         } catch (IOException e) {
-            throw new RemoteStorageException("can't delete " + path(metadata), e);
+            throw new RemoteStorageException("cannot delete " + path(metadata), e);
         }
     }
 

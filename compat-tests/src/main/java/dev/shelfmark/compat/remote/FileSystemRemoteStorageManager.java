@@ -17,15 +17,16 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata.Custo
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps uploaded segments as files, for tests and demonstrations; all brokers of a cluster share the directory.
+ * Stores segments as files in a directory that all brokers share. For tests and demonstrations.
  *
- * <p>It is stricter than a storage need be: each upload returns custom metadata, and a fetch or a deletion that comes without
- * these very bytes fails. So a catalogue that loses or mixes them up is found out by the first consumer.
+ * <p>Each upload returns custom metadata, and a fetch or deletion with other bytes fails. The first consumer therefore
+ * exposes a catalogue that loses or confuses them.
  */
-public final class FileSystemRemoteStorageManager implements RemoteStorageManager {
+public class FileSystemRemoteStorageManager implements RemoteStorageManager {
 
     /** Where the segments are kept. */
     public static final String DIRECTORY = "directory";
@@ -73,7 +74,7 @@ public final class FileSystemRemoteStorageManager implements RemoteStorageManage
     public InputStream fetchLogSegment(RemoteLogSegmentMetadata metadata, int startPosition, int endPosition)
             throws RemoteStorageException {
         return at(StoragePoint.BEFORE_FETCH, null, metadata, segment -> {
-            requireFaithful(metadata, segment);
+            checkCustomMetadata(metadata, segment);
             byte[] log = Files.readAllBytes(segment.segment());
             int end = (int) Math.min(log.length, endPosition + 1L);
             return new ByteArrayInputStream(log, startPosition, Math.max(0, end - startPosition));
@@ -83,7 +84,7 @@ public final class FileSystemRemoteStorageManager implements RemoteStorageManage
     @Override
     public InputStream fetchIndex(RemoteLogSegmentMetadata metadata, IndexType type) throws RemoteStorageException {
         return at(StoragePoint.BEFORE_FETCH, null, metadata, segment -> {
-            requireFaithful(metadata, segment);
+            checkCustomMetadata(metadata, segment);
             return Files.newInputStream(segment.index(type));
         });
     }
@@ -93,7 +94,7 @@ public final class FileSystemRemoteStorageManager implements RemoteStorageManage
         at(StoragePoint.BEFORE_DELETE, StoragePoint.AFTER_DELETE, metadata, segment -> {
             // An upload that never finished has left no custom metadata in the catalogue.
             if (segment.exists() && metadata.customMetadata().isPresent()) {
-                requireFaithful(metadata, segment);
+                checkCustomMetadata(metadata, segment);
             }
             segment.delete();
             return segment;
@@ -103,14 +104,14 @@ public final class FileSystemRemoteStorageManager implements RemoteStorageManage
     @Override
     public void close() {}
 
-    private static void requireFaithful(RemoteLogSegmentMetadata metadata, SegmentDirectory segment)
+    private static void checkCustomMetadata(RemoteLogSegmentMetadata metadata, SegmentDirectory segment)
             throws IOException, RemoteStorageException {
         if (!segment.exists()) {
             throw new RemoteResourceNotFoundException("no segment in " + segment);
         }
         if (!segment.wrote(metadata.customMetadata())) {
             throw new RemoteStorageException(
-                    "the custom metadata handed over for " + segment + " is not what its upload returned");
+                    "the custom metadata passed for " + segment + " is not what its upload returned");
         }
     }
 

@@ -1,22 +1,20 @@
 package dev.shelfmark.compat.remote;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.zip.CRC32C;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata.CustomMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The files of one uploaded segment: {@code <root>/<topic id>/<partition>/<segment id>/}, holding {@code segment},
@@ -37,21 +35,16 @@ final class SegmentDirectory {
 
     CustomMetadata write(LogSegmentData data) throws IOException {
         Path partial = directory.resolveSibling(directory.getFileName() + ".part");
-        deleteTree(partial);
+        Utils.delete(partial.toFile());
         Files.createDirectories(partial);
         Files.copy(data.logSegment(), partial.resolve(SEGMENT));
-        Files.copy(data.offsetIndex(), partial.resolve(IndexType.OFFSET.name()));
-        Files.copy(data.timeIndex(), partial.resolve(IndexType.TIMESTAMP.name()));
-        Files.copy(data.producerSnapshotIndex(), partial.resolve(IndexType.PRODUCER_SNAPSHOT.name()));
-        Files.write(partial.resolve(IndexType.LEADER_EPOCH.name()), bytes(data.leaderEpochIndex()));
-        Optional<Path> transactions = data.transactionIndex();
-        if (transactions.isPresent()) {
-            Files.copy(transactions.get(), partial.resolve(IndexType.TRANSACTION.name()));
+        for (Map.Entry<IndexType, byte[]> index : indexes(data).entrySet()) {
+            Files.write(partial.resolve(index.getKey().name()), index.getValue());
         }
         byte[] custom = fingerprint(partial.resolve(SEGMENT));
         Files.write(partial.resolve(CUSTOM_METADATA), custom);
 
-        deleteTree(directory);
+        Utils.delete(directory.toFile());
         Files.move(partial, directory, StandardCopyOption.ATOMIC_MOVE);
         return new CustomMetadata(custom);
     }
@@ -60,7 +53,7 @@ final class SegmentDirectory {
         return Files.isDirectory(directory);
     }
 
-    /** Whether these are the very bytes that {@link #write} returned: only then did the catalogue keep them faithfully. */
+    /** Whether these are exactly the bytes that {@link #write} returned. */
     boolean wrote(Optional<CustomMetadata> custom) throws IOException {
         return custom.isPresent()
                 && Arrays.equals(custom.get().value(), Files.readAllBytes(directory.resolve(CUSTOM_METADATA)));
@@ -75,7 +68,7 @@ final class SegmentDirectory {
     }
 
     void delete() throws IOException {
-        deleteTree(directory);
+        Utils.delete(directory.toFile());
     }
 
     @Override
@@ -91,31 +84,19 @@ final class SegmentDirectory {
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static byte[] bytes(ByteBuffer buffer) {
-        byte[] content = new byte[buffer.remaining()];
-        buffer.duplicate().get(content);
-        return content;
-    }
-
-    private static void deleteTree(Path tree) throws IOException {
-        if (!Files.exists(tree)) {
-            return;
+    /** Reads the indexes of an upload, in the order in which Aiven's plugin concatenates them. */
+    static Map<IndexType, byte[]> indexes(LogSegmentData data) throws IOException {
+        byte[] epochs = new byte[data.leaderEpochIndex().remaining()];
+        data.leaderEpochIndex().duplicate().get(epochs);
+        Map<IndexType, byte[]> indexes = new LinkedHashMap<>();
+        indexes.put(IndexType.OFFSET, Files.readAllBytes(data.offsetIndex()));
+        indexes.put(IndexType.TIMESTAMP, Files.readAllBytes(data.timeIndex()));
+        indexes.put(IndexType.PRODUCER_SNAPSHOT, Files.readAllBytes(data.producerSnapshotIndex()));
+        indexes.put(IndexType.LEADER_EPOCH, epochs);
+        Optional<Path> transactions = data.transactionIndex();
+        if (transactions.isPresent()) {
+            indexes.put(IndexType.TRANSACTION, Files.readAllBytes(transactions.get()));
         }
-        Files.walkFileTree(tree, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.deleteIfExists(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path dir, @Nullable IOException failure) throws IOException {
-                if (failure != null) {
-                    throw failure;
-                }
-                Files.deleteIfExists(dir);
-                return FileVisitResult.CONTINUE;
-            }
-        });
+        return indexes;
     }
 }

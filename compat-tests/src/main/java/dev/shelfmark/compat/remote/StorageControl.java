@@ -8,20 +8,19 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The two ends of the marker files with which a test steers the storage of one broker, in another process. A test asks for a
- * pause ({@code before-copy.pause}); the storage says that it stands there ({@code before-copy.reached}) until the pause is taken
- * away, or the broker is killed.
+ * Lets a test control the storage of a broker in another process, through marker files. The test creates
+ * {@code before-copy.pause}; the storage creates {@code before-copy.reached} and waits until the test releases it.
  */
 public final class StorageControl {
 
-    /** No test waits longer; a storage that is forgotten in a pause goes on by itself. */
+    /** A pause that a test never releases ends after this time. */
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(3);
 
     private static final Duration POLL = Duration.ofMillis(20);
 
     private final Path directory;
 
-    /** The control of the storage that was configured with this directory. */
+    /** Controls the storage that is configured with this directory. */
     public StorageControl(Path directory) {
         this.directory = directory;
     }
@@ -41,7 +40,7 @@ public final class StorageControl {
         return Files.exists(directory.resolve(point.fileName("reached")));
     }
 
-    /** The storage goes on, and neither stops nor fails at this point again. */
+    /** Ends the pause or failure at this point. */
     public void release(StoragePoint point) {
         delete(point.fileName("fail"));
         delete(point.fileName("pause"));
@@ -49,12 +48,12 @@ public final class StorageControl {
     }
 
     /**
-     * The storage's side: does what the test asked for at this point. An interrupt does not end the pause, as it does not end
-     * an upload that is on its way: an old leader's copy may finish late.
+     * Called by the storage: pauses or fails if the test asked for it. An interrupt does not end the pause, just as it
+     * does not end a real upload: a stale leader's copy may finish late.
      */
     void pass(StoragePoint point) throws IOException {
         if (Files.exists(directory.resolve(point.fileName("fail")))) {
-            throw new IOException("a test has the storage fail here");
+            throw new IOException("failure injected by a test");
         }
         Path pause = directory.resolve(point.fileName("pause"));
         long end = System.nanoTime() + LONGEST_PAUSE.toNanos();
@@ -74,7 +73,7 @@ public final class StorageControl {
             Files.createDirectories(directory);
             Files.write(directory.resolve(fileName), new byte[0]);
         } catch (IOException e) {
-            throw new UncheckedIOException("can't create the marker " + fileName + " in " + directory, e);
+            throw new UncheckedIOException("cannot create the marker " + fileName + " in " + directory, e);
         }
     }
 
@@ -82,7 +81,7 @@ public final class StorageControl {
         try {
             Files.deleteIfExists(directory.resolve(fileName));
         } catch (IOException e) {
-            throw new UncheckedIOException("can't delete the marker " + fileName + " in " + directory, e);
+            throw new UncheckedIOException("cannot delete the marker " + fileName + " in " + directory, e);
         }
     }
 }

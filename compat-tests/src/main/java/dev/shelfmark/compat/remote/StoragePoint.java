@@ -2,7 +2,7 @@ package dev.shelfmark.compat.remote;
 
 import java.util.Locale;
 
-/** A moment of the remote storage's work at which a test can stop it. */
+/** A point at which a test can pause the remote storage or make it fail. */
 public enum StoragePoint {
     /** The catalogue has COPY_SEGMENT_STARTED, no file is written. */
     BEFORE_COPY,

@@ -1,9 +1,8 @@
 /**
  * A remote tier made of files, for real brokers in tests and in the quickstart.
  *
- * <p>A broker loads {@link dev.shelfmark.compat.remote.FileSystemRemoteStorageManager} through
- * {@code remote.log.storage.manager.class.path}, so nothing here may need more than the JDK and what a broker has. Tests stand on
- * the other side of two directories: they look at the files, and steer the storage through marker files.
+ * <p>Brokers load these classes, so they may depend only on the JDK and on Kafka. Tests inspect the files and control
+ * the storage through marker files.
  */
 @NullMarked
 package dev.shelfmark.compat.remote;

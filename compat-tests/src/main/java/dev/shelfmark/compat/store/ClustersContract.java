@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** {@link CatalogueStore#cluster} and what an operator does to it. */
-@DisplayName("Clusters: what is kept under one cluster id is never seen or changed under another")
+/** Cluster records, heartbeats and brokers' progress. */
+@DisplayName("Clusters: records, heartbeats and progress, isolated by cluster id")
 public abstract class ClustersContract extends StoreContract {
 
     private static final Instant WHEN = Instant.parse("2026-02-03T04:05:06.789Z");
@@ -39,19 +39,15 @@ public abstract class ClustersContract extends StoreContract {
                 clusterId, state, revision, WHEN, "Zoë <ops@example.org>", "moved in; it's \"fine\" ✓");
     }
 
-    private StoreAdministration administration() {
-        return closeLater(harness().administration());
-    }
-
     @Test
-    @DisplayName("Empty only when the store was asked and has none")
+    @DisplayName("An unknown cluster has no record")
     void unknown() {
         assertThat(store().cluster(newClusterId())).isEmpty();
         assertThat(administration().cluster(newClusterId())).isEmpty();
     }
 
     @Test
-    @DisplayName("Sees every change that was acknowledged before the call, every field of it, in every state")
+    @DisplayName("A read sees every acknowledged change, in every field and state")
     void seesChanges() {
         StoreAdministration administration = administration();
         CatalogueStore other = open();
@@ -71,7 +67,7 @@ public abstract class ClustersContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A record is written only on the revision before it; otherwise nothing is changed")
+    @DisplayName("A record is written only if the stored one has the previous revision")
     void revisions() {
         StoreAdministration administration = administration();
         String clusterId = newClusterId();
@@ -88,7 +84,7 @@ public abstract class ClustersContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Of several writers on one revision one wins")
+    @DisplayName("Exactly one of several writers of a revision wins")
     void oneWriter() throws Exception {
         String clusterId = newClusterId();
         for (long revision = 1; revision <= 3; revision++) {
@@ -104,7 +100,7 @@ public abstract class ClustersContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Every cluster's record, by cluster id")
+    @DisplayName("clusters lists every record once")
     void listed() {
         List<String> ids = List.of(newCluster(), newCluster(), newCluster());
         assertThat(administration().clusters().stream().map(ClusterRecord::clusterId))
@@ -113,8 +109,8 @@ public abstract class ClustersContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("One cluster's segments, heads and versions are another's never, however alike their ids are")
-    void apart() {
+    @DisplayName("Clusters with similar ids share no segments, heads or versions")
+    void isolated() {
         String clusterId = "Aa-" + newClusterId();
         UUID topic = UUID.randomUUID();
         TestPartition ours = new TestPartition(store(), new PartitionKey(clusterId, topic, 0));
@@ -149,8 +145,7 @@ public abstract class ClustersContract extends StoreContract {
     }
 
     @Test
-    @DisplayName(
-            "A broker's last heartbeat is seen at once, every field of it, and no other broker's or cluster's is touched")
+    @DisplayName("A heartbeat is visible at once in every field, and replaces only that broker's last one")
     void heartbeats() {
         StoreAdministration administration = administration();
         String clusterId = newClusterId();
@@ -174,7 +169,7 @@ public abstract class ClustersContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A catalogue gets an id once, and each broker's progress is seen at once, every field of it")
+    @DisplayName("A catalogue gets its id once, and a broker's progress is visible at once in every field")
     void keepsProgress() {
         CatalogueStore store = store();
         CatalogueStore other = open();
@@ -196,7 +191,7 @@ public abstract class ClustersContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A broker's presence is kept apart from its counter, and seen at once")
+    @DisplayName("A broker's presence is independent of its counter and visible at once")
     void keepsPresence() {
         CatalogueStore store = store();
         String clusterId = newClusterId();
@@ -216,7 +211,7 @@ public abstract class ClustersContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A broker's counter never falls, however late a write arrives; a notice replaces the same counter")
+    @DisplayName("A late write never lowers a broker's counter; a write with the same counter replaces the record")
     void counterNeverFalls() {
         CatalogueStore store = store();
         String clusterId = newClusterId();
@@ -236,12 +231,10 @@ public abstract class ClustersContract extends StoreContract {
     }
 
     @Test
-    @DisplayName(
-            "An operator's acceptance names the id that it was decided on, keeps the progress, and is refused otherwise")
+    @DisplayName("accept replaces the catalogue id only if it is the expected one, and keeps the progress")
     void acceptsProgress() {
         CatalogueStore store = store();
-        StoreAdministration administration = administration();
-        StoreAdministration acceptance = administration;
+        StoreAdministration acceptance = administration();
         String clusterId = newClusterId();
         assertThat(acceptance.progress(clusterId)).isEmpty();
         assertThat(acceptance.accept(clusterId, Optional.of("none"), "first", Set.of()))
@@ -264,7 +257,7 @@ public abstract class ClustersContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A migration of a schema that is up to date does nothing")
+    @DisplayName("Migrating an up-to-date schema does nothing")
     void migrated() {
         StoreAdministration administration = administration();
         String clusterId = newCluster();

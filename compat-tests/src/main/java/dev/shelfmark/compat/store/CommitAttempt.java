@@ -9,10 +9,10 @@ import dev.shelfmark.store.StoreException;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A commit whose outcome is compared with what is there afterwards. */
+/** A commit and its reported outcome, to compare with what the store holds afterwards. */
 record CommitAttempt(TestPartition partition, PartitionCommit commit, Outcome outcome) {
 
-    /** What a caller is told. */
+    /** The outcome that the store reported. */
     enum Outcome {
         COMMITTED,
         CONFLICT,
@@ -34,7 +34,7 @@ record CommitAttempt(TestPartition partition, PartitionCommit commit, Outcome ou
         }
     }
 
-    /** Whether it is there, asked through a healthy store; fails when it is there in part, or the caller was told otherwise. */
+    /** Reads through a healthy store whether it was applied. Fails if that is partial or contradicts the outcome. */
     boolean applied(TestPartition healthy) {
         assertThat(healthy.key()).isEqualTo(partition.key());
         Snapshot now = healthy.read(new Selection.ById(
@@ -46,15 +46,8 @@ record CommitAttempt(TestPartition partition, PartitionCommit commit, Outcome ou
         if (!applied) {
             assertThat(now.head().version()).isEqualTo(commit.expectedVersion());
         }
-        switch (outcome) {
-            case COMMITTED -> assertThat(applied).as("told that it is durable").isTrue();
-            case CONFLICT, UNAVAILABLE ->
-                assertThat(applied)
-                        .as("told %s: nothing was or will be applied", outcome)
-                        .isFalse();
-            case UNKNOWN -> {
-                // Either is right.
-            }
+        if (outcome != Outcome.UNKNOWN) {
+            assertThat(applied).as("applied after %s", outcome).isEqualTo(outcome == Outcome.COMMITTED);
         }
         return applied;
     }

@@ -14,7 +14,6 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.StoreListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,35 +24,29 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** {@link CatalogueStore#commit}. */
-@DisplayName("Committing: a change applies if the partition is at the expected version, all of it or nothing")
+@DisplayName("Committing: a commit applies atomically, and only at the expected version")
 public abstract class CommittingContract extends StoreContract {
 
-    private static final CommitResult COMMITTED = new CommitResult.Committed();
-    private static final CommitResult CONFLICT = new CommitResult.VersionConflict();
-
     @Test
-    @DisplayName("The head, the raised highest offsets and every segment record are there together")
-    void allOfIt() {
+    @DisplayName("A commit stores the head, the raised highest offsets and every segment")
+    void appliesEverything() {
         TestPartition partition = newPartition();
         PartitionCommit commit =
                 partition.next(Map.of(1, 9L, 2, 19L), Segments.finished(0, 9), Segments.started(10, 19));
-        assertThat(partition.commit(commit)).isEqualTo(COMMITTED);
+        partition.apply(commit);
         Snapshot read = partition.through(open()).read(new Selection.All());
         assertThat(read.head()).isEqualTo(commit.head());
         assertThat(read.segments()).containsExactlyInAnyOrderElementsOf(commit.segments());
     }
 
     @Test
-    @DisplayName(
-            "A partition that is not at the expected version keeps everything as it is: older, newer, never written")
-    void nothingOfIt() {
+    @DisplayName("A commit for any other version changes nothing, even in a new partition")
+    void wrongVersion() {
         TestPartition partition = newPartition();
         assertThat(partition.commit(moved(partition.next(Map.of(1, 5L), Segments.finished(0, 9)), 1)))
                 .isEqualTo(CONFLICT);
         assertThat(partition.head()).isEqualTo(PartitionHead.NEW);
-        assertThat(closeLater(harness().listing(StoreListener.NONE))
-                        .partitions(partition.key().clusterId(), null, 10)
-                        .items())
+        assertThat(listing().partitions(partition.key().clusterId(), null, 10).items())
                 .isEmpty();
         SegmentRecord kept = partition.putOne(Segments.finished(0, 9));
         partition.putOne(Segments.finished(10, 19));
@@ -64,10 +57,10 @@ public abstract class CommittingContract extends StoreContract {
             assertThat(partition.commit(moved(next, expected))).isEqualTo(CONFLICT);
             assertThat(partition.read(new Selection.ChangedSince(0))).isEqualTo(before);
         }
-        assertThat(partition.commit(next)).isEqualTo(COMMITTED);
+        partition.apply(next);
     }
 
-    /** The same change, but decided on another version. */
+    /** Returns the same commit with another expected version. */
     private static PartitionCommit moved(PartitionCommit commit, long expectedVersion) {
         PartitionHead head = commit.head();
         return new PartitionCommit(
@@ -84,12 +77,12 @@ public abstract class CommittingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A repeat of a commit that was applied is a conflict, so a repeat never applies twice")
+    @DisplayName("Repeating an applied commit is a conflict")
     void repeat() {
         TestPartition partition = newPartition();
         for (int i = 0; i < 3; i++) {
             PartitionCommit commit = partition.next(Map.of(i, 9L), Segments.finished(i, i));
-            assertThat(partition.commit(commit)).isEqualTo(COMMITTED);
+            partition.apply(commit);
             Snapshot after = partition.read(new Selection.All());
             assertThat(partition.commit(commit)).isEqualTo(CONFLICT);
             assertThat(partition.through(open()).commit(commit)).isEqualTo(CONFLICT);
@@ -98,8 +91,7 @@ public abstract class CommittingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName(
-            "Of several commits with one expected version at most one is applied, whichever processes they come from")
+    @DisplayName("Exactly one of several commits for a version is applied, across processes")
     void oneOfMany() throws Exception {
         List<CatalogueStore> processes = List.of(open(), open());
         for (int round = 0; round < 6; round++) {
@@ -126,8 +118,7 @@ public abstract class CommittingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName(
-            "A segment that is taken for new and has a record, if only of its deletion, is a conflict, and nothing is applied")
+    @DisplayName("A segment declared new conflicts with any existing record of it, even a deleted one")
     void notNew() {
         TestPartition partition = newPartition();
         List<SegmentRecord> live = partition.put(Segments.finished(0, 9), Segments.finished(10, 19));
@@ -135,32 +126,31 @@ public abstract class CommittingContract extends StoreContract {
         Snapshot before = partition.read(new Selection.ChangedSince(0));
         for (SegmentRecord known : live) {
             PartitionCommit alone = partition.next(Map.of(1, 99L), known);
-            assertThat(partition.commit(takenForNew(alone, known))).isEqualTo(CONFLICT);
+            assertThat(partition.commit(declaredNew(alone, known))).isEqualTo(CONFLICT);
             PartitionCommit many = partition.next(Map.of(1, 99L), Segments.finished(20, 29), known);
-            assertThat(partition.commit(takenForNew(many, many.segments().get(0), known)))
+            assertThat(partition.commit(declaredNew(many, many.segments().get(0), known)))
                     .isEqualTo(CONFLICT);
             assertThat(partition.read(new Selection.ChangedSince(0))).isEqualTo(before);
         }
     }
 
     @Test
-    @DisplayName("A segment that is new is put, whatever another partition has under its id")
+    @DisplayName("A segment is new even if another partition has one with the same id")
     void reallyNew() {
         SegmentRecord first = Segments.finished(0, 9);
         SegmentRecord second = Segments.finished(10, 19);
         for (TestPartition partition : List.of(newPartition(), newPartition())) {
             for (SegmentRecord segment : List.of(first, second)) {
                 PartitionCommit commit = partition.next(Map.of(1, segment.endOffset()), segment);
-                assertThat(partition.commit(takenForNew(commit, segment))).isEqualTo(COMMITTED);
+                partition.apply(declaredNew(commit, segment));
             }
             PartitionCommit many = partition.next(Segments.finished(3));
-            assertThat(partition.commit(takenForNew(many, many.segments().toArray(SegmentRecord[]::new))))
-                    .isEqualTo(COMMITTED);
+            partition.apply(declaredNew(many, many.segments().toArray(SegmentRecord[]::new)));
             assertThat(partition.all()).hasSize(5);
         }
     }
 
-    private static PartitionCommit takenForNew(PartitionCommit commit, SegmentRecord... segments) {
+    private static PartitionCommit declaredNew(PartitionCommit commit, SegmentRecord... segments) {
         List<StateChange> changes = new ArrayList<>();
         for (SegmentRecord segment : segments) {
             changes.add(new StateChange.OfSegment(
@@ -170,21 +160,21 @@ public abstract class CommittingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("maxSegmentsPerCommit is at least 1, the same for the store's life, and that many are applied at once")
+    @DisplayName("maxSegmentsPerCommit is positive and constant, and a commit of that size succeeds")
     void mostSegments() {
         CatalogueStore store = open();
         int most = store.maxSegmentsPerCommit();
         assertThat(most).isPositive();
         TestPartition partition = newPartition().through(store);
         PartitionCommit commit = partition.next(Segments.finished(most));
-        assertThat(partition.commit(commit)).isEqualTo(COMMITTED);
+        partition.apply(commit);
         assertThat(partition.all()).containsExactlyInAnyOrderElementsOf(commit.segments());
         assertThat(partition.head().version()).isEqualTo(most);
         assertThat(store.maxSegmentsPerCommit()).isEqualTo(most);
     }
 
     @Test
-    @DisplayName("More segments than that are refused as Unsupported, and nothing is applied")
+    @DisplayName("A larger commit throws Unsupported and changes nothing")
     void tooManySegments() {
         TestPartition partition = newPartition();
         PartitionCommit commit = partition.next(Segments.finished(store().maxSegmentsPerCommit() + 1));
@@ -193,7 +183,7 @@ public abstract class CommittingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Highest offsets hold only the epochs that changed: those of the others stay")
+    @DisplayName("A commit leaves the highest offsets of other epochs unchanged")
     void highestOffsetsStay() {
         TestPartition partition = newPartition();
         partition.commit(partition.next(Map.of(1, 10L, 2, 20L, 3, -1L), Segments.finished(0, 9)));
@@ -203,7 +193,7 @@ public abstract class CommittingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("They survive the deletion of every segment")
+    @DisplayName("Highest offsets survive the deletion of every segment")
     void highestOffsetsOutliveSegments() {
         TestPartition partition = newPartition();
         PartitionCommit commit = partition.next(Map.of(1, 9L), Segments.finished(0, 9));
@@ -215,7 +205,7 @@ public abstract class CommittingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A change of the head alone is a change like any other")
+    @DisplayName("A commit may change only the head")
     void headAlone() {
         TestPartition partition = newPartition();
         List<SegmentRecord> written = partition.put(Segments.finished(0, 9));
@@ -223,29 +213,23 @@ public abstract class CommittingContract extends StoreContract {
             PartitionHead head = partition.head();
             PartitionHead next = new PartitionHead(
                     head.version() + 1, "t", head.liveSegments(), head.maxOffsetSpan(), deletion, new TreeMap<>());
-            assertThat(partition.commit(new PartitionCommit(head.version(), next, List.of(), List.of())))
-                    .isEqualTo(COMMITTED);
+            partition.apply(new PartitionCommit(head.version(), next, List.of(), List.of()));
             assertThat(partition.head()).isEqualTo(next);
             assertThat(partition.all()).isEqualTo(written);
-            assertThat(partition
-                            .read(new Selection.ChangedSince(head.version()))
-                            .segments())
+            assertThat(partition.select(new Selection.ChangedSince(head.version())))
                     .isEmpty();
         }
     }
 
     @Test
-    @DisplayName("Versions may rise by any number: a store counts nothing itself")
-    void versionsAreTheCallers() {
+    @DisplayName("The caller sets the versions, which may rise by any amount")
+    void callerSetsVersions() {
         TestPartition partition = newPartition();
         PartitionHead far = new PartitionHead(7_000_000_000L, "t", 1, 9, PartitionDeletion.NONE, new TreeMap<>());
         SegmentRecord segment = Segments.at(6_999_999_999L, Segments.finished(0, 9));
-        assertThat(partition.commit(new PartitionCommit(0, far, List.of(segment), List.of())))
-                .isEqualTo(COMMITTED);
-        assertThat(partition.read(new Selection.ChangedSince(6_999_999_998L)).segments())
-                .containsExactly(segment);
-        assertThat(partition.read(new Selection.ChangedSince(6_999_999_999L)).segments())
-                .isEmpty();
+        partition.apply(new PartitionCommit(0, far, List.of(segment), List.of()));
+        assertThat(partition.select(new Selection.ChangedSince(6_999_999_998L))).containsExactly(segment);
+        assertThat(partition.select(new Selection.ChangedSince(6_999_999_999L))).isEmpty();
         assertThat(partition.head()).isEqualTo(far);
     }
 }

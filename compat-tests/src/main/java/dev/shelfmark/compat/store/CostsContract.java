@@ -11,17 +11,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What calls cost, as the store tells its {@link dev.shelfmark.store.StoreListener}. */
-@DisplayName("Costs: what must not cost more when there is more")
+/** The cost of calls, as the store reports it to its {@link dev.shelfmark.store.StoreListener}. */
+@DisplayName("Costs: frequent calls do not get more expensive as the catalogue grows")
 public abstract class CostsContract extends StoreContract {
 
     private static final int FEW = 10;
     private static final int MANY = 600;
     /** Rows that a page or a boundary may add. */
-    private static final long SLACK = 4;
+    private static final long EXTRA_ROWS = 4;
 
     @Test
-    @DisplayName("verify changes nothing, and costs the same however many segments there are")
+    @DisplayName("verify changes nothing, and its cost does not depend on the number of segments")
     void verifyCost() {
         CountingListener counted = new CountingListener();
         CatalogueStore store = open(LONG_RETENTION, counted);
@@ -49,7 +49,7 @@ public abstract class CostsContract extends StoreContract {
                 CountingListener.Cost few = counted.costOf(() -> small.read(selection));
                 CountingListener.Cost many = counted.costOf(() -> large.read(selection));
                 assertThat(many.requests()).as("requests of %s", selection).isLessThanOrEqualTo(few.requests());
-                assertThat(many.rows()).as("rows of %s", selection).isLessThanOrEqualTo(few.rows() + SLACK);
+                assertThat(many.rows()).as("rows of %s", selection).isLessThanOrEqualTo(few.rows() + EXTRA_ROWS);
             }
         }
     }
@@ -66,31 +66,30 @@ public abstract class CostsContract extends StoreContract {
         for (Selection selection : List.of(new Selection.Holding(5, true), new Selection.WithTxnIndex(5, 2, null))) {
             CountingListener.Cost cost = counted.costOf(
                     () -> assertThat(partition.read(selection).segments()).containsExactly(finished));
-            assertThat(cost.rows()).as("rows of %s", selection).isLessThanOrEqualTo(1 + SLACK);
+            assertThat(cost.rows()).as("rows of %s", selection).isLessThanOrEqualTo(1 + EXTRA_ROWS);
         }
     }
 
     @Test
-    @DisplayName("What changed since the last version costs what changed, not what there is")
+    @DisplayName("The cost of ChangedSince depends on the number of changes, not of segments")
     void followingChanges() {
         CountingListener counted = new CountingListener();
         TestPartition large = newPartition().through(open(LONG_RETENTION, counted));
         large.put(Segments.finished(MANY));
         long version = large.head().version();
         CountingListener.Cost nothing = counted.costOf(() -> large.read(new Selection.ChangedSince(version)));
-        assertThat(nothing.rows()).isLessThanOrEqualTo(SLACK);
+        assertThat(nothing.rows()).isLessThanOrEqualTo(EXTRA_ROWS);
         SegmentRecord change = large.putOne(Segments.in(SegmentState.COPY_SEGMENT_STARTED, Segments.started(0, 9)));
-        CountingListener.Cost one = counted.costOf(
-                () -> assertThat(large.read(new Selection.ChangedSince(version)).segments())
-                        .containsExactly(change));
-        assertThat(one.rows()).isLessThanOrEqualTo(1 + SLACK);
-        // A store may look at the head first, and at the changes only if there are any.
+        CountingListener.Cost one = counted.costOf(() ->
+                assertThat(large.select(new Selection.ChangedSince(version))).containsExactly(change));
+        assertThat(one.rows()).isLessThanOrEqualTo(1 + EXTRA_ROWS);
+        // A store may read the head first, and the changes only if there are any.
         assertThat(one.requests()).isLessThanOrEqualTo(nothing.requests() + 1);
     }
 
     @Test
-    @DisplayName("The listener hears of each request, under names from a small fixed set")
-    void listenerHears() {
+    @DisplayName("Each request is reported to the listener, under a name from a small fixed set")
+    void reportsRequests() {
         CountingListener counted = new CountingListener();
         CatalogueStore store = open(LONG_RETENTION, counted);
         TestPartition partition = newPartition().through(store);

@@ -1,19 +1,23 @@
 package dev.shelfmark.compat.store;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import dev.shelfmark.store.StoreListener;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.function.Executable;
 
-/** Counts what a store does. */
+/** Counts a store's requests, rows and retries. */
 public final class CountingListener implements StoreListener {
 
     private final AtomicLong requests = new AtomicLong();
     private final AtomicLong rows = new AtomicLong();
     private final AtomicLong retries = new AtomicLong();
     private final Set<String> operations = ConcurrentHashMap.newKeySet();
+    private volatile StoreListener next = StoreListener.NONE;
 
-    /** What some calls cost. */
+    /** The cost of some calls. */
     public record Cost(long requests, long rows) {}
 
     @Override
@@ -21,45 +25,25 @@ public final class CountingListener implements StoreListener {
         requests.incrementAndGet();
         rows.addAndGet(rowCount);
         operations.add(operation);
+        next.requested(operation, rowCount, nanos);
     }
 
     @Override
     public void retried(String operation, String reason) {
         retries.incrementAndGet();
+        next.retried(operation, reason);
     }
 
-    /** Tells another listener too. */
-    public StoreListener and(StoreListener other) {
-        return new StoreListener() {
-            @Override
-            public void requested(String operation, long rowCount, long nanos) {
-                CountingListener.this.requested(operation, rowCount, nanos);
-                other.requested(operation, rowCount, nanos);
-            }
-
-            @Override
-            public void retried(String operation, String reason) {
-                CountingListener.this.retried(operation, reason);
-                other.retried(operation, reason);
-            }
-        };
+    /** Forwards every event to another listener from now on. */
+    public StoreListener alsoTo(StoreListener other) {
+        next = other;
+        return this;
     }
 
-    /** Calls that may throw. */
-    public interface Calls {
-        void run() throws Exception;
-    }
-
-    public Cost costOf(Calls calls) {
+    public Cost costOf(Executable calls) {
         long requestsBefore = requests.get();
         long rowsBefore = rows.get();
-        try {
-            calls.run();
-        } catch (RuntimeException e) {
-            throw e;
-        } catch (Exception e) {
-            throw new AssertionError("a call failed while its cost was counted", e);
-        }
+        assertDoesNotThrow(calls);
         return new Cost(requests.get() - requestsBefore, rows.get() - rowsBefore);
     }
 

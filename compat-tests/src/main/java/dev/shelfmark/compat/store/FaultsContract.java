@@ -33,34 +33,29 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** What a store says while its server, or the way to it, is in trouble. */
-@DisplayName("Faults: a failure is never an empty answer, and an unknown outcome is never called a known one")
+/** A store's behaviour when its server or the network fails. */
+@DisplayName("Faults: a failure is never an empty answer, and an unknown outcome is reported as unknown")
 public abstract class FaultsContract extends StoreContract {
 
     private static final Duration RECOVERY = Duration.ofSeconds(20);
-    /** For a machine that is busy with other things. */
-    private static final Duration SLACK = Duration.ofSeconds(30);
-    /** More requests than any call needs: a sweep ends when its fault does not happen any more. */
+    /** More requests than any call needs. A sweep ends as soon as its fault is not reached. */
     private static final int SWEEP = 25;
 
     private static Map<String, Consumer<Faults>> everyFault() {
         Map<String, Consumer<Faults>> faults = new LinkedHashMap<>();
         faults.put("refused", Faults::refuse);
         faults.put("cut while idle", Faults::cut);
-        faults.put("cut before the request", faultsOf -> faultsOf.cutBeforeRequest(1));
-        faults.put("answer swallowed", faultsOf -> faultsOf.swallowAnswer(1));
+        faults.put("cut before the request", injector -> injector.cutBeforeRequest(1));
+        faults.put("answer swallowed", injector -> injector.swallowAnswer(1));
         faults.put("no answer", Faults::blackHole);
-        faults.put("slow", faultsOf -> faultsOf.delay(Duration.ofMillis(20)));
+        faults.put("slow", injector -> injector.delay(Duration.ofMillis(20)));
         return faults;
     }
 
-    /** The answers of a store, by the name of the call. */
+    /** Every kind of read, by name. */
     private static Map<String, Callable<Object>> everyRead(TestPartition partition) {
         CatalogueStore store = partition.store();
-        Set<UUID> ids = Set.of(Snapshot.read(partition.store(), partition.key(), new Selection.All())
-                .segments()
-                .get(0)
-                .segmentId());
+        Set<UUID> ids = Set.of(partition.all().get(0).segmentId());
         Map<String, Callable<Object>> reads = new LinkedHashMap<>();
         reads.put("cluster", () -> store.cluster(partition.key().clusterId()));
         for (Selection selection : List.of(
@@ -83,7 +78,7 @@ public abstract class FaultsContract extends StoreContract {
     }
 
     private static void recovers(CatalogueStore store, TestPartition partition) {
-        Awaitility.await("the store works again without being opened again")
+        Awaitility.await("the store recovers without being reopened")
                 .atMost(RECOVERY)
                 .pollInterval(Duration.ofMillis(20))
                 .ignoreExceptionsMatching(StoreException.Unavailable.class::isInstance)
@@ -99,17 +94,12 @@ public abstract class FaultsContract extends StoreContract {
                     TestPartition partition = newPartition();
                     partition.put(Segments.finished(0, 9), Segments.started(10, 19), Segments.finished(20, 29));
                     Map<String, Callable<Object>> reads = everyRead(partition.through(faulty.store()));
-                    Map<String, Object> right = new LinkedHashMap<>();
-                    for (Map.Entry<String, Callable<Object>> read : reads.entrySet()) {
-                        right.put(read.getKey(), read.getValue().call());
-                    }
+                    Map<String, Object> right = answers(reads);
                     for (Map.Entry<String, Callable<Object>> read : reads.entrySet()) {
                         fault.getValue().accept(faulty.faults());
                         long start = System.nanoTime();
                         assertRightOrUnavailable(read.getKey(), read.getValue(), right.get(read.getKey()));
-                        assertThat(Duration.ofNanos(System.nanoTime() - start))
-                                .as(read.getKey())
-                                .isLessThan(harness().callLimit().plus(SLACK));
+                        assertWithinCallLimit(start, 1, read.getKey());
                         faulty.faults().heal();
                         recovers(faulty.store(), partition);
                     }
@@ -128,7 +118,7 @@ public abstract class FaultsContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A read that is disturbed at any of its requests gives all of the right answer or Unavailable")
+    @DisplayName("A fault at any request of a read gives the complete answer or Unavailable")
     void readsSwept() throws Exception {
         FaultyStore faulty = openFaulty();
         TestPartition partition = newPartition();
@@ -151,15 +141,13 @@ public abstract class FaultsContract extends StoreContract {
                 disturbances++;
                 assertThat(request).as("the sweep ends").isLessThan(SWEEP);
             }
-            // Not failures: a store may send what was disturbed again and then answer right.
-            assertThat(disturbances)
-                    .as("disturbances, without which nothing was tested")
-                    .isPositive();
+            // Counts faults, not failures: a store may retry and then answer correctly.
+            assertThat(disturbances).as("faults injected").isPositive();
         }
     }
 
     @Test
-    @DisplayName("A read whose connection is cut while segments are handed over gives all of them or Unavailable")
+    @DisplayName("A read that loses its connection while streaming gives all segments or Unavailable")
     void cutInTheMiddle() {
         FaultyStore faulty = openFaulty();
         TestPartition partition = newPartition();
@@ -184,21 +172,17 @@ public abstract class FaultsContract extends StoreContract {
     }
 
     @Test
-    @DisplayName(
-            "A store that is down at the start: Unavailable, and at work as soon as it is up, without being opened again")
+    @DisplayName("If the server is down at the start, calls throw Unavailable until it is up")
     void downAtStart() {
-        TestPartition partition = newPartition();
-        partition.put(Segments.finished(0, 9));
+        TestPartition partition = partitionWithSegment();
         FaultyStore faulty = openFaulty();
         faulty.faults().refuse();
         TestPartition disturbed = partition.through(faulty.store());
-        assertThatThrownBy(() -> faulty.store().verify()).isInstanceOf(StoreException.Unavailable.class);
-        assertThatThrownBy(disturbed::all).isInstanceOf(StoreException.Unavailable.class);
-        assertThatThrownBy(() -> faulty.store().cluster(partition.key().clusterId()))
-                .isInstanceOf(StoreException.Unavailable.class);
+        assertUnavailable(() -> faulty.store().verify());
+        assertUnavailable(disturbed::all);
+        assertUnavailable(() -> faulty.store().cluster(partition.key().clusterId()));
         if (!harness().recordsExpireByThemselves()) {
-            assertThatThrownBy(() -> faulty.store().purgeDeleted(partition.key().clusterId(), 1))
-                    .isInstanceOf(StoreException.Unavailable.class);
+            assertUnavailable(() -> faulty.store().purgeDeleted(partition.key().clusterId(), 1));
         }
         CommitAttempt commit = CommitAttempt.of(disturbed, partition.next(Segments.finished(10, 19)));
         assertThat(commit.outcome()).isEqualTo(Outcome.UNAVAILABLE);
@@ -210,8 +194,7 @@ public abstract class FaultsContract extends StoreContract {
     }
 
     @Test
-    @DisplayName(
-            "A message names the partition or cluster that was asked for, or the server that cannot be connected to")
+    @DisplayName("An error names the partition, the cluster or the unreachable server")
     void messages() {
         TestPartition partition = newPartition();
         FaultyStore faulty = openFaulty();
@@ -229,33 +212,34 @@ public abstract class FaultsContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A connection lost before the commit: nothing is there when it says Unavailable, never a part of it")
+    @DisplayName("A connection lost before a commit never applies part of it, and nothing after Unavailable")
     void cutBeforeCommit() {
         Set<Outcome> outcomes = sweepCommits(Faults::cutBeforeRequest, new CountingListener());
         assertThat(outcomes).containsAnyOf(Outcome.UNAVAILABLE, Outcome.UNKNOWN, Outcome.COMMITTED);
     }
 
     @Test
-    @DisplayName(
-            "An answer lost after the commit: OutcomeUnknown and the commit is there, or it was found out and confirmed")
+    @DisplayName("A lost response to a commit gives OutcomeUnknown, unless the store retries and confirms it")
     void answerSwallowed() {
         CountingListener listener = new CountingListener();
         Set<Outcome> outcomes = sweepCommits(Faults::swallowAnswer, listener);
         assertThat(outcomes.contains(Outcome.UNKNOWN) || listener.retries() > 0)
-                .as("the answer to the commit itself was lost: told %s, %s retries", outcomes, listener.retries())
+                .as("after a lost response: outcomes %s, %s retries", outcomes, listener.retries())
                 .isTrue();
     }
 
-    /** Disturbs a commit at each of its requests in turn; what the caller is told in the cases in which the fault happened. */
+    /** Injects a fault at each request of a commit in turn, and returns the reported outcomes. */
     private Set<Outcome> sweepCommits(ObjIntConsumer<Faults> fault, CountingListener listener) {
         FaultyStore faulty = openFaulty(listener);
-        TestPartition partition = newPartition();
-        partition.put(Segments.finished(0, 9));
+        TestPartition partition = partitionWithSegment();
         Set<Outcome> outcomes = EnumSet.noneOf(Outcome.class);
         int applied = 0;
         for (int request = 1; request <= SWEEP; request++) {
             recovers(faulty.store(), partition);
-            CommitAttempt attempt = disturbed(faulty, partition, fault, request);
+            var commit = partition.next(
+                    Map.of(1, (long) request), Segments.finished(request, request), Segments.started(0, 1));
+            fault.accept(faulty.faults(), request);
+            CommitAttempt attempt = CommitAttempt.of(partition.through(faulty.store()), commit);
             boolean happened = faulty.faults().happened();
             faulty.faults().heal();
             applied += attempt.applied(partition) ? 1 : 0;
@@ -266,52 +250,37 @@ public abstract class FaultsContract extends StoreContract {
             assertThat(request).as("the sweep ends").isLessThan(SWEEP);
             outcomes.add(attempt.outcome());
         }
-        assertThat(outcomes).as("outcomes, without which nothing was tested").isNotEmpty();
-        assertThat(applied).as("commits that are there").isPositive();
-        assertThat(outcomes).as("a conflict that isn't one").doesNotContain(Outcome.CONFLICT);
+        assertThat(outcomes).as("outcomes under faults").isNotEmpty().doesNotContain(Outcome.CONFLICT);
+        assertThat(applied).as("applied commits").isPositive();
         return outcomes;
     }
 
-    private static CommitAttempt disturbed(
-            FaultyStore faulty, TestPartition partition, ObjIntConsumer<Faults> fault, int request) {
-        var commit =
-                partition.next(Map.of(1, (long) request), Segments.finished(request, request), Segments.started(0, 1));
-        fault.accept(faulty.faults(), request);
-        return CommitAttempt.of(partition.through(faulty.store()), commit);
-    }
-
     @Test
-    @DisplayName("No answer at all: a commit ends in bounded time; what it says holds even when it is delivered late")
+    @DisplayName("A commit without a response fails in bounded time, and its outcome holds if it arrives late")
     void blackHole() {
         FaultyStore faulty = openFaulty();
-        TestPartition partition = newPartition();
-        partition.put(Segments.finished(0, 9));
+        TestPartition partition = partitionWithSegment();
         recovers(faulty.store(), partition);
         faulty.faults().blackHole();
         long start = System.nanoTime();
         CommitAttempt attempt = CommitAttempt.of(
                 partition.through(faulty.store()),
                 partition.next(Segments.finished(10, 19), Segments.finished(20, 29)));
-        assertThat(Duration.ofNanos(System.nanoTime() - start))
-                .isLessThan(harness().callLimit().plus(SLACK));
+        assertWithinCallLimit(start, 1, "commit");
         assertThat(attempt.outcome()).isIn(Outcome.UNAVAILABLE, Outcome.UNKNOWN);
         attempt.applied(partition);
         faulty.faults().heal();
-        Awaitility.await()
-                .during(Duration.ofMillis(300))
-                .atMost(Duration.ofSeconds(5))
-                .untilAsserted(() -> attempt.applied(partition));
+        assertStaysTrue(() -> attempt.applied(partition));
         recovers(faulty.store(), partition);
         TestPartition healed = partition.through(faulty.store());
         healed.put(Segments.finished(30, 39));
     }
 
     @Test
-    @DisplayName("A commit that may be applied a little later is fenced by the version: another one decides")
+    @DisplayName("A delayed commit is fenced by the version of a later one")
     void lateCommitIsFenced() {
         FaultyStore faulty = openFaulty();
-        TestPartition partition = newPartition();
-        partition.put(Segments.finished(0, 9));
+        TestPartition partition = partitionWithSegment();
         recovers(faulty.store(), partition);
         faulty.faults().blackHole();
         var late = partition.next(Segments.finished(10, 19));
@@ -320,31 +289,24 @@ public abstract class FaultsContract extends StoreContract {
         SegmentRecord decided = partition.putOne(Segments.finished(10, 25));
         Snapshot after = partition.read(new Selection.All());
         faulty.faults().heal();
-        Awaitility.await()
-                .during(Duration.ofMillis(300))
-                .atMost(Duration.ofSeconds(5))
-                .untilAsserted(
-                        () -> assertThat(partition.read(new Selection.All())).isEqualTo(after));
+        assertStaysTrue(() -> assertThat(partition.read(new Selection.All())).isEqualTo(after));
         assertThat(after.segments()).contains(decided).doesNotContainAnyElementsOf(late.segments());
     }
 
     @Test
-    @DisplayName("Every call ends within the limits, however many wait at once")
+    @DisplayName("Every call ends in bounded time, even if many wait at once")
     void manyCallsInAnOutage() throws Exception {
         FaultyStore faulty = openFaulty();
-        TestPartition partition = newPartition();
-        partition.put(Segments.finished(0, 9));
+        TestPartition partition = partitionWithSegment();
         TestPartition disturbed = partition.through(faulty.store());
         recovers(faulty.store(), partition);
         faulty.faults().blackHole();
-        List<Duration> took = Concurrently.run(24, () -> {
+        Concurrently.run(24, () -> {
             long start = System.nanoTime();
-            assertThatThrownBy(disturbed::all).isInstanceOf(StoreException.Unavailable.class);
-            return Duration.ofNanos(System.nanoTime() - start);
+            assertUnavailable(disturbed::all);
+            assertWithinCallLimit(start, 1, "read");
+            return 0;
         });
-        assertThat(took)
-                .allSatisfy(each ->
-                        assertThat(each).isLessThan(harness().callLimit().plus(SLACK)));
         faulty.faults().heal();
         recovers(faulty.store(), partition);
     }

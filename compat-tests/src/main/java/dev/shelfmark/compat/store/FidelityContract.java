@@ -2,7 +2,6 @@ package dev.shelfmark.compat.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionCommit;
@@ -22,21 +21,20 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** What is written comes back as it was, every field of it. */
-@DisplayName("Fidelity: a store keeps records, it does not judge them")
+/** Every field is read back exactly as it was written. */
+@DisplayName("Fidelity: a store keeps records unchanged and does not interpret them")
 public abstract class FidelityContract extends StoreContract {
 
     private static final long FAR = Long.MAX_VALUE - 1;
     private static final UUID HIGH_BITS = new UUID(0x8000_0000_0000_0001L, 0xFFFF_FFFF_FFFF_FFFFL);
 
     @TestFactory
-    @DisplayName("Every field of a segment comes back as it was written, through every selection")
+    @DisplayName("Every field of a segment round-trips through every selection")
     Stream<DynamicTest> segmentFields() {
         Map<String, SegmentRecord> odd = new LinkedHashMap<>();
         for (SegmentState state : SegmentState.values()) {
@@ -60,30 +58,25 @@ public abstract class FidelityContract extends StoreContract {
         odd.put("the highest numbers", numbers(FAR, Integer.MAX_VALUE, Integer.MAX_VALUE, FAR, false));
         odd.put("the lowest numbers", numbers(Long.MIN_VALUE + 1, 0, -1, Long.MIN_VALUE + 1, true));
         return odd.entrySet().stream()
-                .map(entry -> DynamicTest.dynamicTest(entry.getKey(), () -> comesBack(entry.getValue())));
+                .map(entry -> DynamicTest.dynamicTest(entry.getKey(), () -> assertRoundTrip(entry.getValue())));
     }
 
-    private void comesBack(SegmentRecord segment) {
+    private void assertRoundTrip(SegmentRecord segment) {
         TestPartition partition = newPartition();
         SegmentRecord written = partition.putOne(segment);
         TestPartition elsewhere = partition.through(open());
         List<SegmentRecord> ifLive = segment.state().live() ? List.of(written) : List.of();
-        assertThat(elsewhere
-                        .read(new Selection.ById(Set.of(segment.segmentId())))
-                        .segments())
+        assertThat(elsewhere.select(new Selection.ById(Set.of(segment.segmentId()))))
                 .containsExactly(written);
-        assertThat(elsewhere.read(new Selection.ChangedSince(0)).segments()).containsExactly(written);
+        assertThat(elsewhere.select(new Selection.ChangedSince(0))).containsExactly(written);
         assertThat(elsewhere.all()).isEqualTo(ifLive);
-        assertThat(elsewhere.read(new Selection.Holding(segment.endOffset())).segments())
-                .isEqualTo(ifLive);
-        assertThat(elsewhere
-                        .read(new Selection.WithTxnIndex(segment.endOffset(), 5, null))
-                        .segments())
+        assertThat(elsewhere.select(new Selection.Holding(segment.endOffset()))).isEqualTo(ifLive);
+        assertThat(elsewhere.select(new Selection.WithTxnIndex(segment.endOffset(), 5, null)))
                 .isEqualTo(segment.txnIndexEmpty() || !segment.finished() ? List.of() : ifLive);
     }
 
     @TestFactory
-    @DisplayName("Every field of a head comes back as it was written")
+    @DisplayName("Every field of a head round-trips")
     Stream<DynamicTest> headFields() {
         NavigableMap<Integer, Long> many = new TreeMap<>();
         IntStream.range(0, 500).forEach(epoch -> many.put(epoch, epoch * 1_000L - 1));
@@ -91,7 +84,7 @@ public abstract class FidelityContract extends StoreContract {
         for (PartitionDeletion deletion : PartitionDeletion.values()) {
             odd.put("deletion " + deletion, head(1, "t", 0, 0, deletion, Map.of()));
         }
-        odd.put("a version far on", head(FAR, "t", 0, 0, PartitionDeletion.NONE, Map.of()));
+        odd.put("a very high version", head(FAR, "t", 0, 0, PartitionDeletion.NONE, Map.of()));
         odd.put("many live segments", head(1, "t", FAR, 0, PartitionDeletion.NONE, Map.of()));
         odd.put("the longest span", head(1, "t", 1, FAR, PartitionDeletion.NONE, Map.of(0, FAR)));
         odd.put("nothing before the first epoch's end", head(1, "t", 1, 0, PartitionDeletion.NONE, Map.of(0, -1L)));
@@ -104,14 +97,13 @@ public abstract class FidelityContract extends StoreContract {
         return odd.entrySet().stream()
                 .map(entry -> DynamicTest.dynamicTest(entry.getKey(), () -> {
                     TestPartition partition = newPartition();
-                    assertThat(partition.commit(new PartitionCommit(0, entry.getValue(), List.of(), List.of())))
-                            .isEqualTo(new CommitResult.Committed());
+                    partition.apply(new PartitionCommit(0, entry.getValue(), List.of(), List.of()));
                     assertThat(partition.through(open()).head()).isEqualTo(entry.getValue());
                 }));
     }
 
     @Test
-    @DisplayName("A record replaces the one of its id whole: nothing of the old one shines through")
+    @DisplayName("A record completely replaces the one with the same id")
     void replaces() {
         TestPartition partition = newPartition();
         SegmentRecord first = partition.putOne(Segments.with(custom(10), epochs(0, 99, thousandEpochs())));
@@ -119,8 +111,8 @@ public abstract class FidelityContract extends StoreContract {
         SegmentRecord second = partition.putOne(Segments.in(
                 SegmentState.COPY_SEGMENT_FINISHED, Segments.started(id, 50, 60, LeaderEpochs.of(2_000, 50))));
         assertThat(partition.all()).containsExactly(second);
-        assertThat(partition.read(new Selection.Holding(10)).segments()).isEmpty();
-        assertThat(partition.read(new Selection.Holding(55)).segments()).containsExactly(second);
+        assertThat(partition.select(new Selection.Holding(10))).isEmpty();
+        assertThat(partition.select(new Selection.Holding(55))).containsExactly(second);
         SegmentRecord third = partition.putOne(Segments.with(custom(0), second));
         assertThat(partition.all()).containsExactly(third);
         SegmentRecord fourth = partition.putOne(Segments.with(null, third));
@@ -128,8 +120,8 @@ public abstract class FidelityContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Many that go on at once: what may change is changed in each, and all else is as it was")
-    void manyGoOn() {
+    @DisplayName("Updating several segments at once changes their mutable fields and keeps the rest")
+    void batchUpdate() {
         TestPartition partition = newPartition();
         SegmentRecord bare = Segments.with(null, Segments.started(0, 9));
         SegmentRecord full = Segments.with(custom(300), epochs(0, 5_000, thousandEpochs()));
@@ -147,22 +139,20 @@ public abstract class FidelityContract extends StoreContract {
                 next.add(Segments.in(state, Segments.with(metadata, reported)));
             }
             PartitionCommit commit = partition.next(next.toArray(SegmentRecord[]::new));
-            assertThat(partition.commit(commit)).isEqualTo(new CommitResult.Committed());
+            partition.apply(commit);
             now = commit.segments();
             TestPartition elsewhere = partition.through(open());
-            assertThat(elsewhere
-                            .read(new Selection.ChangedSince(commit.expectedVersion()))
-                            .segments())
+            assertThat(elsewhere.select(new Selection.ChangedSince(commit.expectedVersion())))
                     .containsExactlyInAnyOrderElementsOf(now);
             assertThat(elsewhere.all()).hasSize(state.live() ? 3 : 0);
             assertThat(elsewhere.head()).isEqualTo(commit.head());
-            assertThat(partition.commit(commit)).as("again").isEqualTo(new CommitResult.VersionConflict());
+            assertThat(partition.commit(commit)).as("again").isEqualTo(CONFLICT);
         }
     }
 
     @Test
-    @DisplayName("Among many, a copy that begins anew replaces the record whole")
-    void manyBeginAnew() {
+    @DisplayName("In a batch, a restarted copy completely replaces its record")
+    void batchReplace() {
         TestPartition partition = newPartition();
         List<SegmentRecord> first = partition.put(
                 Segments.with(custom(10), epochs(0, 99, thousandEpochs())),
@@ -172,15 +162,15 @@ public abstract class FidelityContract extends StoreContract {
         PartitionCommit anew = partition.next(
                 Segments.started(id, 50, 60, LeaderEpochs.of(2_000, 50)),
                 Segments.in(SegmentState.COPY_SEGMENT_FINISHED, first.get(1)));
-        assertThat(partition.commit(anew)).isEqualTo(new CommitResult.Committed());
+        partition.apply(anew);
         assertThat(partition.all())
                 .containsExactlyInAnyOrder(
                         anew.segments().get(0), anew.segments().get(1), first.get(2));
-        assertThat(partition.read(new Selection.Holding(10)).segments()).isEmpty();
+        assertThat(partition.select(new Selection.Holding(10))).isEmpty();
     }
 
     @Test
-    @DisplayName("The topic's name is the one of the last change")
+    @DisplayName("The last commit sets the topic's name")
     void topicRenamed() {
         TestPartition partition = newPartition();
         partition.commit(new PartitionCommit(
@@ -191,14 +181,13 @@ public abstract class FidelityContract extends StoreContract {
     }
 
     @Test
-    @DisplayName(
-            "A record beyond the store's limits is refused as Unsupported and nothing is applied, or it is kept whole")
+    @DisplayName("A huge record is either stored completely, or refused as Unsupported with nothing applied")
     void hugeRecord() {
         TestPartition partition = newPartition();
         SegmentRecord huge = Segments.with(custom(1_000_000), Segments.finished(0, 9));
         PartitionCommit commit = partition.next(huge, Segments.finished(10, 19));
         try {
-            assertThat(partition.commit(commit)).isEqualTo(new CommitResult.Committed());
+            partition.apply(commit);
         } catch (StoreException.Unsupported refused) {
             assertThat(partition.head()).isEqualTo(PartitionHead.NEW);
             assertThat(partition.all()).isEmpty();
@@ -227,13 +216,11 @@ public abstract class FidelityContract extends StoreContract {
 
     private static SegmentRecord numbers(
             long maxTimestampMs, int size, int brokerId, long eventTimestampMs, boolean txnIndexEmpty) {
-        @Nullable CustomMetadata none = null;
         return SegmentRecord.builder(UUID.randomUUID(), 5, 9, LeaderEpochs.of(0, 5))
                 .state(SegmentState.COPY_SEGMENT_FINISHED)
                 .maxTimestampMs(maxTimestampMs)
                 .sizeInBytes(size)
                 .txnIndexEmpty(txnIndexEmpty)
-                .customMetadata(none)
                 .brokerId(brokerId)
                 .eventTimestampMs(eventTimestampMs)
                 .build();

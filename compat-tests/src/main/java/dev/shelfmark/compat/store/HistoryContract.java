@@ -22,7 +22,6 @@ import dev.shelfmark.compat.harness.Faults;
 import dev.shelfmark.compat.harness.FaultyStore;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.DeletionReason;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionHead;
@@ -52,17 +51,11 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** What {@link CatalogueStore#commit} leaves for {@link CatalogueListing#history}. */
-@DisplayName("History: the changes that led here, in order, with who and when, for as long as they are kept")
+/** The changes that {@link CatalogueStore#commit} records for {@link CatalogueListing#history}. */
+@DisplayName("History: every change is recorded in order, with its broker and time, until it expires")
 public abstract class HistoryContract extends StoreContract {
 
-    private static final CommitResult COMMITTED = new CommitResult.Committed();
-    private static final CommitResult CONFLICT = new CommitResult.VersionConflict();
-    private static final Duration CLOCKS_APART = Duration.ofSeconds(5);
-
-    private CatalogueListing listing() {
-        return closeLater(harness().listing(StoreListener.NONE));
-    }
+    private static final Duration CLOCK_SKEW = Duration.ofSeconds(5);
 
     private static List<RecordedChange> recorded(CatalogueListing listing, PartitionKey key, int limit) {
         return drain(limit, after -> listing.history(key, after, limit));
@@ -92,15 +85,15 @@ public abstract class HistoryContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A segment's life, change by change, and when each was committed")
-    void life() {
+    @DisplayName("Each state change of a segment is recorded with its commit time")
+    void lifecycle() {
         TestPartition partition = newPartition();
         Instant began = Instant.now();
         List<StateChange> expected = new ArrayList<>();
         SegmentRecord segment = Segments.started(0, 9);
         for (SegmentState state : SegmentState.values()) {
             PartitionCommit commit = partition.next(Segments.in(state, segment));
-            assertThat(partition.commit(commit)).isEqualTo(COMMITTED);
+            partition.apply(commit);
             expected.addAll(commit.changes());
         }
         assertThat(expected)
@@ -110,11 +103,11 @@ public abstract class HistoryContract extends StoreContract {
         assertThat(history(partition)).hasSize(4).isEqualTo(expected);
         assertThat(recorded(listing(), partition.key(), 10))
                 .allSatisfy(change -> assertThat(change.recordedAt())
-                        .isBetween(began.minus(CLOCKS_APART), Instant.now().plus(CLOCKS_APART)));
+                        .isBetween(began.minus(CLOCK_SKEW), Instant.now().plus(CLOCK_SKEW)));
     }
 
     @Test
-    @DisplayName("Every change of a commit, two of one segment among them, and none that it does not name")
+    @DisplayName("Exactly the changes that a commit names are recorded, even two of one segment")
     void batch() {
         TestPartition partition = newPartition();
         PartitionCommit next = partition.next(Map.of(3, 9L), Segments.finished(0, 9), Segments.finished(10, 19));
@@ -124,22 +117,20 @@ public abstract class HistoryContract extends StoreContract {
                 new StateChange.OfSegment(4, UUID.randomUUID(), null, COPY_SEGMENT_FINISHED, 6, 60),
                 new StateChange.OfSegment(7, twice.segmentId(), COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED, 7, 70));
         PartitionHead head = next.head();
-        assertThat(partition.commit(new PartitionCommit(
-                        0,
-                        new PartitionHead(
-                                9, "t", head.liveSegments(), head.maxOffsetSpan(), NONE, head.highestOffsets()),
-                        next.segments(),
-                        changes)))
-                .isEqualTo(COMMITTED);
+        partition.apply(new PartitionCommit(
+                0,
+                new PartitionHead(9, "t", head.liveSegments(), head.maxOffsetSpan(), NONE, head.highestOffsets()),
+                next.segments(),
+                changes));
         assertThat(history(partition)).isEqualTo(changes);
     }
 
     @Test
-    @DisplayName("As many changes as a commit can have, and whatever values they have")
+    @DisplayName("The largest commit and extreme values are recorded")
     void extremes() {
         TestPartition partition = newPartition();
         PartitionCommit most = partition.next(Segments.finished(store().maxSegmentsPerCommit()));
-        assertThat(partition.commit(most)).isEqualTo(COMMITTED);
+        partition.apply(most);
         assertThat(history(partition)).isEqualTo(most.changes());
 
         TestPartition far = newPartition();
@@ -156,14 +147,13 @@ public abstract class HistoryContract extends StoreContract {
                 new StateChange.OfSegment(
                         version - 1, new UUID(0, 0), COPY_SEGMENT_FINISHED, COPY_SEGMENT_FINISHED, 0, Long.MAX_VALUE),
                 new StateChange.OfPartition(version, NONE, DELETE_PARTITION_MARKED, Integer.MIN_VALUE, -1));
-        assertThat(far.commit(new PartitionCommit(
-                        0, new PartitionHead(version, "t", 0, 0, NONE, new TreeMap<>()), List.of(), changes)))
-                .isEqualTo(COMMITTED);
+        far.apply(new PartitionCommit(
+                0, new PartitionHead(version, "t", 0, 0, NONE, new TreeMap<>()), List.of(), changes));
         assertThat(history(far)).isEqualTo(changes);
     }
 
     @Test
-    @DisplayName("The deletion of a partition is part of it")
+    @DisplayName("The deletion of a partition is recorded")
     void partitionDeletion() {
         TestPartition partition = newPartition();
         List<StateChange> expected = List.of(
@@ -171,23 +161,23 @@ public abstract class HistoryContract extends StoreContract {
                 new StateChange.OfPartition(2, DELETE_PARTITION_MARKED, DELETE_PARTITION_STARTED, 4, 40),
                 new StateChange.OfPartition(3, DELETE_PARTITION_STARTED, DELETE_PARTITION_FINISHED, 5, 50));
         for (StateChange change : expected) {
-            assertThat(partition.commit(headAlone(partition.head(), change))).isEqualTo(COMMITTED);
+            partition.apply(headAlone(partition.head(), change));
         }
         assertThat(history(partition)).isEqualTo(expected);
     }
 
     @Test
-    @DisplayName("A commit that conflicts, or is repeated, leaves nothing")
+    @DisplayName("A conflicting or repeated commit records nothing")
     void conflict() {
         TestPartition partition = newPartition();
         PartitionCommit first = partition.next(Segments.started(0, 9));
         PartitionCommit rival = partition.next(Segments.started(0, 9));
-        assertThat(partition.commit(first)).isEqualTo(COMMITTED);
+        partition.apply(first);
         assertThat(partition.commit(rival)).isEqualTo(CONFLICT);
         assertThat(partition.commit(first)).isEqualTo(CONFLICT);
         PartitionCommit second = partition.next(Segments.started(10, 19));
         PartitionCommit late = partition.next(Segments.started(10, 19));
-        assertThat(partition.commit(second)).isEqualTo(COMMITTED);
+        partition.apply(second);
         assertThat(partition.commit(late)).isEqualTo(CONFLICT);
         StateChange early = new StateChange.OfSegment(8, UUID.randomUUID(), null, COPY_SEGMENT_STARTED, 1, 1);
         assertThat(partition.commit(new PartitionCommit(
@@ -198,11 +188,11 @@ public abstract class HistoryContract extends StoreContract {
     }
 
     @TestFactory
-    @DisplayName("With a lost answer: all of it is there when the commit is, and nothing when it is not")
+    @DisplayName("After a lost response, the history is recorded if and only if the commit was applied")
     Stream<DynamicTest> lostAnswers() {
         Map<String, Consumer<Faults>> faults = new TreeMap<>(Map.of(
-                "cut before the request", faultsOf -> faultsOf.cutBeforeRequest(1),
-                "answer swallowed", faultsOf -> faultsOf.swallowAnswer(1)));
+                "cut before the request", injector -> injector.cutBeforeRequest(1),
+                "answer swallowed", injector -> injector.swallowAnswer(1)));
         return faults.entrySet().stream()
                 .map(fault -> DynamicTest.dynamicTest(fault.getKey(), () -> {
                     FaultyStore faulty = openFaulty();
@@ -217,7 +207,7 @@ public abstract class HistoryContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("What the catalogue refuses, ignores or finds done leaves nothing; what it does leaves each step")
+    @DisplayName("The catalogue records applied events, but not refused, ignored or duplicate ones")
     void throughTheCatalogue() {
         PartitionKey key = newPartition().key();
         SegmentCatalogue catalogue =
@@ -253,7 +243,7 @@ public abstract class HistoryContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Writers that race leave each version once, in order, as the winner made it")
+    @DisplayName("With racing writers, each version is recorded once, by the winner")
     void races() throws Exception {
         TestPartition partition = newPartition();
         List<CatalogueStore> processes = List.of(open(), open());
@@ -280,7 +270,7 @@ public abstract class HistoryContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("It costs a row for each change, and no request")
+    @DisplayName("The history costs one row per change and no extra request")
     void cost() {
         CountingListener with = new CountingListener();
         CountingListener without = new CountingListener();
@@ -305,7 +295,7 @@ public abstract class HistoryContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Another cluster's partition of the same topic id and number has its own")
+    @DisplayName("Each cluster has its own history")
     void otherClusters() {
         TestPartition ours = newPartition();
         TestPartition theirs = new TestPartition(
@@ -319,7 +309,7 @@ public abstract class HistoryContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A retention of nothing keeps nothing, and the history goes on where it is kept again")
+    @DisplayName("A retention of zero records nothing")
     void off() {
         TestPartition partition = newPartition();
         partition.put(Segments.started(0, 9));
@@ -329,7 +319,7 @@ public abstract class HistoryContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Whatever the pages' size, each change once and in order, also of commits with many")
+    @DisplayName("Each change is listed once and in order at any page size, even if a page splits a commit")
     void pages() {
         TestPartition partition = newPartition();
         List<StateChange> expected = new ArrayList<>();
@@ -359,7 +349,7 @@ public abstract class HistoryContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("More than a page can hold")
+    @DisplayName("A history larger than the maximum page is listed completely")
     void manyPages() {
         TestPartition partition = newPartition();
         partition.put(Segments.finished(CatalogueListing.MAX_PAGE + 200));
@@ -371,14 +361,13 @@ public abstract class HistoryContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("What was never written has none")
+    @DisplayName("A new partition has no history")
     void empty() {
         assertThat(history(newPartition())).isEmpty();
     }
 
     @Test
-    @DisplayName(
-            "What is over is shown no more, and a purge removes it and nothing else, no more than its limit at once")
+    @DisplayName("Expired changes are hidden, and a purge removes only those, up to its limit")
     void purge() {
         TestPartition partition = newPartition();
         TestPartition shortly = partition.through(keeping(Duration.ofSeconds(2)));
@@ -403,8 +392,8 @@ public abstract class HistoryContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("How long a change is kept was settled when it was committed, not by who looks or purges")
-    void settledWhenCommitted() {
+    @DisplayName("The writer's retention sets a change's expiry, not the reader's or the purger's")
+    void expiryFixedAtCommit() {
         TestPartition partition = newPartition();
         partition.through(keeping(Duration.ofDays(365_000_000))).put(Segments.started(0, 9));
         keeping(Duration.ofMillis(1)).purgeHistory(1000);

@@ -1,7 +1,6 @@
 package dev.shelfmark.compat.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.store.CustomMetadata;
@@ -10,14 +9,13 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
-import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -33,19 +31,11 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** {@link CatalogueListing}, with an auditor's rights. */
-@DisplayName("Listing: everything that is kept, page by page, with an auditor's rights")
+@DisplayName("Listing: everything in the store, page by page, with an auditor's rights")
 public abstract class ListingContract extends StoreContract {
 
     private static final Comparator<SegmentRecord> BY_POSITION =
             Comparator.comparing(segment -> new Selection.Position(segment.startOffset(), segment.segmentId()));
-
-    private CatalogueListing listing() {
-        return listing(StoreListener.NONE);
-    }
-
-    private CatalogueListing listing(StoreListener listener) {
-        return closeLater(harness().listing(listener));
-    }
 
     private static List<SegmentRecord> segments(CatalogueListing listing, PartitionKey key, Kept kept, int limit) {
         return drain(limit, after -> listing.segments(key, kept, after, limit));
@@ -56,7 +46,7 @@ public abstract class ListingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("verify needs no right to write, and clusters are as the administration has them")
+    @DisplayName("verify needs no write access, and clusters lists the records in order")
     void clusters() {
         String clusterId = newCluster();
         CatalogueListing listing = listing();
@@ -68,7 +58,7 @@ public abstract class ListingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("What was never written has no partitions and no segments")
+    @DisplayName("A new cluster has no partitions and no segments")
     void empty() {
         CatalogueListing listing = listing();
         TestPartition partition = newPartition();
@@ -79,11 +69,11 @@ public abstract class ListingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Each partition once, in an order that never changes, whatever the pages' size")
+    @DisplayName("Each partition is listed once, in a stable order, at any page size")
     void partitionsInPages() {
         CatalogueListing listing = listing();
         String clusterId = newCluster();
-        Map<PartitionKey, PartitionSummary> written = new java.util.HashMap<>();
+        Map<PartitionKey, PartitionSummary> written = new HashMap<>();
         for (UUID topic : List.of(new UUID(-1, 5), new UUID(0, 1), UUID.randomUUID())) {
             for (int number : new int[] {0, 2, 10}) {
                 TestPartition partition = new TestPartition(store(), new PartitionKey(clusterId, topic, number));
@@ -104,7 +94,7 @@ public abstract class ListingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Live segments by start offset and id, deleted ones apart, whatever the pages' size")
+    @DisplayName("Live segments are ordered by start offset and id, and deleted ones are listed separately")
     void segmentsInPages() {
         CatalogueListing listing = listing();
         TestPartition partition = newPartition();
@@ -136,7 +126,7 @@ public abstract class ListingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Every field of a segment comes back")
+    @DisplayName("Every field of a segment round-trips")
     void fields() {
         TestPartition partition = newPartition();
         byte[] bytes = new byte[256];
@@ -149,8 +139,7 @@ public abstract class ListingContract extends StoreContract {
                             Segments.in(state, Segments.started(UUID.randomUUID(), 0, 9, epochs))),
                     Segments.withoutTxnIndex(Segments.in(state, Segments.started(10, 19))));
         }
-        List<SegmentRecord> written =
-                partition.read(new Selection.ChangedSince(0)).segments();
+        List<SegmentRecord> written = partition.select(new Selection.ChangedSince(0));
         List<SegmentRecord> listed = new ArrayList<>();
         for (Kept kept : Kept.values()) {
             listed.addAll(segments(listing(), partition.key(), kept, 3));
@@ -159,8 +148,8 @@ public abstract class ListingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Another cluster's partitions and segments are never seen, however alike the ids are")
-    void apart() {
+    @DisplayName("Clusters with similar ids do not see each other's partitions or segments")
+    void isolated() {
         CatalogueListing listing = listing();
         String clusterId = "Aa-" + newClusterId();
         UUID topic = UUID.randomUUID();
@@ -192,9 +181,8 @@ public abstract class ListingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName(
-            "While others write, what stays is handed over exactly once, and what is deleted is in one of both lists")
-    void writesMeanwhile() throws Exception {
+    @DisplayName("During writes, unchanged segments are listed once, and a deleted one is in at least one list")
+    void concurrentWrites() throws Exception {
         TestPartition partition = newPartition();
         List<SegmentRecord> stay = new ArrayList<>();
         List<SegmentRecord> go = new ArrayList<>();
@@ -239,11 +227,10 @@ public abstract class ListingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName(
-            "A page is a bounded number of requests, and looks at no more than it was asked for, however much there is")
+    @DisplayName("A page takes a bounded number of requests and rows, regardless of the catalogue's size")
     void boundedPages() {
         CountingListener counted = new CountingListener();
-        CatalogueListing listing = listing(counted);
+        CatalogueListing listing = closeLater(harness().listing(counted));
         TestPartition partition = newPartition();
         int many = CatalogueListing.MAX_PAGE + 100;
         partition.put(Segments.finished(many));
@@ -269,17 +256,15 @@ public abstract class ListingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("After close, which may be called twice, every call ends with Unavailable, never with an empty page")
+    @DisplayName("close may be called twice, and later calls throw Unavailable")
     void closed() {
         CatalogueListing closed = listing();
         TestPartition partition = newPartition();
         closed.close();
         closed.close();
-        assertThatThrownBy(closed::verify).isInstanceOf(StoreException.Unavailable.class);
-        assertThatThrownBy(closed::clusters).isInstanceOf(StoreException.Unavailable.class);
-        assertThatThrownBy(() -> closed.partitions(partition.key().clusterId(), null, 1))
-                .isInstanceOf(StoreException.Unavailable.class);
-        assertThatThrownBy(() -> closed.segments(partition.key(), Kept.LIVE, null, 1))
-                .isInstanceOf(StoreException.Unavailable.class);
+        assertUnavailable(closed::verify);
+        assertUnavailable(closed::clusters);
+        assertUnavailable(() -> closed.partitions(partition.key().clusterId(), null, 1));
+        assertUnavailable(() -> closed.segments(partition.key(), Kept.LIVE, null, 1));
     }
 }

@@ -11,11 +11,8 @@ import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.BulkLoader.Progress;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
-import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,25 +21,16 @@ import java.util.UUID;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** {@link BulkLoader}: how far an import has come, as the next run finds it. */
-@DisplayName("Loading: an import that was killed goes on where each partition was, and repeats nothing")
+/** The progress that a {@link BulkLoader} stores for the next run of an import. */
+@DisplayName("Loading: a killed import resumes each partition where it stopped")
 public abstract class LoadingContract extends StoreContract {
 
     private static final int SOURCE = 3;
 
     private BulkLoader claim(String clusterId) {
-        StoreAdministration administration = closeLater(harness().administration());
-        LoadClaim claim = administration.claimLoad(clusterId, "test", Duration.ofMinutes(5));
+        LoadClaim claim = administration().claimLoad(clusterId, "test", Duration.ofMinutes(5));
         assertThat(claim).isInstanceOf(LoadClaim.Granted.class);
         return closeLater(((LoadClaim.Granted) claim).loader());
-    }
-
-    private String importing() {
-        String clusterId = newClusterId();
-        assertThat(closeLater(harness().administration())
-                        .putCluster(new ClusterRecord(clusterId, ClusterState.IMPORTING, 1, Instant.EPOCH, "test", "")))
-                .isTrue();
-        return clusterId;
     }
 
     /** Loads a partition's next version, which brings it up to an offset of the source. */
@@ -66,9 +54,10 @@ public abstract class LoadingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A checkpoint forgets the progress that goes no further, and nothing else")
+    @DisplayName("A checkpoint removes only the progress records that it has reached")
     void checkpoints() {
-        String clusterId = importing();
+        String clusterId = newClusterId();
+        setState(harness(), clusterId, ClusterState.IMPORTING, 1);
         PartitionKey near = new PartitionKey(clusterId, UUID.randomUUID(), 0);
         PartitionKey far = new PartitionKey(clusterId, UUID.randomUUID(), 1);
         PartitionKey other = new PartitionKey(clusterId, UUID.randomUUID(), 2);

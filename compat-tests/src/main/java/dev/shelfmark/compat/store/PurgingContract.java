@@ -19,16 +19,13 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/**
- * {@link CatalogueStore#purgeDeleted}. Where records expire by themselves, the tests hold the store to returning 0 and to
- * everything that must stay.
- */
-@DisplayName("Purging: records of segments that have been DELETE_SEGMENT_FINISHED for longer than the retention")
+/** {@link CatalogueStore#purgeDeleted}. A store whose records expire by themselves must return 0. */
+@DisplayName("Purging: records of deleted segments are removed after the retention")
 public abstract class PurgingContract extends StoreContract {
 
     private static final SegmentState GONE = SegmentState.DELETE_SEGMENT_FINISHED;
 
-    /** What a purge of so many records that are due returns. */
+    /** The expected result of a purge when this many records are due. */
     private int purged(int due) {
         return harness().recordsExpireByThemselves() ? 0 : due;
     }
@@ -44,7 +41,7 @@ public abstract class PurgingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("What is due is removed and counted; versions, heads and live segments stay as they are")
+    @DisplayName("Expired records are removed and counted; versions, heads and live segments do not change")
     void removes() {
         TestPartition partition = newPartition();
         partition.put(deleted(3));
@@ -59,20 +56,20 @@ public abstract class PurgingContract extends StoreContract {
         assertThat(partition.read(new Selection.All()).head()).isEqualTo(before.head());
         assertThat(partition.all()).containsExactlyInAnyOrderElementsOf(before.segments());
         if (!harness().recordsExpireByThemselves()) {
-            assertThat(partition.read(new Selection.ChangedSince(0)).segments())
+            assertThat(partition.select(new Selection.ChangedSince(0)))
                     .containsExactlyInAnyOrderElementsOf(before.segments());
         }
         assertThat(purger(Duration.ZERO).purgeDeleted(cluster, 100)).isZero();
     }
 
     @Test
-    @DisplayName("What has not been deleted for longer than the retention stays")
+    @DisplayName("Records within the retention are kept")
     void keeps() {
         TestPartition partition = newPartition();
         partition.put(deleted(3));
         assertThat(purger(Duration.ofHours(1)).purgeDeleted(partition.key().clusterId(), 100))
                 .isZero();
-        assertThat(partition.read(new Selection.ChangedSince(0)).segments()).hasSize(3);
+        assertThat(partition.select(new Selection.ChangedSince(0))).hasSize(3);
     }
 
     @Test
@@ -94,7 +91,7 @@ public abstract class PurgingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("No more than the limit are removed; less than the limit when no more are due")
+    @DisplayName("A purge removes as many records as its limit, or all that are due")
     void limit() {
         TestPartition partition = newPartition();
         TestPartition sibling = new TestPartition(
@@ -118,12 +115,12 @@ public abstract class PurgingContract extends StoreContract {
         theirs.put(deleted(2));
         assertThat(purger(Duration.ZERO).purgeDeleted(ours.key().clusterId(), 100))
                 .isZero();
-        assertThat(theirs.read(new Selection.ChangedSince(0)).segments()).hasSize(2);
+        assertThat(theirs.select(new Selection.ChangedSince(0))).hasSize(2);
     }
 
     @Test
-    @DisplayName("Safe to call from many brokers at once: they share the work, each record is counted once")
-    void together() throws Exception {
+    @DisplayName("Concurrent purges share the work and count each record once")
+    void concurrentPurges() throws Exception {
         TestPartition partition = newPartition();
         partition.put(deleted(60));
         List<SegmentRecord> live = partition.put(Segments.finished(0, 9), Segments.started(10, 19));
@@ -148,7 +145,7 @@ public abstract class PurgingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A purge under way never makes a commit fail or get lost")
+    @DisplayName("A concurrent purge never fails or loses a commit")
     void duringCommits() throws Exception {
         TestPartition partition = newPartition();
         CatalogueStore purger = purger(Duration.ZERO);

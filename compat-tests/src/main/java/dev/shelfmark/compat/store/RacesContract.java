@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -24,11 +23,11 @@ public abstract class RacesContract extends StoreContract {
     private static final int WRITERS = 4;
     private static final int CHANGES = 20;
 
-    /** Commits the change that is decided on what is there, again and again until it is applied. */
-    private static void insist(TestPartition partition, SegmentRecord... changes) {
+    /** Reads and commits again until the commit is applied. */
+    private static void commitWithRetries(TestPartition partition, SegmentRecord... changes) {
         for (int attempt = 0; attempt < 2_000; attempt++) {
             PartitionCommit commit = partition.next(changes);
-            if (partition.commit(commit).equals(new CommitResult.Committed())) {
+            if (partition.commit(commit).equals(COMMITTED)) {
                 return;
             }
         }
@@ -47,7 +46,7 @@ public abstract class RacesContract extends StoreContract {
                 List<UUID> ids = new ArrayList<>();
                 for (int change = 0; change < CHANGES; change++) {
                     SegmentRecord segment = Segments.finished(change, change);
-                    insist(mine, segment);
+                    commitWithRetries(mine, segment);
                     ids.add(segment.segmentId());
                 }
                 return ids;
@@ -62,7 +61,7 @@ public abstract class RacesContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Writers on one segment: each change is made on the one before it")
+    @DisplayName("Concurrent writers of one segment each build on the previous change")
     void writersOnOneSegment() throws Exception {
         TestPartition partition = newPartition();
         SegmentRecord segment = partition.putOne(Segments.started(0, 9));
@@ -71,7 +70,7 @@ public abstract class RacesContract extends StoreContract {
         Concurrently.run(WRITERS, () -> {
             TestPartition mine = partition.through(processes.get(next.getAndIncrement() % 2));
             for (int change = 0; change < CHANGES; change++) {
-                insist(mine, segment);
+                commitWithRetries(mine, segment);
             }
             return 0;
         });
@@ -82,7 +81,7 @@ public abstract class RacesContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Writers on different partitions don't disturb each other")
+    @DisplayName("Writers of different partitions do not conflict")
     void writersOnDifferentPartitions() throws Exception {
         String cluster = newCluster();
         List<TestPartition> partitions = Concurrently.run(WRITERS, () -> {
@@ -99,7 +98,7 @@ public abstract class RacesContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Readers always see a head and segments that were together at one version, while writers write")
+    @DisplayName("During writes, readers always see a head and segments of the same version")
     void readersDuringWrites() throws Exception {
         TestPartition partition = newPartition();
         TestPartition elsewhere = partition.through(open());
@@ -112,8 +111,8 @@ public abstract class RacesContract extends StoreContract {
                 try {
                     for (int i = 0; i < CHANGES; i++) {
                         SegmentRecord segment = Segments.finished(i, i + 5);
-                        insist(mine, segment, Segments.started(i, i));
-                        insist(mine, Segments.in(SegmentState.DELETE_SEGMENT_FINISHED, segment));
+                        commitWithRetries(mine, segment, Segments.started(i, i));
+                        commitWithRetries(mine, Segments.in(SegmentState.DELETE_SEGMENT_FINISHED, segment));
                     }
                 } finally {
                     writing.decrementAndGet();
@@ -144,8 +143,7 @@ public abstract class RacesContract extends StoreContract {
         long since = all.head().version();
         Snapshot changes = partition.read(new Selection.ChangedSince(since));
         long passed = changes.head().version() - since;
-        // Each change has its own version and each segment changes at most twice: what is missing or too much would
-        // show.
+        // Each change has its own version and a segment changes at most twice, which bounds the count.
         assertThat(changes.segments()).hasSizeBetween((int) (passed + 1) / 2, (int) passed);
         assertThat(changes.segments())
                 .allSatisfy(segment -> assertThat(segment.version())
@@ -153,7 +151,7 @@ public abstract class RacesContract extends StoreContract {
         assertLiveCountAdvances(all, changes);
     }
 
-    /** Applying the changes to what was there gives as many live segments as the later head says. */
+    /** Applying the changes to the earlier snapshot must give the later head's number of live segments. */
     private static void assertLiveCountAdvances(Snapshot all, Snapshot changes) {
         List<UUID> live = new ArrayList<>(
                 all.segments().stream().map(SegmentRecord::segmentId).toList());
@@ -167,7 +165,7 @@ public abstract class RacesContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("More calls at once than a store has connections all end well")
+    @DisplayName("More concurrent calls than connections all succeed")
     void manyCalls() throws Exception {
         TestPartition partition = newPartition();
         List<SegmentRecord> written = partition.put(Segments.finished(20));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** {@link dev.shelfmark.store.CatalogueStore#read} and each {@link Selection}. */
-@DisplayName("Reading: a partition's head and a selection of its segments, as they were together at one version")
+@DisplayName("Reading: a partition's head and a selection of its segments, all at one version")
 public abstract class ReadingContract extends StoreContract {
 
     private static final Comparator<SegmentRecord> BY_POSITION = Comparator.comparingLong(SegmentRecord::startOffset)
@@ -32,7 +32,7 @@ public abstract class ReadingContract extends StoreContract {
             .thenComparing(segment -> segment.segmentId().getLeastSignificantBits(), Long::compareUnsigned);
 
     @Test
-    @DisplayName("A partition of which nothing was ever written has PartitionHead.NEW and no segments")
+    @DisplayName("A new partition has PartitionHead.NEW and no segments")
     void newPartitionIsNew() {
         for (String clusterId : List.of(newCluster(), newClusterId())) {
             TestPartition partition = TestPartition.of(store(), clusterId);
@@ -109,8 +109,7 @@ public abstract class ReadingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName(
-            "ChangedSince: the head's highest offsets hold at least those raised after that version, and never another value")
+    @DisplayName("ChangedSince: the head has at least the highest offsets raised since, with their current values")
     void changedSinceHighestOffsets() {
         TestPartition partition = newPartition();
         for (int epoch = 0; epoch < 6; epoch++) {
@@ -128,7 +127,7 @@ public abstract class ReadingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("ById: the segments of these ids, in whatever state; an id without a record is left out")
+    @DisplayName("ById: the segments with these ids, in any state; unknown ids are left out")
     void byId() {
         TestPartition partition = newPartition();
         List<SegmentRecord> written = new ArrayList<>();
@@ -138,8 +137,8 @@ public abstract class ReadingContract extends StoreContract {
         partition.putOne(Segments.finished(10, 19));
         Set<UUID> ids = new HashSet<>(List.of(UUID.randomUUID(), UUID.randomUUID()));
         written.forEach(segment -> ids.add(segment.segmentId()));
-        assertThat(partition.read(new Selection.ById(ids)).segments()).containsExactlyInAnyOrderElementsOf(written);
-        assertThat(partition.read(new Selection.ById(Set.of())).segments()).isEmpty();
+        assertThat(partition.select(new Selection.ById(ids))).containsExactlyInAnyOrderElementsOf(written);
+        assertThat(partition.select(new Selection.ById(Set.of()))).isEmpty();
     }
 
     @Test
@@ -149,11 +148,11 @@ public abstract class ReadingContract extends StoreContract {
         List<SegmentRecord> written = partition.put(Segments.finished(store().maxSegmentsPerCommit()));
         Set<UUID> ids = new HashSet<>();
         written.forEach(segment -> ids.add(segment.segmentId()));
-        assertThat(partition.read(new Selection.ById(ids)).segments()).containsExactlyInAnyOrderElementsOf(written);
+        assertThat(partition.select(new Selection.ById(ids))).containsExactlyInAnyOrderElementsOf(written);
     }
 
     @Test
-    @DisplayName("Holding: the live segments whose offsets hold this one, whatever their length, epoch or place")
+    @DisplayName("Holding: the live segments that contain the offset, regardless of length and epoch")
     void holding() {
         TestPartition partition = newPartition();
         List<SegmentRecord> live = new ArrayList<>(partition.put(
@@ -171,14 +170,13 @@ public abstract class ReadingContract extends StoreContract {
         live.add(partition.putOne(Segments.finished(5, 200)));
         for (long offset = 0; offset <= 202; offset++) {
             long sought = offset;
-            assertThat(partition.read(new Selection.Holding(offset)).segments())
+            assertThat(partition.select(new Selection.Holding(offset)))
                     .as("holding " + offset)
                     .containsExactlyInAnyOrderElementsOf(live.stream()
                             .filter(segment -> segment.holds(sought))
                             .toList());
         }
-        assertThat(partition.read(new Selection.Holding(Long.MAX_VALUE)).segments())
-                .isEmpty();
+        assertThat(partition.select(new Selection.Holding(Long.MAX_VALUE))).isEmpty();
     }
 
     @Test
@@ -216,9 +214,7 @@ public abstract class ReadingContract extends StoreContract {
         List<SegmentRecord> all = new ArrayList<>();
         Selection.@Nullable Position after = null;
         while (true) {
-            List<SegmentRecord> page = partition
-                    .read(new Selection.WithTxnIndex(offset, limit, after))
-                    .segments();
+            List<SegmentRecord> page = partition.select(new Selection.WithTxnIndex(offset, limit, after));
             assertThat(page).hasSizeLessThanOrEqualTo(limit);
             all.addAll(page);
             if (page.size() < limit) {
@@ -230,19 +226,17 @@ public abstract class ReadingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Strongly consistent: sees every commit that was acknowledged before the call, by whatever process")
+    @DisplayName("A read sees every acknowledged commit of any process")
     void strong() {
         TestPartition writer = newPartition();
         TestPartition reader = writer.through(open());
         for (int i = 0; i < 25; i++) {
             SegmentRecord written = writer.putOne(Segments.finished(i, i));
             assertThat(reader.read(new Selection.HeadOnly()).head()).isEqualTo(writer.head());
-            assertThat(reader.read(new Selection.ChangedSince(i)).segments()).containsExactly(written);
-            assertThat(reader.read(new Selection.Holding(i)).segments()).containsExactly(written);
-            assertThat(reader.read(new Selection.WithTxnIndex(i, 5, null)).segments())
-                    .containsExactly(written);
-            assertThat(reader.read(new Selection.ById(Set.of(written.segmentId())))
-                            .segments())
+            assertThat(reader.select(new Selection.ChangedSince(i))).containsExactly(written);
+            assertThat(reader.select(new Selection.Holding(i))).containsExactly(written);
+            assertThat(reader.select(new Selection.WithTxnIndex(i, 5, null))).containsExactly(written);
+            assertThat(reader.select(new Selection.ById(Set.of(written.segmentId()))))
                     .containsExactly(written);
             assertThat(reader.all()).hasSize(i + 1).contains(written);
             TestPartition turn = writer;
@@ -252,7 +246,7 @@ public abstract class ReadingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Segments are handed over on the calling thread")
+    @DisplayName("The consumer runs on the calling thread")
     void callingThread() {
         TestPartition partition = newPartition();
         partition.put(Segments.finished(0, 9), Segments.finished(10, 19));
@@ -262,9 +256,8 @@ public abstract class ReadingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName(
-            "Handed over one at a time: a taker that stops at the first one ends the call, and costs the store nothing")
-    void takerFails() {
+    @DisplayName("An exception from the consumer ends the read and leaks no connection")
+    void consumerFails() {
         TestPartition partition = newPartition();
         List<SegmentRecord> written = partition.put(Segments.finished(0, 9), Segments.finished(10, 19));
         for (int i = 0; i < 40; i++) {
@@ -281,20 +274,20 @@ public abstract class ReadingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A large partition is read whole, each segment once in the end")
+    @DisplayName("A large partition is read completely")
     void large() {
         TestPartition partition = newPartition();
         List<SegmentRecord> written = partition.put(Segments.finished(1_500));
         Snapshot all = partition.through(open()).read(new Selection.All());
         assertThat(all.head().liveSegments()).isEqualTo(1_500);
         assertThat(Set.copyOf(all.segments())).isEqualTo(Set.copyOf(written));
-        assertThat(partition.read(new Selection.ChangedSince(0)).segments()).hasSize(1_500);
+        assertThat(partition.select(new Selection.ChangedSince(0))).hasSize(1_500);
         assertThat(pages(partition, 0, 1_000)).isEqualTo(written);
     }
 
     @Test
-    @DisplayName("A partition is named by its cluster, its topic id and its number, all three of them")
-    void partitionsAreApart() {
+    @DisplayName("Cluster id, topic id and number together identify a partition")
+    void partitionsAreIsolated() {
         String cluster = newCluster();
         UUID topic = UUID.randomUUID();
         UUID segmentId = UUID.randomUUID();

@@ -4,35 +4,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import dev.shelfmark.compat.harness.SpoilableHarness;
+import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.apache.kafka.common.utils.Utils;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What a person must look at is told apart from what passes by itself. For back ends whose harness is a {@link SpoilableHarness}. */
-@DisplayName(
-        "Refusals: a missing schema, missing rights and records that can't be understood are called by their names")
+/** Failures that need an operator are distinct from transient ones. Requires a {@link CorruptibleHarness}. */
+@DisplayName("Refusals: a missing schema, missing rights and corrupt records each have their own exception")
 public abstract class RefusalsContract extends StoreContract {
 
-    private SpoilableHarness spoilable() {
-        if (harness() instanceof SpoilableHarness spoilable) {
-            return spoilable;
+    private CorruptibleHarness corruptible() {
+        if (harness() instanceof CorruptibleHarness corruptible) {
+            return corruptible;
         }
-        throw new AssertionError("this theme needs a SpoilableHarness, not " + harness());
+        throw new AssertionError("this contract needs a CorruptibleHarness, not " + harness());
     }
 
     private Map<String, ThrowingCallable> everyCall(CatalogueStore store) {
@@ -51,68 +48,65 @@ public abstract class RefusalsContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Without a schema every call ends with SchemaMismatch, never with an empty answer")
+    @DisplayName("Without a schema, every call throws SchemaMismatch")
     void withoutSchema() {
-        everyCall(closeLater(spoilable().openWithoutSchema()))
+        everyCall(closeLater(corruptible().openWithoutSchema()))
                 .forEach((name, call) ->
                         assertThatThrownBy(call).as(name).isInstanceOf(StoreException.SchemaMismatch.class));
     }
 
     @Test
-    @DisplayName("Without rights every call ends with AccessDenied, and no message or cause holds the secret")
+    @DisplayName("Without rights, every call throws AccessDenied, and no message or cause contains the secret")
     void withoutRights() {
         String secret = "s3cr3t-" + UUID.randomUUID();
-        everyCall(closeLater(spoilable().openWithoutRights(secret))).forEach((name, call) -> {
+        everyCall(closeLater(corruptible().openWithoutRights(secret))).forEach((name, call) -> {
             Throwable failure = catchThrowable(call);
             assertThat(failure).as(name).isInstanceOf(StoreException.AccessDenied.class);
-            StringWriter trace = new StringWriter();
-            failure.printStackTrace(new PrintWriter(trace));
-            assertThat(trace.toString()).doesNotContain(secret);
+            assertThat(Utils.stackTrace(failure)).doesNotContain(secret);
         });
     }
 
     @Test
-    @DisplayName("A cluster whose state no build knows is Corrupt, not unknown and not ready")
+    @DisplayName("Reading a cluster with an unknown state throws Corrupt")
     void unknownClusterState() {
         String cluster = newCluster();
         assertThat(store().cluster(cluster)).isPresent();
-        spoilable().spoilClusterState(cluster);
+        corruptible().corruptClusterState(cluster);
         assertThatThrownBy(() -> store().cluster(cluster)).isInstanceOf(StoreException.Corrupt.class);
     }
 
     @Test
-    @DisplayName(
-            "A segment whose state no build knows is Corrupt wherever it would be handed over, and others are not disturbed")
+    @DisplayName("Reading a segment with an unknown state throws Corrupt; other segments stay readable")
     void unknownSegmentState() {
         TestPartition partition = newPartition();
-        SegmentRecord spoiled = partition.putOne(Segments.finished(0, 9));
+        SegmentRecord corrupted = partition.putOne(Segments.finished(0, 9));
         SegmentRecord sound = partition.putOne(Segments.finished(10, 19));
-        spoilable().spoilSegmentState(partition.key(), spoiled.segmentId());
+        corruptible().corruptSegmentState(partition.key(), corrupted.segmentId());
         assertThatThrownBy(partition::all).isInstanceOf(StoreException.Corrupt.class);
-        assertThatThrownBy(() -> partition.read(new Selection.ById(Set.of(spoiled.segmentId()))))
+        assertThatThrownBy(() -> partition.read(new Selection.ById(Set.of(corrupted.segmentId()))))
                 .isInstanceOf(StoreException.Corrupt.class);
         assertThatThrownBy(() -> partition.read(new Selection.ChangedSince(0)))
                 .isInstanceOf(StoreException.Corrupt.class);
-        assertThat(partition.read(new Selection.ById(Set.of(sound.segmentId()))).segments())
+        assertThat(partition.select(new Selection.ById(Set.of(sound.segmentId()))))
                 .containsExactly(sound);
         assertThat(partition.head().version()).isEqualTo(2);
     }
 
     @Test
-    @DisplayName("A segment that can't be understood is an item of a listing that says so, and ends nothing")
+    @DisplayName("A listing reports a corrupt segment as Unreadable and continues")
     void unreadableInListing() {
         TestPartition partition = newPartition();
-        SegmentRecord spoiled = partition.putOne(Segments.finished(0, 9));
+        SegmentRecord corrupted = partition.putOne(Segments.finished(0, 9));
         SegmentRecord sound = partition.putOne(Segments.finished(10, 19));
-        spoilable().spoilSegmentState(partition.key(), spoiled.segmentId());
-        CatalogueListing listing = closeLater(harness().listing(StoreListener.NONE));
+        corruptible().corruptSegmentState(partition.key(), corrupted.segmentId());
+        CatalogueListing listing = listing();
         CatalogueListing.Page<SegmentRecord> first =
                 listing.segments(partition.key(), CatalogueListing.Kept.LIVE, null, 1);
         assertThat(first.items())
                 .singleElement()
                 .isInstanceOfSatisfying(
                         CatalogueListing.Unreadable.class,
-                        row -> assertThat(row.id()).isEqualTo(TextualId.of(spoiled.segmentId())));
+                        row -> assertThat(row.id()).isEqualTo(TextualId.of(corrupted.segmentId())));
         assertThat(listing.segments(partition.key(), CatalogueListing.Kept.LIVE, first.next(), 1)
                         .items())
                 .containsExactly(new CatalogueListing.Found<>(sound));

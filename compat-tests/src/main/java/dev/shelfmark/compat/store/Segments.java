@@ -8,7 +8,7 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Segment records for tests: ordinary in everything that a test does not name. */
+/** Builds segment records, with defaults for the fields that a test does not set. */
 public final class Segments {
 
     private Segments() {}
@@ -40,22 +40,20 @@ public final class Segments {
     }
 
     public static SegmentRecord in(SegmentState state, SegmentRecord segment) {
-        return copy(segment, state, segment.customMetadata(), segment.version(), segment.finishedVersion());
+        return segment.toBuilder().state(state).build();
     }
 
     public static SegmentRecord with(@Nullable CustomMetadata customMetadata, SegmentRecord segment) {
-        return copy(segment, segment.state(), customMetadata, segment.version(), segment.finishedVersion());
+        return segment.toBuilder().customMetadata(customMetadata).build();
     }
 
-    /** As changed by the partition's change of this number; a segment is finished once. */
+    /** Sets the version, and the finished version if this change finishes the segment. */
     public static SegmentRecord at(long version, SegmentRecord segment) {
         boolean finishes = segment.state() == SegmentState.COPY_SEGMENT_FINISHED && segment.finishedVersion() == 0;
-        return copy(
-                segment,
-                segment.state(),
-                segment.customMetadata(),
-                version,
-                finishes ? version : segment.finishedVersion());
+        return segment.toBuilder()
+                .version(version)
+                .finishedVersion(finishes ? version : segment.finishedVersion())
+                .build();
     }
 
     public static SegmentRecord withoutTxnIndex(SegmentRecord segment) {
@@ -66,20 +64,6 @@ public final class Segments {
         return segment.toBuilder()
                 .brokerId(brokerId)
                 .eventTimestampMs(eventTimestampMs)
-                .build();
-    }
-
-    private static SegmentRecord copy(
-            SegmentRecord segment,
-            SegmentState state,
-            @Nullable CustomMetadata customMetadata,
-            long version,
-            long finishedVersion) {
-        return segment.toBuilder()
-                .state(state)
-                .customMetadata(customMetadata)
-                .version(version)
-                .finishedVersion(finishedVersion)
                 .build();
     }
 }

@@ -11,11 +11,8 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * What one read gave, as a reader has to take it: of a segment that is handed over more than once the last time counts, and a
- * deleted one takes back what was handed over before.
- *
- * @param head the head
- * @param segments in the order in which they were handed over
+ * The result of one read, with its segments in the order of delivery. A store may deliver a segment more than once: the
+ * last record counts, and a deleted record cancels earlier ones.
  */
 record Snapshot(PartitionHead head, List<SegmentRecord> segments) {
 

@@ -1,13 +1,16 @@
 package dev.shelfmark.compat.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.compat.harness.FaultyStore;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.compat.harness.StoreBackEnd;
 import dev.shelfmark.compat.harness.StoreHarness;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
@@ -16,14 +19,21 @@ import dev.shelfmark.store.admin.CatalogueListing.Page;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -31,12 +41,18 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/** What the themes of the store contract have in common: one database for each theme, stores that are closed after each test. */
+/** The base of all contracts. Each contract has one database; whatever a test opens is closed after it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 public abstract class StoreContract {
 
     protected static final Retention LONG_RETENTION = StoreHarness.A_DAY;
+
+    /** Added to time limits, for a busy machine. A call that hangs takes longer still. */
+    protected static final Duration SLACK = Duration.ofSeconds(30);
+
+    static final CommitResult COMMITTED = new CommitResult.Committed();
+    static final CommitResult CONFLICT = new CommitResult.VersionConflict();
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private StoreBackEnd backEnd;
@@ -67,17 +83,17 @@ public abstract class StoreContract {
         }
     }
 
-    /** The database that this theme's tests share. */
+    /** The database that this contract's tests share. */
     protected final StoreHarness harness() {
         return Objects.requireNonNull(harness, "startBackEnd has not run");
     }
 
-    /** A database of its own, as the theme's was when it was new. The test closes it. */
+    /** Creates a second, empty database. The test closes it. */
     protected final StoreHarness another() {
         return backEnd.start();
     }
 
-    /** A store that this theme's tests share. */
+    /** A store that this contract's tests share. */
     protected final CatalogueStore store() {
         if (shared == null) {
             shared = harness().open(LONG_RETENTION, StoreListener.NONE);
@@ -101,22 +117,32 @@ public abstract class StoreContract {
         return closeLater(harness().openFaulty(listener));
     }
 
+    final StoreAdministration administration() {
+        return closeLater(harness().administration());
+    }
+
+    final CatalogueListing listing() {
+        return closeLater(harness().listing(StoreListener.NONE));
+    }
+
     protected final <T extends AutoCloseable> T closeLater(T resource) {
         opened.push(resource);
         return resource;
     }
 
-    /** The id of a new cluster that is registered as ready. */
+    /** Registers a new cluster as ready and returns its id. */
     protected final String newCluster() {
         String clusterId = newClusterId();
-        try (StoreAdministration administration = harness().administration()) {
-            ClusterRecord ready =
-                    new ClusterRecord(clusterId, ClusterState.READY, 1, Instant.EPOCH, "compatibility suite", "");
-            if (!administration.putCluster(ready)) {
-                throw new IllegalStateException("a new cluster id is taken: " + clusterId);
-            }
-        }
+        setState(harness(), clusterId, ClusterState.READY, 1);
         return clusterId;
+    }
+
+    protected static void setState(StoreHarness database, String clusterId, ClusterState state, long revision) {
+        try (StoreAdministration administration = database.administration()) {
+            ClusterRecord next =
+                    new ClusterRecord(clusterId, state, revision, Instant.EPOCH, "compatibility suite", "");
+            assertThat(administration.putCluster(next)).isTrue();
+        }
     }
 
     protected static String newClusterId() {
@@ -127,7 +153,37 @@ public abstract class StoreContract {
         return TestPartition.of(store(), newCluster());
     }
 
-    /** Every item of a listing, with pages of at most so many, none of which may hold more. */
+    final TestPartition partitionWithSegment() {
+        TestPartition partition = newPartition();
+        partition.put(Segments.finished(0, 9));
+        return partition;
+    }
+
+    /** Makes each call and returns the answers by name. */
+    protected static Map<String, Object> answers(Map<String, Callable<Object>> calls) throws Exception {
+        Map<String, Object> answers = new LinkedHashMap<>();
+        for (Map.Entry<String, Callable<Object>> call : calls.entrySet()) {
+            answers.put(call.getKey(), call.getValue().call());
+        }
+        return answers;
+    }
+
+    /** Asserts that no more time has passed than this many calls of a faulty store may take. */
+    protected final void assertWithinCallLimit(long startNanos, int calls, String what) {
+        Duration limit = harness().callLimit().multipliedBy(calls).plus(SLACK);
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).as(what).isLessThan(limit);
+    }
+
+    static void assertUnavailable(ThrowingCallable call) {
+        assertThatThrownBy(call).isInstanceOf(StoreException.Unavailable.class);
+    }
+
+    /** Repeats a check for long enough that a delayed request reaches the server. */
+    static void assertStaysTrue(ThrowingRunnable check) {
+        Awaitility.await().during(Duration.ofMillis(300)).atMost(SLACK).untilAsserted(check);
+    }
+
+    /** Reads all pages of a listing, and asserts that none exceeds the limit. */
     protected static <T> List<T> drain(int limit, Function<@Nullable String, Page<T>> pages) {
         List<T> all = new ArrayList<>();
         String after = null;

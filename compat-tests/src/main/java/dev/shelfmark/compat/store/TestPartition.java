@@ -23,11 +23,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A partition as one caller of one store sees it. Writes as the catalogue does: reads, decides, commits what it read as the expected
- * version, and keeps the head true.
- *
- * @param store the store
- * @param key the partition
+ * A partition accessed through one store. It writes as the catalogue does: it reads, computes the new head, and commits
+ * with the version that it read.
  */
 public record TestPartition(CatalogueStore store, PartitionKey key) {
 
@@ -46,6 +43,10 @@ public record TestPartition(CatalogueStore store, PartitionKey key) {
         return Snapshot.read(store, key, selection);
     }
 
+    public List<SegmentRecord> select(Selection selection) {
+        return read(selection).segments();
+    }
+
     public PartitionHead head() {
         return read(new Selection.HeadOnly()).head();
     }
@@ -54,13 +55,13 @@ public record TestPartition(CatalogueStore store, PartitionKey key) {
         return read(new Selection.All()).segments();
     }
 
-    /** Commits these records on what is there now, and expects no conflict. As many commits as it takes. */
+    /** Writes these records in as many commits as needed, and asserts that none conflicts. */
     public List<SegmentRecord> put(SegmentRecord... changes) {
         List<SegmentRecord> written = new ArrayList<>();
         int most = store.maxSegmentsPerCommit();
         for (int from = 0; from < changes.length; from += most) {
             PartitionCommit next = next(Arrays.copyOfRange(changes, from, Math.min(from + most, changes.length)));
-            assertThat(commit(next)).isEqualTo(new CommitResult.Committed());
+            apply(next);
             written.addAll(next.segments());
         }
         return written;
@@ -71,11 +72,16 @@ public record TestPartition(CatalogueStore store, PartitionKey key) {
         return put(change).get(0);
     }
 
+    /** Commits, and asserts that there is no conflict. */
+    public void apply(PartitionCommit commit) {
+        assertThat(commit(commit)).isEqualTo(StoreContract.COMMITTED);
+    }
+
     public CommitResult commit(PartitionCommit commit) {
         return store.commit(key, commit);
     }
 
-    /** The commit that would bring these changes to what is there now; each has its own version. */
+    /** Builds the commit that applies these changes to the current state, each with its own version. */
     public PartitionCommit next(SegmentRecord... changes) {
         return next(Map.of(), changes);
     }

@@ -1,7 +1,4 @@
-/**
- * The contract of {@link dev.shelfmark.store.CatalogueStore}, one abstract test class for each theme. {@link dev.shelfmark.compat.StoreSuite}
- * names them; no test here knows a database.
- */
+/** The contracts of a store, independent of any database. {@link dev.shelfmark.compat.StoreSuite} lists them. */
 @NullMarked
 package dev.shelfmark.compat.store;
 

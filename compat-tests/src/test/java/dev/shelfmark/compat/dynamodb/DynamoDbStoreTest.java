@@ -1,10 +1,10 @@
 package dev.shelfmark.compat.dynamodb;
 
 import dev.shelfmark.compat.StoreSuite;
+import dev.shelfmark.compat.store.ClosingContract;
 import dev.shelfmark.compat.store.ClustersContract;
 import dev.shelfmark.compat.store.CommittingContract;
 import dev.shelfmark.compat.store.CostsContract;
-import dev.shelfmark.compat.store.EndingContract;
 import dev.shelfmark.compat.store.FaultsContract;
 import dev.shelfmark.compat.store.FidelityContract;
 import dev.shelfmark.compat.store.HistoryContract;
@@ -26,7 +26,7 @@ final class DynamoDbStoreTest extends StoreSuite {
     final class Fidelity extends FidelityContract {}
 
     @Nested
-    final class Ending extends EndingContract {}
+    final class Closing extends ClosingContract {}
 
     @Nested
     final class Reading extends ReadingContract {}

@@ -1,10 +1,10 @@
 package dev.shelfmark.compat.memory;
 
 import dev.shelfmark.compat.StoreSuite;
+import dev.shelfmark.compat.store.ClosingContract;
 import dev.shelfmark.compat.store.ClustersContract;
 import dev.shelfmark.compat.store.CommittingContract;
 import dev.shelfmark.compat.store.CostsContract;
-import dev.shelfmark.compat.store.EndingContract;
 import dev.shelfmark.compat.store.FaultsContract;
 import dev.shelfmark.compat.store.FidelityContract;
 import dev.shelfmark.compat.store.HistoryContract;
@@ -25,7 +25,7 @@ final class InMemoryStoreTest extends StoreSuite {
     final class Fidelity extends FidelityContract {}
 
     @Nested
-    final class Ending extends EndingContract {}
+    final class Closing extends ClosingContract {}
 
     @Nested
     final class Reading extends ReadingContract {}

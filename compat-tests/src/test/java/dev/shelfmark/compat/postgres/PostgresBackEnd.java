@@ -1,8 +1,8 @@
 package dev.shelfmark.compat.postgres;
 
+import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.compat.harness.FaultProxy;
 import dev.shelfmark.compat.harness.FaultyStore;
-import dev.shelfmark.compat.harness.SpoilableHarness;
 import dev.shelfmark.compat.harness.StoreBackEnd;
 import dev.shelfmark.compat.harness.StoreHarness;
 import dev.shelfmark.jdbc.JdbcStoreProvider;
@@ -54,7 +54,7 @@ public final class PostgresBackEnd implements StoreBackEnd {
      * @param pooler what brokers and auditors go through, or null for nothing
      */
     private record Harness(
-            PostgresDatabase database, @Nullable PgBouncer pooler) implements SpoilableHarness {
+            PostgresDatabase database, @Nullable PgBouncer pooler) implements CorruptibleHarness {
 
         private static final StoreProvider PROVIDER = new JdbcStoreProvider();
 
@@ -152,12 +152,12 @@ public final class PostgresBackEnd implements StoreBackEnd {
         }
 
         @Override
-        public void spoilClusterState(String clusterId) {
+        public void corruptClusterState(String clusterId) {
             database.execute("update shelfmark.cluster set state = 'draining' where cluster_id = '" + clusterId + "'");
         }
 
         @Override
-        public void spoilSegmentState(PartitionKey key, UUID segmentId) {
+        public void corruptSegmentState(PartitionKey key, UUID segmentId) {
             database.execute("update shelfmark.segment set state = 9 where segment_id = '" + segmentId + "'");
         }
 

@@ -27,16 +27,12 @@ import java.util.UUID;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
-/** A catalogue through the store's interface, without any broker. */
+/** Direct access to a catalogue through the store's interface, without a broker. */
 public record CatalogueAccess(StoreProvider provider, StoreContext context) {
 
     private static final Retention A_DAY = new Retention(Duration.ofDays(1), Duration.ofDays(1));
 
-    /**
-     * The catalogue that settings lead to.
-     *
-     * @param settings the plugin's or the {@code shelfmark} command's
-     */
+    /** Finds the store that the plugin's or the command's settings name. */
     public static CatalogueAccess with(Map<String, String> settings) {
         String store = settings.get("store");
         StoreProvider provider = ServiceLoader.load(StoreProvider.class).stream()
@@ -49,12 +45,12 @@ public record CatalogueAccess(StoreProvider provider, StoreContext context) {
                 new StoreContext(provider.configDef().parse(settings), A_DAY, "shelfmark-compat", StoreListener.NONE));
     }
 
-    /** With the rights of the settings' user. */
+    /** Opens the administration with the rights of the configured user. */
     public StoreAdministration administration() {
         return provider.administration(context);
     }
 
-    /** Makes the schema. */
+    /** Creates the schema. */
     public void migrate() {
         try (StoreAdministration administration = administration()) {
             administration.migrate();
@@ -66,7 +62,7 @@ public record CatalogueAccess(StoreProvider provider, StoreContext context) {
             boolean registered = administration.putCluster(
                     new ClusterRecord(clusterId, ClusterState.READY, 1, Instant.now(), "test", "a new cluster"));
             if (!registered) {
-                throw new IllegalStateException("cluster " + clusterId + " is registered already");
+                throw new IllegalStateException("cluster " + clusterId + " is already registered");
             }
         }
     }
@@ -83,13 +79,10 @@ public record CatalogueAccess(StoreProvider provider, StoreContext context) {
     }
 
     public List<SegmentRecord> records(String clusterId, Uuid topicId, int partition) {
-        UUID id = new UUID(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits());
         Map<UUID, SegmentRecord> records = new LinkedHashMap<>();
         try (CatalogueStore store = provider.open(context)) {
-            store.read(
-                    new PartitionKey(clusterId, id, partition),
-                    new Selection.ChangedSince(0),
-                    record -> records.put(record.segmentId(), record));
+            PartitionKey key = KafkaMapping.key(clusterId, new TopicIdPartition(topicId, partition, ""));
+            store.read(key, new Selection.ChangedSince(0), record -> records.put(record.segmentId(), record));
         }
         return List.copyOf(records.values());
     }

@@ -9,15 +9,15 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A server with a catalogue in it, whatever the store: what brokers and operators need to use it, and a look into it from outside.
- * Settings are those of the plugin and of the {@code shelfmark} command, without the prefix that Kafka gives them.
+ * A database server that holds a catalogue, of any store. The settings that it returns have no {@code rlmm.config.}
+ * prefix, so they suit both the plugin and the {@code shelfmark} command.
  */
 public interface CatalogueServer extends AutoCloseable {
 
     /** The store's name, such as {@code jdbc}. */
     String store();
 
-    /** Where the catalogue is, for people. */
+    /** The catalogue's address, for display. */
     String address();
 
     /** The plugin's settings, with the rights of a broker. */
@@ -26,20 +26,16 @@ public interface CatalogueServer extends AutoCloseable {
     /** The settings with which an operator prepares and changes the catalogue. */
     Map<String, String> ownerSettings();
 
-    /** The settings with which an auditor looks at the catalogue. */
+    /** The settings with an auditor's read-only rights. */
     Map<String, String> auditorSettings();
 
-    /**
-     * A second catalogue on the server, empty, without any cluster.
-     *
-     * @return the plugin's settings for it
-     */
+    /** Adds an empty catalogue without clusters to the server, and returns the plugin's settings for it. */
     Map<String, String> addEmpty(String name);
 
-    /** Nobody reaches the server any more, and every connection ends; its data stay. */
+    /** Makes the server unreachable and closes every connection. Its data is kept. */
     void stop();
 
-    /** All is as it was before {@link #stop}. */
+    /** Undoes {@link #stop}. */
     void resume();
 
     /** The properties of brokers that load the store's plugin and keep their catalogue here. */
@@ -62,10 +58,10 @@ public interface CatalogueServer extends AutoCloseable {
         CatalogueAccess.with(brokerSettings()).write(clusterId, partition, events);
     }
 
-    /** Removes a partition's head by hand and leaves its segments, as a restore that ended half way does. */
+    /** Removes a partition's head and leaves its segments, as an incomplete restore might. */
     void loseHead(PartitionKey key);
 
-    /** Ends what was started and removes every trace. */
+    /** Stops the server and removes its data. */
     @Override
     void close();
 }

@@ -1,8 +1,6 @@
 package dev.shelfmark.compat.broker.catalogue;
 
 import dev.shelfmark.compat.dynamodb.DynamoDbServer;
-import dev.shelfmark.compat.dynamodb.DynamoDbSettings;
-import dev.shelfmark.compat.dynamodb.TableSpoiler;
 import dev.shelfmark.compat.harness.FaultProxy;
 import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
@@ -10,32 +8,31 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A catalogue in a table of its own on a server that speaks DynamoDB's protocol. Other tables hold a catalogue each. */
+/** A catalogue in its own table on a DynamoDB test server. */
 public final class DynamoDbCatalogue implements CatalogueServer {
 
     private final DynamoDbServer server;
     private final String table;
-    /** The way to the server that can be closed; without it, the server is reached directly. */
-    private final @Nullable FaultProxy way;
+    /** Simulates outages. Null if clients connect directly. */
+    private final @Nullable FaultProxy proxy;
 
-    private DynamoDbCatalogue(DynamoDbServer server, String table, @Nullable FaultProxy way) {
+    private DynamoDbCatalogue(DynamoDbServer server, String table, @Nullable FaultProxy proxy) {
         this.server = server;
         this.table = table;
-        this.way = way;
+        this.proxy = proxy;
     }
 
-    /** Starts a server with the catalogue's table in it. No cluster is registered. It ends with this JVM at the latest. */
+    /** Starts a server and creates the table, without clusters. The server stops when this JVM exits. */
     public static DynamoDbCatalogue start() {
         DynamoDbServer server = DynamoDbServer.start();
         URI endpoint = server.endpoint();
-        FaultProxy way = new FaultProxy(endpoint.getHost(), endpoint.getPort());
-        DynamoDbCatalogue catalogue = new DynamoDbCatalogue(server, "shelfmark-compat-" + UUID.randomUUID(), way);
+        FaultProxy proxy = new FaultProxy(endpoint.getHost(), endpoint.getPort());
+        DynamoDbCatalogue catalogue = new DynamoDbCatalogue(server, "shelfmark-compat-" + UUID.randomUUID(), proxy);
         try {
             CatalogueAccess.with(catalogue.ownerSettings()).migrate();
             return catalogue;
@@ -46,17 +43,16 @@ public final class DynamoDbCatalogue implements CatalogueServer {
     }
 
     /**
-     * Starts a server without the table, which can't be stopped and resumed.
+     * Starts a server without creating the table. It does not support {@link #stop}.
      *
-     * @param directory for the data of a process of this machine
-     * @param table the catalogue's, to be made
-     * @param lasting whether the server must go on when this JVM ends
+     * @param directory holds the data of a local emulator
+     * @param lasting whether the server must outlive this JVM
      */
     public static DynamoDbCatalogue startEmpty(Path directory, String table, boolean lasting) {
         try {
             Files.createDirectories(directory);
         } catch (IOException e) {
-            throw new UncheckedIOException("can't create " + directory, e);
+            throw new UncheckedIOException("cannot create " + directory, e);
         }
         return new DynamoDbCatalogue(DynamoDbServer.startIn(directory, lasting), table, null);
     }
@@ -86,7 +82,7 @@ public final class DynamoDbCatalogue implements CatalogueServer {
         return settings;
     }
 
-    /** With time for a command on a busy machine. */
+    /** Has long timeouts, for a busy machine. */
     @Override
     public Map<String, String> ownerSettings() {
         Map<String, String> settings = settings();
@@ -96,10 +92,10 @@ public final class DynamoDbCatalogue implements CatalogueServer {
     }
 
     private Map<String, String> settings() {
-        Map<String, String> settings = new HashMap<>(DynamoDbSettings.of(server, table));
+        Map<String, String> settings = server.settings(table);
         settings.put("store", store());
-        if (way != null) {
-            settings.put("dynamodb.endpoint", "http://" + way.host() + ":" + way.port());
+        if (proxy != null) {
+            settings.put("dynamodb.endpoint", "http://" + proxy.host() + ":" + proxy.port());
         }
         return settings;
     }
@@ -111,29 +107,27 @@ public final class DynamoDbCatalogue implements CatalogueServer {
 
     @Override
     public void loseHead(PartitionKey key) {
-        try (TableSpoiler spoiler = new TableSpoiler(server.endpoint(), table)) {
-            spoiler.delete("partition#" + key, "HEAD");
-        }
+        server.deleteItem(table, "partition#" + key, "HEAD");
     }
 
     @Override
     public void stop() {
-        way().refuse();
+        proxy().refuse();
     }
 
     @Override
     public void resume() {
-        way().heal();
+        proxy().heal();
     }
 
-    private FaultProxy way() {
-        return Objects.requireNonNull(way, "this server is reached directly and can't be stopped");
+    private FaultProxy proxy() {
+        return Objects.requireNonNull(proxy, "this server is reached directly and cannot be stopped");
     }
 
     @Override
     public void close() {
-        if (way != null) {
-            way.close();
+        if (proxy != null) {
+            proxy.close();
         }
         server.close();
     }

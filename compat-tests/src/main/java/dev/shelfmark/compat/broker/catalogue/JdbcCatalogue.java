@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A catalogue in a PostgreSQL server of its own. Several databases on the server hold a catalogue each. The roles {@code owner}, who may
- * create a schema, {@code broker} and {@code auditor} have the superuser's password.
+ * A catalogue on its own PostgreSQL server. The roles {@code owner} (who may create a schema), {@code broker} and
+ * {@code auditor} all have the superuser's password.
  */
 public final class JdbcCatalogue implements CatalogueServer {
 
@@ -25,12 +25,12 @@ public final class JdbcCatalogue implements CatalogueServer {
         createDatabase(DATABASE);
     }
 
-    /** Starts a server with the catalogue's schema in it. No cluster is registered. It ends with this JVM at the latest. */
+    /** Starts a server and creates the schema, without clusters. The server stops when this JVM exits. */
     public static JdbcCatalogue start() {
         return migrated(LocalPostgres.startTemporary());
     }
 
-    /** The same with a server whose commits wait for the disk. */
+    /** Like {@link #start}, with {@code fsync} on. */
     public static JdbcCatalogue startDurable() {
         return migrated(LocalPostgres.startDurable());
     }
@@ -41,16 +41,12 @@ public final class JdbcCatalogue implements CatalogueServer {
         return catalogue;
     }
 
-    /**
-     * Starts a server without the schema, which nothing ends but {@link #close}.
-     *
-     * @param directory for its data; removed at {@link #close}
-     */
+    /** Starts a server without the schema. It runs until {@link #close}, which also removes the directory. */
     public static JdbcCatalogue startEmpty(Path directory) {
         return new JdbcCatalogue(LocalPostgres.startLasting(directory));
     }
 
-    /** The server, for what only its administrator may do. */
+    /** The server, for superuser access. */
     public LocalPostgres server() {
         return server;
     }
@@ -107,7 +103,7 @@ public final class JdbcCatalogue implements CatalogueServer {
         return settings;
     }
 
-    /** With time for a command on a busy machine. */
+    /** Adds long timeouts, for a busy machine. */
     private static Map<String, String> patient(Map<String, String> settings) {
         settings.put("jdbc.pool.wait.timeout.ms", "60000");
         settings.put("jdbc.connect.timeout.ms", "60000");

@@ -1,4 +1,4 @@
-/** The catalogue of real brokers in tests: its database, the plugin directory, and the settings that a broker needs for them. */
+/** The catalogue for tests with real brokers: its database, the plugin directory and the broker settings. */
 @NullMarked
 package dev.shelfmark.compat.broker.catalogue;
 

@@ -6,44 +6,39 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 
-/**
- * Kafka's own cache of one partition with its reads made public: they are package-private, hence this class's package. Works only where
- * one class loader has loaded both, as in tests.
- */
-public final class OpenRemoteLogMetadataCache {
+/** Exposes the package-private methods of Kafka's cache. Both classes must have the same class loader. */
+public class OpenRemoteLogMetadataCache extends RemoteLogMetadataCache {
 
-    private final RemoteLogMetadataCache cache = new RemoteLogMetadataCache();
-
-    /** An empty cache that has caught up. */
+    /** Creates an empty, initialised cache. */
     public OpenRemoteLogMetadataCache() {
-        cache.markInitialized();
+        markInitialized();
     }
 
-    public void add(RemoteLogSegmentMetadata segment) {
-        cache.addCopyInProgressSegment(segment);
+    protected void applyAdd(RemoteLogSegmentMetadata segment) {
+        addCopyInProgressSegment(segment);
     }
 
-    public void update(RemoteLogSegmentMetadataUpdate update) throws RemoteResourceNotFoundException {
-        cache.updateRemoteLogSegmentMetadata(update);
+    protected void applyUpdate(RemoteLogSegmentMetadataUpdate update) throws RemoteResourceNotFoundException {
+        updateRemoteLogSegmentMetadata(update);
     }
 
     public Optional<RemoteLogSegmentMetadata> lookup(int epoch, long offset) {
-        return cache.remoteLogSegmentMetadata(epoch, offset);
+        return remoteLogSegmentMetadata(epoch, offset);
     }
 
     public Optional<RemoteLogSegmentMetadata> nextWithTxnIndex(int epoch, long offset) {
-        return cache.nextSegmentWithTxnIndex(epoch, offset);
+        return nextSegmentWithTxnIndex(epoch, offset);
     }
 
     public Optional<Long> highestOffset(int epoch) {
-        return cache.highestOffsetForEpoch(epoch);
+        return highestOffsetForEpoch(epoch);
     }
 
-    public Iterator<RemoteLogSegmentMetadata> list() {
-        return cache.listAllRemoteLogSegments();
+    public Iterator<RemoteLogSegmentMetadata> listAll() {
+        return listAllRemoteLogSegments();
     }
 
-    public Iterator<RemoteLogSegmentMetadata> list(int epoch) throws RemoteResourceNotFoundException {
-        return cache.listRemoteLogSegments(epoch);
+    public Iterator<RemoteLogSegmentMetadata> listEpoch(int epoch) throws RemoteResourceNotFoundException {
+        return listRemoteLogSegments(epoch);
     }
 }

@@ -1,4 +1,4 @@
-/** One door into Kafka's own package, for the model check; nothing else may be added here. */
+/** Gives the model check access to Kafka's package. Add nothing else here. */
 @NullMarked
 package org.apache.kafka.server.log.remote.metadata.storage;
 

@@ -22,13 +22,11 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** {@link CatalogueStore#close}, and threads that are interrupted. */
-@DisplayName("Ending: close with calls under way, and calls of interrupted threads")
-public abstract class EndingContract extends StoreContract {
-
-    private static final Duration SLACK = Duration.ofSeconds(30);
+@DisplayName("Closing: close with calls in flight, and calls on interrupted threads")
+public abstract class ClosingContract extends StoreContract {
 
     @Test
-    @DisplayName("May be called twice, before any other call too")
+    @DisplayName("close may be called twice, even on an unused store")
     void closeTwice() {
         CatalogueStore unused = open();
         unused.close();
@@ -41,26 +39,24 @@ public abstract class EndingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("After close every call ends with Unavailable, and nothing is applied")
+    @DisplayName("After close, every call throws Unavailable and changes nothing")
     void callsAfterClose() {
         TestPartition partition = newPartition();
         CatalogueStore closed = open();
         closed.close();
         TestPartition late = partition.through(closed);
         PartitionCommit commit = partition.next(Segments.finished(0, 9));
-        assertThatThrownBy(closed::verify).isInstanceOf(StoreException.Unavailable.class);
-        assertThatThrownBy(late::all).isInstanceOf(StoreException.Unavailable.class);
-        assertThatThrownBy(() -> late.commit(commit)).isInstanceOf(StoreException.Unavailable.class);
-        assertThatThrownBy(() -> closed.cluster(partition.key().clusterId()))
-                .isInstanceOf(StoreException.Unavailable.class);
-        assertThatThrownBy(() -> closed.purgeDeleted(partition.key().clusterId(), 1))
-                .isInstanceOf(StoreException.Unavailable.class);
+        assertUnavailable(closed::verify);
+        assertUnavailable(late::all);
+        assertUnavailable(() -> late.commit(commit));
+        assertUnavailable(() -> closed.cluster(partition.key().clusterId()));
+        assertUnavailable(() -> closed.purgeDeleted(partition.key().clusterId(), 1));
         assertThat(partition.all()).isEmpty();
     }
 
     @Test
-    @DisplayName("Another store on the same database goes on")
-    void othersGoOn() {
+    @DisplayName("Closing a store does not affect another on the same database")
+    void otherStoresUnaffected() {
         TestPartition partition = newPartition();
         CatalogueStore closed = open();
         assertThat(partition.through(closed).all()).isEmpty();
@@ -69,12 +65,10 @@ public abstract class EndingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName(
-            "Calls under way end with Unavailable, a commit perhaps with OutcomeUnknown, and close does not wait forever")
+    @DisplayName("close returns in bounded time; calls in flight throw Unavailable or, for a commit, OutcomeUnknown")
     void closeWithCallsUnderWay() throws Exception {
         FaultyStore faulty = openFaulty();
-        TestPartition partition = newPartition();
-        partition.put(Segments.finished(0, 9));
+        TestPartition partition = partitionWithSegment();
         TestPartition disturbed = partition.through(faulty.store());
         assertThat(disturbed.all()).hasSize(1);
         PartitionCommit commit = partition.next(Segments.finished(10, 19));
@@ -100,10 +94,7 @@ public abstract class EndingContract extends StoreContract {
         CommitAttempt attempt = committing.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         assertThat(attempt.outcome()).isIn(Outcome.UNAVAILABLE, Outcome.UNKNOWN);
         faulty.faults().heal();
-        Awaitility.await()
-                .during(Duration.ofMillis(200))
-                .atMost(Duration.ofSeconds(5))
-                .untilAsserted(() -> attempt.applied(partition));
+        assertStaysTrue(() -> attempt.applied(partition));
     }
 
     private static Thread start(Runnable body) {
@@ -114,12 +105,12 @@ public abstract class EndingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Gives up every connection and thread: opening and closing again and again leaves nothing behind")
+    @DisplayName("close releases the store's threads")
     void threadsEnd() throws Exception {
         TestPartition partition = newPartition();
         openUseAndClose(partition);
         int stores = 30;
-        // Threads are of the group of those who start them: what runs beside this test is not counted.
+        // Threads inherit their creator's group, so those of concurrent tests are not counted.
         ThreadGroup group = new ThreadGroup("stores");
         FutureTask<Boolean> body = new FutureTask<>(() -> {
             for (int i = 0; i < stores; i++) {
@@ -129,7 +120,7 @@ public abstract class EndingContract extends StoreContract {
         });
         new Thread(group, body, "opens and closes").start();
         assertThat(body.get(2, TimeUnit.MINUTES)).isTrue();
-        // A driver may have a thread of its own for all stores, but none may have one for each.
+        // A driver may keep a thread that all stores share, but not one per store.
         Awaitility.await()
                 .atMost(Duration.ofSeconds(20))
                 .untilAsserted(() -> assertThat(group.activeCount()).isLessThan(stores / 2));
@@ -142,8 +133,7 @@ public abstract class EndingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName(
-            "A call of an interrupted thread ends with an answer, Unavailable or OutcomeUnknown; its interrupt flag is then set")
+    @DisplayName("A call on an interrupted thread either succeeds, or fails and leaves the interrupt flag set")
     void interruptedBefore() throws Exception {
         TestPartition partition = newPartition();
         List<SegmentRecord> written = partition.put(Segments.finished(0, 9));
@@ -169,16 +159,14 @@ public abstract class EndingContract extends StoreContract {
         });
         start(interrupted);
         interrupted.get(30, TimeUnit.SECONDS);
-        assertThat(partition.through(store).read(new Selection.All()).segments())
-                .containsAll(written);
+        assertThat(partition.through(store).select(new Selection.All())).containsAll(written);
     }
 
     @Test
-    @DisplayName("A thread that is interrupted while it waits ends within the limits, its interrupt flag set")
+    @DisplayName("A call interrupted while waiting fails in bounded time and leaves the interrupt flag set")
     void interruptedMeanwhile() throws Exception {
         FaultyStore faulty = openFaulty();
-        TestPartition partition = newPartition();
-        partition.put(Segments.finished(0, 9));
+        TestPartition partition = partitionWithSegment();
         TestPartition disturbed = partition.through(faulty.store());
         assertThat(disturbed.all()).hasSize(1);
         faulty.faults().blackHole();

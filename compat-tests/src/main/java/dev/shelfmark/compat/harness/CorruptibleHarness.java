@@ -1,0 +1,25 @@
+package dev.shelfmark.compat.harness;
+
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionKey;
+import java.util.UUID;
+
+/** A harness for a back end that has a schema and access rights, and whose records a test can corrupt. */
+public interface CorruptibleHarness extends StoreHarness {
+
+    /** Opens a store with a broker's rights where no schema exists. The test closes it. */
+    CatalogueStore openWithoutSchema();
+
+    /**
+     * Opens a store whose credentials are wrong or have no rights. The test closes it.
+     *
+     * @param secret the password or key to configure
+     */
+    CatalogueStore openWithoutRights(String secret);
+
+    /** Gives a cluster's record a state that no version knows. */
+    void corruptClusterState(String clusterId);
+
+    /** Gives a segment's record a state that no version knows. */
+    void corruptSegmentState(PartitionKey key, UUID segmentId);
+}
