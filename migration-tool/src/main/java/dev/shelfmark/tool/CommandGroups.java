@@ -35,10 +35,10 @@ final class CommandGroups implements IHelpSectionRenderer {
         groups.put(
                 "Audit",
                 lines(
-                        "topics", "List the topics with their segments and sizes.",
-                        "partitions", "List the partitions.",
+                        "explain", "Tell why a topic is not tiered, and what retention deletes.",
+                        "topics", "List topics or partitions with their sizes and costs.",
                         "segments", "List the segments and their objects.",
-                        "history", "Show who changed which segment, and when.",
+                        "history", "Show who changed which segment, when, and why.",
                         "lookup", "Show which segment answers for an offset or a timestamp, and why.",
                         "check", "Find anomalies in the catalogue.",
                         "orphans", "Compare the catalogue with the objects of the remote storage.",

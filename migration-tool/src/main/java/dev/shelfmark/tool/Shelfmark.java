@@ -1,13 +1,20 @@
 package dev.shelfmark.tool;
 
 import dev.shelfmark.store.StoreProvider;
-import dev.shelfmark.tool.audit.AuditCommands;
+import dev.shelfmark.tool.audit.CheckCommand;
+import dev.shelfmark.tool.audit.OrphansCommand;
 import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.console.Durations;
 import dev.shelfmark.tool.cli.console.EscapingWriter;
 import dev.shelfmark.tool.cli.console.FailureHandler;
 import dev.shelfmark.tool.cli.console.StopSignal;
 import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.inspect.ExplainCommand;
+import dev.shelfmark.tool.inspect.HistoryCommand;
+import dev.shelfmark.tool.inspect.LookupCommand;
+import dev.shelfmark.tool.inspect.SegmentsCommand;
+import dev.shelfmark.tool.inspect.TopicsCommand;
 import dev.shelfmark.tool.kafka.KafkaBrokers;
 import dev.shelfmark.tool.mend.rebuild.RebuildCommand;
 import dev.shelfmark.tool.mend.repair.RepairCommand;
@@ -16,6 +23,7 @@ import dev.shelfmark.tool.migrate.ExportCommand;
 import dev.shelfmark.tool.migrate.ImportCommand;
 import dev.shelfmark.tool.migrate.RollbackCommand;
 import dev.shelfmark.tool.migrate.VerifyCommand;
+import dev.shelfmark.tool.report.ReportCommand;
 import dev.shelfmark.tool.setup.AcceptRestoredCommand;
 import dev.shelfmark.tool.setup.DeleteClusterCommand;
 import dev.shelfmark.tool.setup.ForgetBrokerCommand;
@@ -29,6 +37,8 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -121,9 +131,17 @@ public final class Shelfmark {
                 .addSubcommand(command(new ExportCommand(context)))
                 .addSubcommand(command(new RollbackCommand(context)))
                 .addSubcommand(state);
-        AuditCommands.of(context).forEach(audit -> root.addSubcommand(command(audit)));
+        root.addSubcommand(command(new ExplainCommand(context)))
+                .addSubcommand(command(new TopicsCommand(context)))
+                .addSubcommand(command(new SegmentsCommand(context)))
+                .addSubcommand(command(new HistoryCommand(context)))
+                .addSubcommand(command(new LookupCommand(context)))
+                .addSubcommand(command(new CheckCommand(context)))
+                .addSubcommand(command(new OrphansCommand(context)))
+                .addSubcommand(command(new ReportCommand(context)));
         root.addSubcommand(command(new RebuildCommand(context))).addSubcommand(command(new RepairCommand(context)));
-        AuditCommands.registerConverters(root, context.clock());
+        root.registerConverter(Duration.class, new Durations.AgeConverter())
+                .registerConverter(Instant.class, new Durations.MomentConverter(context.clock()));
         CommandGroups.show(root);
         return root.setOut(out)
                 .setErr(err)

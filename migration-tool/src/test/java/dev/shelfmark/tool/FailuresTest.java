@@ -111,7 +111,7 @@ class FailuresTest {
     void resultsThatDoNotArriveAreAFailure() {
         shell.provider.schemaVersion = 2;
         shell.registered();
-        for (String command : List.of("state", "topics", "partitions", "segments", "history")) {
+        for (String command : List.of("state", "topics", "segments", "history")) {
             for (String form : List.of("table", "json", "csv")) {
                 Result result =
                         shell.run(new FullDisk(), command, "--output", form, "--config", shell.config.toString());
@@ -193,7 +193,7 @@ class FailuresTest {
     void momentsAndAgesBeyondAllMeaningAreRefused() {
         shell.provider.schemaVersion = 2;
         for (String age : List.of("99999999999999d", "36501d", "PT-1H")) {
-            assertOneLine(shell.runConfigured("topics", "--growth", age), 2, "--growth", age);
+            assertOneLine(shell.runConfigured("explain", "orders", "--retention", age), 2, "--retention", age);
             assertOneLine(shell.runConfigured("topics", "--since", age), 2, "--since", age);
             assertOneLine(shell.runConfigured("check", "--age", age), 2, "--age", age);
         }
@@ -206,7 +206,7 @@ class FailuresTest {
     @Test
     void aCatalogueWithoutClustersIsNotAudited() {
         shell.provider.schemaVersion = 2;
-        for (String command : List.of("topics", "partitions", "segments", "history", "check")) {
+        for (String command : List.of("topics", "segments", "history", "check")) {
             assertOneLine(shell.runConfigured(command), 1, "the catalogue has no clusters", "shelfmark init");
         }
     }
@@ -214,7 +214,7 @@ class FailuresTest {
     @Test
     void numbersThatNothingHasAreRefused() {
         shell.provider.schemaVersion = 2;
-        for (String command : List.of("topics", "partitions", "segments", "history", "check", "report")) {
+        for (String command : List.of("topics", "segments", "history", "check", "report")) {
             assertOneLine(shell.runConfigured(command, "--partition", "3,-1"), 2, "--partition must be 0 or more");
         }
         assertOneLine(shell.runConfigured("lookup --offset 1 --partition -1"), 2, "--partition");

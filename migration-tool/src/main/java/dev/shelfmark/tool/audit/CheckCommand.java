@@ -12,7 +12,6 @@ import dev.shelfmark.tool.audit.check.CatalogueCheck;
 import dev.shelfmark.tool.audit.check.CheckSettings;
 import dev.shelfmark.tool.audit.check.ClusterTopics;
 import dev.shelfmark.tool.audit.check.Finding;
-import dev.shelfmark.tool.audit.walk.CatalogueWalk;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.OutputOption;
@@ -21,6 +20,8 @@ import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.cluster.ForeignBrokers;
+import dev.shelfmark.tool.inspect.CatalogueWalk;
+import dev.shelfmark.tool.inspect.InspectCommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,7 +49,7 @@ import picocli.CommandLine.Option;
                     + "code 1 if it finds an anomaly. Needs an auditor's rights; changes nothing."
         },
         footer = {"", "Example:", "  shelfmark check --config auditor.properties --bootstrap-server broker:9092"})
-final class CheckCommand extends AuditCommand {
+public final class CheckCommand extends InspectCommand {
 
     private static final List<Column> COLUMNS = List.of(
             Column.of("kind"),
@@ -88,12 +89,12 @@ final class CheckCommand extends AuditCommand {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    CheckCommand(ToolContext context) {
+    public CheckCommand(ToolContext context) {
         super(context);
     }
 
     @Override
-    int run(CatalogueListing listing) {
+    protected int run(CatalogueListing listing) {
         CheckSettings settings = options.settings(context);
         CheckMetrics written = metrics == null ? null : new CheckMetrics(metrics);
         CatalogueWalk walk = walk(listing);

@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that say from which age or size something is an anomaly. */
-final class CheckOptions {
+public final class CheckOptions {
 
     private static final int SOME_NAMES = 5;
 
@@ -77,7 +77,7 @@ final class CheckOptions {
             description = "What counts as small: fewer than BYTES on average. The default is ${DEFAULT-VALUE}.")
     private long smallBytes = 1024 * 1024;
 
-    CheckSettings settings(ToolContext context) {
+    public CheckSettings settings(ToolContext context) {
         if (smallSegments < 1) {
             throw ToolFailure.usage("--small-segments must be 1 or more");
         }
@@ -92,8 +92,7 @@ final class CheckOptions {
      *
      * @param warnings receives which topics of the catalogue the login may not describe
      */
-    @Nullable
-    ClusterTopics topics(ToolContext context, CatalogueListing listing, Consumer<String> warnings) {
+    public @Nullable ClusterTopics topics(ToolContext context, CatalogueListing listing, Consumer<String> warnings) {
         return brokers.connection()
                 .map(connection -> topics(context.brokers().connect(connection), listing, warnings))
                 .orElse(null);

@@ -7,8 +7,6 @@ import dev.shelfmark.tool.audit.orphans.Orphan;
 import dev.shelfmark.tool.audit.orphans.OrphanDeletion;
 import dev.shelfmark.tool.audit.orphans.OrphanKind;
 import dev.shelfmark.tool.audit.orphans.OrphanSearch;
-import dev.shelfmark.tool.audit.walk.CatalogueWalk;
-import dev.shelfmark.tool.audit.walk.PartitionFilter;
 import dev.shelfmark.tool.audit.walk.SegmentGrouping;
 import dev.shelfmark.tool.bucket.ObjectLayout;
 import dev.shelfmark.tool.bucket.ObjectListing;
@@ -22,6 +20,9 @@ import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.console.RowWriter;
 import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.inspect.CatalogueWalk;
+import dev.shelfmark.tool.inspect.InspectCommand;
+import dev.shelfmark.tool.inspect.PartitionFilter;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ import picocli.CommandLine.Option;
             "  aws s3 ls --recursive s3://tier |",
             "  shelfmark orphans --config auditor.properties --layout aiven --listing -"
         })
-final class OrphansCommand extends AuditCommand {
+public final class OrphansCommand extends InspectCommand {
 
     private static final List<Column> COLUMNS = List.of(
             Column.of("kind"),
@@ -143,12 +144,12 @@ final class OrphansCommand extends AuditCommand {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    OrphansCommand(ToolContext context) {
+    public OrphansCommand(ToolContext context) {
         super(context);
     }
 
     @Override
-    int run(CatalogueListing catalogue) {
+    protected int run(CatalogueListing catalogue) {
         if (!filter().equals(PartitionFilter.ALL)) {
             throw ToolFailure.usage(
                     "orphans are always searched in the whole catalogue, because an object may belong to any "

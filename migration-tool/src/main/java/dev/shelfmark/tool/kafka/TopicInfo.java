@@ -40,4 +40,14 @@ public record TopicInfo(
     public TopicInfo(String name, boolean tiered, long retentionMs, boolean copyDisabled) {
         this(name, tiered, retentionMs, copyDisabled, 0);
     }
+
+    /** The effective {@code local.retention.ms}; -1 means unlimited. */
+    public long localRetentionMs() {
+        return limits.localRetentionMs() == -2 ? retentionMs : limits.localRetentionMs();
+    }
+
+    /** The effective {@code local.retention.bytes}; -1 means unlimited. */
+    public long localRetentionBytes() {
+        return limits.localRetentionBytes() == -2 ? limits.retentionBytes() : limits.localRetentionBytes();
+    }
 }

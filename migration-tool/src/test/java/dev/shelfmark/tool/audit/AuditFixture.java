@@ -27,11 +27,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param key which partition
  * @param topic its topic's name
  */
-record AuditFixture(CatalogueStore store, PartitionKey key, String topic) {
+public record AuditFixture(CatalogueStore store, PartitionKey key, String topic) {
 
     private static final AtomicLong IDS = new AtomicLong(1);
 
-    static AuditFixture of(CatalogueStore store, String topic, int partition) {
+    public static AuditFixture of(CatalogueStore store, String topic, int partition) {
         return new AuditFixture(
                 store,
                 new PartitionKey(
@@ -42,11 +42,11 @@ record AuditFixture(CatalogueStore store, PartitionKey key, String topic) {
     }
 
     /** A segment of one epoch, finished a month ago by the shell's clock. */
-    static SegmentRecord finished(int epoch, long start, long end) {
+    public static SegmentRecord finished(int epoch, long start, long end) {
         return segment(SegmentState.COPY_SEGMENT_FINISHED, start, end, Map.of(epoch, start), Duration.ofDays(30));
     }
 
-    static SegmentRecord segment(
+    public static SegmentRecord segment(
             SegmentState state, long start, long end, Map<Integer, Long> epochs, Duration changedAgo) {
         Instant changed = Shell.NOW.minus(changedAgo);
         return SegmentRecord.builder(
@@ -61,7 +61,7 @@ record AuditFixture(CatalogueStore store, PartitionKey key, String topic) {
     }
 
     /** Writes records, each with a version of its own, and a head that is true of them. */
-    AuditFixture put(SegmentRecord... segments) {
+    public AuditFixture put(SegmentRecord... segments) {
         for (SegmentRecord segment : segments) {
             put(segment);
         }
@@ -87,7 +87,7 @@ record AuditFixture(CatalogueStore store, PartitionKey key, String topic) {
     }
 
     /** The same segment in another state; one that comes to be finished is so from this version on. */
-    static SegmentRecord copy(SegmentRecord segment, SegmentState state, long version) {
+    public static SegmentRecord copy(SegmentRecord segment, SegmentState state, long version) {
         return segment.toBuilder()
                 .state(state)
                 .version(version)
@@ -104,18 +104,18 @@ record AuditFixture(CatalogueStore store, PartitionKey key, String topic) {
         return live[0];
     }
 
-    PartitionHead head() {
+    public PartitionHead head() {
         return store.read(key, new Selection.HeadOnly(), unused -> {});
     }
 
     /** Writes a head that need not be true of the segments. */
-    void headOf(long live, long span, Map<Integer, Long> highest) {
+    public void headOf(long live, long span, Map<Integer, Long> highest) {
         commit(new PartitionHead(
                 head().version() + 1, topic, live, span, PartitionDeletion.NONE, new TreeMap<>(highest)));
     }
 
     /** Writes exactly this, whatever it breaks. */
-    void commit(PartitionHead head, SegmentRecord... segments) {
+    public void commit(PartitionHead head, SegmentRecord... segments) {
         CommitResult result =
                 store.commit(key, new PartitionCommit(head().version(), head, List.of(segments), List.of()));
         if (!(result instanceof CommitResult.Committed)) {

@@ -7,7 +7,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.PartitionSummary;
-import dev.shelfmark.tool.audit.walk.CatalogueWalk;
+import dev.shelfmark.tool.inspect.CatalogueWalk;
 import dev.shelfmark.tool.kafka.TopicInfo;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,6 @@ package dev.shelfmark.tool.audit.orphans;
 
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
-import dev.shelfmark.tool.audit.walk.CatalogueWalk;
 import dev.shelfmark.tool.bucket.ObjectLayout;
 import dev.shelfmark.tool.bucket.ObjectLayout.ParsedKey;
 import dev.shelfmark.tool.bucket.S3Bucket;
@@ -10,6 +9,7 @@ import dev.shelfmark.tool.bucket.StoredObject;
 import dev.shelfmark.tool.bucket.TextListing;
 import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.inspect.CatalogueWalk;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;

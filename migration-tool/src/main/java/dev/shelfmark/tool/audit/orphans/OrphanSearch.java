@@ -2,7 +2,6 @@ package dev.shelfmark.tool.audit.orphans;
 
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.tool.audit.walk.CatalogueWalk;
 import dev.shelfmark.tool.audit.walk.SegmentGrouping;
 import dev.shelfmark.tool.audit.walk.StoredRow;
 import dev.shelfmark.tool.bucket.ObjectLayout;
@@ -10,6 +9,7 @@ import dev.shelfmark.tool.bucket.ObjectLayout.ParsedKey;
 import dev.shelfmark.tool.bucket.ObjectListing;
 import dev.shelfmark.tool.bucket.StoredObject;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.inspect.CatalogueWalk;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;

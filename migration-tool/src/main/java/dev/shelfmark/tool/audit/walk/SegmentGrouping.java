@@ -8,6 +8,7 @@ import dev.shelfmark.tool.bucket.ObjectListing;
 import dev.shelfmark.tool.bucket.SpillFiles;
 import dev.shelfmark.tool.bucket.StoredObject;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.inspect.CatalogueWalk;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,9 +1,14 @@
 package dev.shelfmark.tool.cli.console;
 
 import java.time.Clock;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -14,7 +19,9 @@ import picocli.CommandLine.TypeConversionException;
 /** Parses durations and points in time as users type them. */
 public final class Durations {
 
-    private static final Pattern SHORT = Pattern.compile("([0-9]+)(ms|s|m|h|d)");
+    private static final Pattern SHORT =
+            Pattern.compile("([0-9]+) ?(ms|s|sec|seconds?|m|min|minutes?|h|hours?|d|days?|w|weeks?)");
+    private static final Pattern MOMENT = Pattern.compile("([0-9]{4}-[0-9]{2}-[0-9]{2})(?:[Tt ]([0-9:.]+))? ?(\\S*)");
 
     // Larger values could overflow sums in Java or in a store.
     private static final Duration LONGEST = Duration.ofDays(36_500);
@@ -32,7 +39,7 @@ public final class Durations {
         }
     }
 
-    /** Parses an ISO 8601 time with a zone, or a duration before now. */
+    /** Parses a date with or without a time and a zone (UTC, as in tables), or a duration before now. */
     public static final class MomentConverter implements ITypeConverter<Instant> {
         private final Clock clock;
 
@@ -42,35 +49,41 @@ public final class Durations {
 
         @Override
         public Instant convert(String text) {
-            Optional<Duration> ago = duration(text);
+            Optional<Duration> ago = duration(text.equals("now") ? "0s" : text.replaceFirst(" ago$", ""));
             if (ago.isPresent()) {
                 return clock.instant().minus(ago.get());
             }
             try {
-                Instant moment = Instant.parse(text);
+                Instant moment = moment(text);
                 if (moment.isBefore(Instant.EPOCH) || moment.isAfter(LATEST)) {
                     throw new TypeConversionException("'" + text + "' is not a moment from 1970 to 9999");
                 }
                 return moment;
-            } catch (DateTimeParseException e) {
-                throw new TypeConversionException("'" + text
-                        + "' is not a moment: write 2026-05-03T10:15:00Z, or how long ago, such as 6h or 7d");
+            } catch (DateTimeException e) {
+                throw new TypeConversionException(
+                        "'" + text
+                                + "' is not a moment: write 2026-05-03, '2026-05-03 10:15' (UTC), 2026-05-03T10:15:00+02:00 or '6h ago'");
             }
         }
-    }
 
-    /** Formats a duration for a heading, as short as it can be typed, such as {@code 24H}. */
-    public static String shortest(Duration duration) {
-        long ms = duration.toMillis();
-        long[] sizes = {86_400_000, 3_600_000, 60_000, 1_000};
-        String[] units = {"D", "H", "M", "S"};
-        for (int i = 0; i < sizes.length; i++) {
-            // 24 hours remain hours, as in the option's default.
-            if (ms >= sizes[i] * (i == 0 ? 2 : 1) && ms % sizes[i] == 0) {
-                return ms / sizes[i] + units[i];
+        private Instant moment(String text) {
+            Instant today = clock.instant().truncatedTo(ChronoUnit.DAYS);
+            Matcher parts = MOMENT.matcher(text);
+            if (!parts.matches()) {
+                return switch (text) {
+                    case "today" -> today;
+                    case "yesterday" -> today.minus(Duration.ofDays(1));
+                    default -> throw new DateTimeException(text);
+                };
             }
+            return LocalDate.parse(parts.group(1))
+                    .atTime(
+                            parts.group(2) == null
+                                    ? LocalTime.MIDNIGHT
+                                    : LocalTime.parse(parts.group(2).replaceFirst("^(?=.:)", "0")))
+                    .atZone(ZoneId.of(parts.group(3).isEmpty() ? "UTC" : parts.group(3)))
+                    .toInstant();
         }
-        return ms + "MS";
     }
 
     static Optional<Duration> duration(String text) {
@@ -85,9 +98,10 @@ public final class Durations {
                 return Optional.of(
                         switch (matcher.group(2)) {
                             case "ms" -> Duration.ofMillis(number);
-                            case "s" -> Duration.ofSeconds(number);
-                            case "m" -> Duration.ofMinutes(number);
-                            case "h" -> Duration.ofHours(number);
+                            case "s", "sec", "second", "seconds" -> Duration.ofSeconds(number);
+                            case "m", "min", "minute", "minutes" -> Duration.ofMinutes(number);
+                            case "h", "hour", "hours" -> Duration.ofHours(number);
+                            case "w", "week", "weeks" -> Duration.ofDays(number).multipliedBy(7);
                             default -> Duration.ofDays(number);
                         });
             }

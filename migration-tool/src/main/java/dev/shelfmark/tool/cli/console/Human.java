@@ -37,6 +37,11 @@ public final class Human {
         return String.format(Locale.ROOT, "%,d", number);
     }
 
+    /** Formats an instant as {@code 2026-05-03 10:15:00 UTC}. */
+    public static String time(Instant instant) {
+        return TIME.format(instant) + " UTC";
+    }
+
     /** Formats milliseconds with at most two units, as {@code 5 min 5 s}. */
     public static String duration(long millis) {
         long[] sizes = {86_400_000, 3_600_000, 60_000, 1_000, 1};

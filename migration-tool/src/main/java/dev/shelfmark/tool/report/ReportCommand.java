@@ -1,19 +1,27 @@
-package dev.shelfmark.tool.audit;
+package dev.shelfmark.tool.report;
 
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.tool.audit.CheckOptions;
+import dev.shelfmark.tool.audit.check.Anomaly;
+import dev.shelfmark.tool.audit.check.AnomalyKind;
 import dev.shelfmark.tool.audit.check.CatalogueCheck;
 import dev.shelfmark.tool.audit.check.CheckSettings;
 import dev.shelfmark.tool.audit.check.ClusterTopics;
-import dev.shelfmark.tool.audit.report.ReportWriter;
-import dev.shelfmark.tool.audit.walk.CatalogueWalk;
-import dev.shelfmark.tool.audit.walk.PartitionFilter;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.FileErrors;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.inspect.CatalogueWalk;
+import dev.shelfmark.tool.inspect.InspectCommand;
+import dev.shelfmark.tool.inspect.PartitionFilter;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Locale;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,7 +36,7 @@ import picocli.CommandLine.Option;
             "Needs an auditor's rights; contacts brokers only with --bootstrap-server."
         },
         footer = {"", "Example:", "  shelfmark report --config auditor.properties --file tiered.html"})
-final class ReportCommand extends AuditCommand {
+public final class ReportCommand extends InspectCommand {
 
     @Option(
             names = "--file",
@@ -40,30 +48,50 @@ final class ReportCommand extends AuditCommand {
     @Mixin
     private final CheckOptions options = new CheckOptions();
 
-    ReportCommand(ToolContext context) {
+    public ReportCommand(ToolContext context) {
         super(context);
     }
 
     @Override
-    int run(CatalogueListing listing) {
+    protected int run(CatalogueListing listing) {
         FileErrors.ensureWritable("--file", file);
-        CheckSettings settings = options.settings(context);
-        Instant now = context.clock().instant();
+        ReportPage page = new ReportPage(context.clock().instant());
+        findings(listing, page);
         CatalogueWalk walk = walk(listing);
+        walk.partitions(partition -> page.partition(partition, walk), this::unreadable);
+        progress().end();
+        try {
+            Files.writeString(file, page.html(scope(), version()));
+        } catch (IOException e) {
+            throw ToolFailure.usage("can't write " + file + ": " + FileErrors.reason(e), e);
+        }
+        err().printf(
+                        Locale.ROOT,
+                        "wrote %s: %,d partitions, %,d anomalies%n",
+                        file,
+                        walk.partitions(),
+                        page.anomalyCount());
+        return ExitCode.OK.code();
+    }
+
+    private void findings(CatalogueListing listing, ReportPage page) {
+        CheckSettings settings = options.settings(context);
+        Consumer<Anomaly> add = found -> {
+            AnomalyKind kind = found.finding().kind();
+            PartitionKey key = found.partition() == null
+                    ? null
+                    : new PartitionKey(found.clusterId(), TextualId.parse(found.topicId()), found.partition());
+            page.anomaly(
+                    kind.name(),
+                    kind.meaning() + " " + kind.advice(),
+                    key,
+                    found.topic(),
+                    found.finding().detail());
+        };
         try (ClusterTopics topics = options.topics(context, listing, err()::println);
                 CatalogueStore store = target().store()) {
-            ReportWriter report =
-                    new ReportWriter(walk, found -> new CatalogueCheck(walk, store, settings, topics, found), now);
-            report.write(file, scope(), version());
-            progress().end();
-            err().println(String.format(
-                    Locale.ROOT,
-                    "wrote %s: %,d partitions, %,d anomalies",
-                    file,
-                    walk.partitions(),
-                    report.anomalies()));
+            new CatalogueCheck(walk(listing), store, settings, topics, add).run();
         }
-        return ExitCode.OK.code();
     }
 
     private String scope() {

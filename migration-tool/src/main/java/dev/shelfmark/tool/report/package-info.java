@@ -1,5 +1,5 @@
 /** Writes the audit as an HTML file. */
 @NullMarked
-package dev.shelfmark.tool.audit.report;
+package dev.shelfmark.tool.report;
 
 import org.jspecify.annotations.NullMarked;

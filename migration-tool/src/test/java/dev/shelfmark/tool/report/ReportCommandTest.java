@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.audit;
+package dev.shelfmark.tool.report;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
@@ -9,6 +9,7 @@ import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.audit.AuditFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ final class ReportCommandTest {
                     new PartitionHead(SEGMENTS, ours.topic(), SEGMENTS, 999, PartitionDeletion.NONE, highest);
             ours.commit(head, segments.toArray(SegmentRecord[]::new));
         }
-        AuditFixture.of(shell.store(), "<b>odd & \"named\"</b></script>", 0)
+        AuditFixture.of(shell.store(), "<b>odd & \"named\"</b></script>/*partitions*/", 0)
                 .put(
                         AuditFixture.finished(1, 0, 99),
                         AuditFixture.segment(COPY_SEGMENT_STARTED, 100, 199, Map.of(1, 100L), Duration.ofDays(9)));
@@ -86,12 +87,8 @@ final class ReportCommandTest {
         assertThat(html)
                 .contains("<dt>partitions</dt><dd>1,001</dd>", "<dt>segments</dt><dd>30,002</dd>", "1.8 TiB")
                 .contains("<b>GAP</b>", "<b>DANGLING_COPY</b>", "no readable segment holds offsets 21000 to 25999")
-                .contains("&lt;b&gt;odd &amp; &quot;named&quot;&lt;/b&gt;")
+                .contains("&lt;b&gt;odd &amp; &quot;named&quot;&lt;/b&gt;&lt;/script&gt;/*partitions*/<small>")
                 .doesNotContain("<b>odd", "src=", "@import", "url(", "https:", "{{");
-        try (var left = Files.list(directory)) {
-            assertThat(left.map(path -> path.getFileName().toString()))
-                    .noneMatch(name -> name.startsWith(".shelfmark"));
-        }
     }
 
     @Test

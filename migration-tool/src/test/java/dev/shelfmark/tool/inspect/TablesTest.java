@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.audit;
+package dev.shelfmark.tool.inspect;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
@@ -12,6 +12,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.audit.AuditFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +85,7 @@ final class TablesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"topics", "partitions", "segments", "check", "history"})
+    @ValueSource(strings = {"topics", "topics --by-partition", "segments", "check", "history"})
     void aTableFitsATerminal(String command) {
         Result result = shell.runConfigured(command);
 
@@ -107,20 +108,6 @@ final class TablesTest {
     }
 
     @Test
-    void orphansFitATerminalButForTheirKeys() throws IOException {
-        Path listing = Files.writeString(
-                directory.resolve("listing"),
-                "2026-01-02 03:04:05 1000 " + LONG
-                        + "-AAAAAAAAAAEAAAAAAAAAAQ/7/00000000012345000000-AAAAAAAAAAEAAAAAAAAAAg.log\n");
-        Result result = shell.runConfigured(
-                "orphans --listing " + listing + " --listed-at 2026-05-01T00:00:00Z --layout aiven");
-
-        assertThat(result.out()).contains("key: " + LONG);
-        assertThat(result.out().lines().filter(line -> !line.contains("key: ")))
-                .allSatisfy(line -> assertThat(line.length()).as(line).isLessThanOrEqualTo(120));
-    }
-
-    @Test
     void whatAllRowsShareStandsOnceAboveThem() {
         String out = shell.runConfigured("topics").out();
 
@@ -135,7 +122,7 @@ final class TablesTest {
     void theBiggestComesFirst() {
         assertThat(shell.runConfigured("topics", "--columns", "topic").out().lines())
                 .containsExactly("TOPIC", LONG, OTHER);
-        assertThat(shell.runConfigured("partitions", "--columns", "partition,bytes")
+        assertThat(shell.runConfigured("topics", "--by-partition", "--columns", "partition,bytes")
                         .out()
                         .lines())
                 .containsExactly(
@@ -173,34 +160,28 @@ final class TablesTest {
     }
 
     @Test
-    void theStoredSizeComesFromTheMetadataOrAListingAndCosts() throws IOException {
+    void theStoredSizeComesFromTheMetadataOrTheBucketAndCosts() throws IOException {
         // What Aiven's plugin keeps: one tagged field, number 0, a zigzag varlong.
         byte[] oneGib = {1, 0, 5, (byte) 0x80, (byte) 0x80, (byte) 0x80, (byte) 0x80, 8};
         SegmentRecord segment = withMetadata(AuditFixture.finished(1, 0, 9), oneGib);
-        AuditFixture sized = AuditFixture.of(shell.store(), "sized", 0).put(segment);
+        AuditFixture sized = AuditFixture.of(shell.store(), "sized", 0)
+                .put(segment, AuditFixture.segment(COPY_SEGMENT_STARTED, 10, 19, Map.of(1, 10L), Duration.ZERO));
 
         Result result =
                 shell.runConfigured("topics --aiven-remote-size --price 0.02 --columns topic,storedBytes,costPerMonth");
 
         assertThat(result.out().lines().map(line -> line.replaceAll(" +", " ").strip()))
                 .contains("sized 1.0 GiB 0.02", LONG);
-        assertThat(result.err()).contains("stored is REMOTE_SIZE", "2 topics have segments without REMOTE_SIZE");
-        Path listing = Files.writeString(
-                directory.resolve("sizes"),
-                "2026-01-02 03:04:05 3221225472 sized-"
-                        + TextualId.of(sized.key().topicId()) + "/0/00000000000000000000-"
-                        + TextualId.of(segment.segmentId()) + ".log\n");
-        assertThat(shell.runConfigured("topics --topic sized --listing " + listing
+        assertThat(result.err()).contains("2 rows have segments without REMOTE_SIZE");
+        Path folder = Files.createDirectories(
+                directory.resolve("bucket/sized-" + TextualId.of(sized.key().topicId()) + "/0"));
+        Files.write(
+                folder.resolve("00000000000000000000-" + TextualId.of(segment.segmentId()) + ".log"), new byte[1024]);
+        assertThat(shell.runConfigured("topics --topic sized --bucket " + directory.resolve("bucket")
                                 + " --layout aiven --price 1 --output csv --columns bytes,storedBytes,costPerMonth")
                         .out()
                         .lines())
-                .containsExactly("bytes,storedBytes,costPerMonth", "67108864,3221225472,3.00");
-    }
-
-    @Test
-    void growthSaysOverWhichTime() {
-        assertThat(shell.runConfigured("topics").out()).contains("grown in 24h: 0 B");
-        assertThat(shell.runConfigured("topics", "--growth", "30d").out()).contains("GROWN IN 30D");
+                .containsExactly("bytes,storedBytes,costPerMonth", "134217728,1024,0.00");
     }
 
     @Test

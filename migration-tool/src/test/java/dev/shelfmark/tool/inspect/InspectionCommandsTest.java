@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.audit;
+package dev.shelfmark.tool.inspect;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
@@ -6,21 +6,25 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.audit.AuditFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code topics}, {@code partitions}, {@code segments} and {@code lookup}. */
+/** {@code topics}, {@code segments} and {@code lookup}. */
 final class InspectionCommandsTest {
 
     private static final Duration HOUR = Duration.ofHours(1);
@@ -49,7 +53,7 @@ final class InspectionCommandsTest {
 
     @Test
     void aListThatBreaksOffNeverLooksComplete() {
-        Map<String, Integer> pages = Map.of("topics", 9, "partitions", 9, "segments", 6, "history", 5, "check", 9);
+        Map<String, Integer> pages = Map.of("topics", 9, "segments", 6, "history", 5, "check", 9);
         pages.forEach((command, enough) -> {
             String json = "";
             for (int page = 0; page <= enough; page++) {
@@ -78,20 +82,20 @@ final class InspectionCommandsTest {
         assertThat(result.out().lines().skip(1))
                 .anySatisfy(line -> assertThat(line)
                         .startsWith(Shell.CLUSTER + ",orders,"
-                                + TextualId.of(orders.key().topicId()) + ",2,4," + 4 * mib64
-                                + ",,,1,3,0,0,2026-04-03T10:14:30Z,2026-05-03T09:14:30Z,1," + mib64))
-                .anySatisfy(line -> assertThat(line).contains(",payments,", ",1,1," + mib64 + ",,,0,0,1,0,"))
+                                + TextualId.of(orders.key().topicId()) + ",2,,4," + 4 * mib64
+                                + ",,,,,2026-04-03T10:14:30Z,2026-05-03T09:14:30Z," + mib64))
+                .anySatisfy(line -> assertThat(line).contains(",payments,", ",1,,1," + mib64))
                 .hasSize(2);
     }
 
     @Test
     void partitionsShowTheirRanges() {
-        Result result = shell.runConfigured("partitions --topic ord* --partition 7 --output csv");
+        Result result = shell.runConfigured("topics --by-partition --topic ord* --partition 7 --output csv");
 
         assertThat(result.out().lines().skip(1))
                 .singleElement()
                 .asString()
-                .contains(",7,4,3," + 3 * 64L * 1024 * 1024 + ",0,299,1,2,0,0,");
+                .contains(",1,7,3," + 3 * 64L * 1024 * 1024 + ",,,0,299,");
     }
 
     @Test
@@ -139,15 +143,23 @@ final class InspectionCommandsTest {
     }
 
     @Test
-    void keysByAnyLayout() {
-        assertThat(shell.runConfigured(
-                                "segments --topic orders --partition 7 --state COPY_SEGMENT_STARTED --prefix tier/ "
-                                        + "--layout {topicId}/{partition}/{segmentId} --output csv")
-                        .out())
-                .contains("tier/" + TextualId.of(orders.key().topicId()) + "/7/" + TextualId.of(uploading.segmentId()));
-        assertThat(shell.runConfigured("segments", "--layout", "{topic}/{segment}")
-                        .err())
-                .contains("unknown placeholder {segment}");
+    void aDeletedTopicIsMarked() {
+        AuditFixture.of(shell.store(), "gone", 0).put(gone);
+        shell.topic(orders.key().topicId(), "orders", -1);
+        String command = "topics --output csv --columns topic,status";
+        assertThat(shell.runConfigured(command).out().lines())
+                .contains("orders,", "payments,", "gone,empty or deleted");
+        assertThat(shell.runConfigured(command + " --bootstrap-server b:1")
+                        .out()
+                        .lines())
+                .contains("orders,", "payments,deleted", "gone,deleted");
+    }
+
+    @Test
+    void noLookupInAPartitionThatIsDeleted() {
+        orders.commit(
+                new PartitionHead(9, "orders", 3, 99, PartitionDeletion.DELETE_PARTITION_FINISHED, new TreeMap<>()));
+        assertThat(lookup("--timestamp", "2h").exits(1).err()).contains("brokers get no answer");
     }
 
     private Result lookup(String... more) {

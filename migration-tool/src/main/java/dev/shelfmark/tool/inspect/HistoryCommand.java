@@ -1,9 +1,11 @@
-package dev.shelfmark.tool.audit;
+package dev.shelfmark.tool.inspect;
 
-import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.DeletionReason;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StateChange.OfPartition;
@@ -12,8 +14,7 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.RecordedChange;
-import dev.shelfmark.tool.audit.walk.CatalogueWalk;
-import dev.shelfmark.tool.audit.walk.HistoryFilter;
+import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.OutputOption;
@@ -21,28 +22,34 @@ import dev.shelfmark.tool.cli.console.RowWriter;
 import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.Actor;
+import dev.shelfmark.tool.kafka.Brokers;
+import dev.shelfmark.tool.kafka.KafkaConnection;
+import dev.shelfmark.tool.kafka.TopicInfo;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code shelfmark history}: shows who changed which segment, and when. */
+/** {@code shelfmark history}: shows who changed which segment, when, and why. */
 @Command(
         name = "history",
         description = {
             "Shows the changes of segments, and of partitions that are deleted, oldest first for each partition: when each was recorded"
-                    + " by the store's clock and reported by the broker's, by which broker, and from which state to which.",
+                    + " by the store's clock and reported by the broker's, by which broker, to which state, and why a segment was deleted.",
             "Brokers keep the history for rlmm.config.history.retention.ms; an import records none. A missing version "
                     + "is a change that was not recorded. Offsets are shown while the store has the segment's record.",
-            "Needs an auditor's rights; contacts no broker."
+            "Needs an auditor's rights. With --bootstrap-server it tells retention from delete-records, by the topic's"
+                    + " present settings."
         },
         footer = {
             "",
@@ -50,7 +57,7 @@ import picocli.CommandLine.Option;
             "  shelfmark history --config auditor.properties --topic orders --partition 7 \\",
             "      --since 6h"
         })
-final class HistoryCommand extends AuditCommand {
+public final class HistoryCommand extends InspectCommand {
 
     private static final List<Column> COLUMNS = List.of(
             Column.group("cluster"),
@@ -64,8 +71,9 @@ final class HistoryCommand extends AuditCommand {
             Column.of("segmentId"),
             Column.of("startOffset").onlyWide(),
             Column.of("endOffset").onlyWide(),
-            Column.of("from"),
-            Column.of("to"));
+            Column.of("from").onlyWide(),
+            Column.of("to"),
+            Column.of("why"));
 
     /** The number of changes whose segments are read in one request. */
     private static final int TOGETHER = 500;
@@ -80,41 +88,59 @@ final class HistoryCommand extends AuditCommand {
             names = "--since",
             paramLabel = "WHEN",
             description = "Only changes that were recorded, by the store's clock, at this moment or later: such as"
-                    + " 2026-05-03T10:15:00Z, or 6h or 7d ago.")
+                    + " 2026-05-03, '2026-05-03 10:15' (UTC) or '6h ago'.")
     private @Nullable Instant since;
 
     @Option(names = "--until", paramLabel = "WHEN", description = "Only changes that were recorded before this moment.")
     private @Nullable Instant until;
 
+    @Option(
+            names = "--state",
+            paramLabel = "STATE",
+            split = ",",
+            description = "Only changes to these states: ${COMPLETION-CANDIDATES}.")
+    private Set<SegmentState> states = EnumSet.noneOf(SegmentState.class);
+
+    @Option(names = "--broker", paramLabel = "ID", description = "Only changes by this broker, or by 'repair'.")
+    private @Nullable String broker;
+
+    @Mixin
+    private final BrokerOptions brokers = new BrokerOptions();
+
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    HistoryCommand(ToolContext context) {
+    public HistoryCommand(ToolContext context) {
         super(context);
     }
 
     @Override
-    int run(CatalogueListing listing) {
-        HistoryFilter filter = new HistoryFilter(segmentId(), since, until);
+    protected int run(CatalogueListing listing) {
+        UUID segmentId = segmentId();
+        if (broker != null && !broker.matches("[0-9]+|repair")) {
+            throw ToolFailure.usage("--broker must be a broker's id, or 'repair'");
+        }
+        Map<Uuid, TopicInfo> topics = brokers.connection().map(this::topics).orElse(Map.of());
         CatalogueWalk walk = walk(listing);
-        try (CatalogueStore store = target().store();
-                RowWriter rows = output.rows(out(), COLUMNS)) {
+        try (RowWriter rows = output.rows(out(), COLUMNS)) {
             walk.partitions(
                     partition -> {
+                        TopicInfo topic =
+                                topics.get(KafkaMapping.uuid(partition.key().topicId()));
                         List<RecordedChange> passed = new ArrayList<>();
                         walk.history(
                                 partition.key(),
                                 change -> {
-                                    if (filter.passes(change)) {
+                                    if (selected(change, segmentId)) {
                                         passed.add(change);
                                     }
                                     if (passed.size() == TOGETHER) {
-                                        print(rows, partition, passed, store);
+                                        print(rows, partition, passed, listing, topic);
                                         passed.clear();
                                     }
                                 },
-                                row -> warn(partition, row.id(), row.reason()));
-                        print(rows, partition, passed, store);
+                                unreadable("the change of version", partition.key()));
+                        print(rows, partition, passed, listing, topic);
                     },
                     this::unreadable);
             progress().end();
@@ -127,6 +153,22 @@ final class HistoryCommand extends AuditCommand {
         return ExitCode.OK.code();
     }
 
+    private Map<Uuid, TopicInfo> topics(KafkaConnection connection) {
+        try (Brokers cluster = context.brokers().connect(connection)) {
+            return cluster.topics();
+        }
+    }
+
+    private boolean selected(RecordedChange recorded, @Nullable UUID segmentId) {
+        StateChange change = recorded.change();
+        return (segmentId == null
+                        || (change instanceof OfSegment of && of.segmentId().equals(segmentId)))
+                && (states.isEmpty() || states.contains(to(change)))
+                && (broker == null || broker.equals(String.valueOf(broker(change.brokerId()))))
+                && (since == null || !recorded.recordedAt().isBefore(since))
+                && (until == null || recorded.recordedAt().isBefore(until));
+    }
+
     private @Nullable UUID segmentId() {
         try {
             return segment == null ? null : TextualId.parse(segment);
@@ -135,15 +177,13 @@ final class HistoryCommand extends AuditCommand {
         }
     }
 
-    private void warn(PartitionSummary partition, String version, String reason) {
-        progress().end();
-        err().println("warning: the change of version " + version + " of " + partition.key() + " can't be read: "
-                + reason);
-    }
-
     private static void print(
-            RowWriter rows, PartitionSummary partition, List<RecordedChange> changes, CatalogueStore store) {
-        Map<UUID, SegmentRecord> segments = segments(store, partition.key(), changes);
+            RowWriter rows,
+            PartitionSummary partition,
+            List<RecordedChange> changes,
+            CatalogueListing listing,
+            @Nullable TopicInfo topic) {
+        Map<UUID, SegmentRecord> segments = segments(listing, partition.key(), changes);
         for (RecordedChange recorded : changes) {
             StateChange change = recorded.change();
             UUID segmentId = change instanceof OfSegment ofSegment ? ofSegment.segmentId() : null;
@@ -155,14 +195,40 @@ final class HistoryCommand extends AuditCommand {
                     partition.key().partition(),
                     change.version(),
                     recorded.recordedAt(),
-                    change.eventTimestampMs() < 0 ? null : Instant.ofEpochMilli(change.eventTimestampMs()),
+                    SegmentCells.time(change.eventTimestampMs()),
                     broker(change.brokerId()),
                     segmentId == null ? null : TextualId.of(segmentId),
                     segment == null ? null : segment.startOffset(),
                     segment == null ? null : segment.endOffset(),
                     from(change),
-                    to(change));
+                    to(change),
+                    change instanceof OfSegment ofSegment ? why(ofSegment, segment, topic) : null);
         }
+    }
+
+    /** Returns null for an ordinary upload, and if the reason is not known. */
+    private static @Nullable String why(OfSegment change, @Nullable SegmentRecord segment, @Nullable TopicInfo topic) {
+        if (change.brokerId() == Actor.REPAIR) {
+            return "repair";
+        } else if (change.to() == SegmentState.COPY_SEGMENT_STARTED
+                || change.to() == SegmentState.COPY_SEGMENT_FINISHED) {
+            return null;
+        } else if (change.reason() == DeletionReason.TOPIC_DELETION) {
+            return topic == null ? "topic deletion" : "tiering turned off";
+        } else if (change.from() == SegmentState.COPY_SEGMENT_STARTED
+                || (segment != null && segment.finishedVersion() == 0)) {
+            return change.reason() == null ? "failed upload" : "replaced upload";
+        } else if (change.reason() == null) {
+            return null;
+        } else if (segment == null || topic == null) {
+            return "retention or delete-records";
+        } else if (topic.retentionMs() >= 0
+                && change.eventTimestampMs() - segment.maxTimestampMs() >= topic.retentionMs()) {
+            return "retention.ms";
+        }
+        return topic.limits().retentionBytes() < 0
+                ? "delete-records or an earlier retention"
+                : "retention.bytes or delete-records";
     }
 
     private static @Nullable Object broker(int id) {
@@ -173,7 +239,7 @@ final class HistoryCommand extends AuditCommand {
     }
 
     private static Map<UUID, SegmentRecord> segments(
-            CatalogueStore store, PartitionKey key, List<RecordedChange> changes) {
+            CatalogueListing listing, PartitionKey key, List<RecordedChange> changes) {
         Set<UUID> ids = changes.stream()
                 .map(RecordedChange::change)
                 .filter(OfSegment.class::isInstance)
@@ -181,7 +247,7 @@ final class HistoryCommand extends AuditCommand {
                 .collect(Collectors.toSet());
         Map<UUID, SegmentRecord> segments = new HashMap<>();
         if (!ids.isEmpty()) {
-            store.read(key, new Selection.ById(ids), record -> segments.put(record.segmentId(), record));
+            listing.read(key, new Selection.ById(ids), record -> segments.put(record.segmentId(), record));
         }
         return segments;
     }

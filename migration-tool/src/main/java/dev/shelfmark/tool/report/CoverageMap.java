@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.audit.report;
+package dev.shelfmark.tool.report;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -25,9 +25,6 @@ final class CoverageMap {
     private long width = 1;
     private long readableTo = -1;
     private long end = -1;
-
-    /** Consecutive stretches with the same marks and epoch. */
-    record Run(int stretches, int marks, int epoch) {}
 
     void add(SegmentRecord segment) {
         if (origin < 0) {
@@ -81,16 +78,16 @@ final class CoverageMap {
         return width;
     }
 
-    /** The map from the lowest to the highest offset; empty if there are no segments. */
-    List<Run> runs() {
-        List<Run> runs = new ArrayList<>();
+    /** The map from the lowest to the highest offset, as runs of equal stretches: their number, marks and epoch. */
+    List<List<Integer>> runs() {
+        List<List<Integer>> runs = new ArrayList<>();
         int used = origin < 0 ? 0 : (int) ((end - origin) / width) + 1;
         for (int i = 0; i < used; ) {
             int from = i;
             while (i < used && marks[i] == marks[from] && epochs[i] == epochs[from]) {
                 i++;
             }
-            runs.add(new Run(i - from, marks[from], epochs[from]));
+            runs.add(List.of(i - from, marks[from], epochs[from]));
         }
         return runs;
     }

@@ -1,10 +1,14 @@
-package dev.shelfmark.tool.audit;
+package dev.shelfmark.tool.inspect;
 
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.tool.audit.walk.SegmentFilter;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -24,7 +28,7 @@ final class SegmentOptions {
             names = "--since",
             paramLabel = "WHEN",
             description = "Only segments whose last change, by the broker's clock, was at this moment or later: such as"
-                    + " 2026-05-03T10:15:00Z, or 6h or 7d ago.")
+                    + " 2026-05-03, '2026-05-03 10:15' (UTC) or '6h ago'.")
     private @Nullable Instant since;
 
     @Option(
@@ -41,7 +45,23 @@ final class SegmentOptions {
                             + " all that they hold is older. In each partition the next segment may begin with older records, too.")
     private @Nullable Instant olderThan;
 
-    SegmentFilter filter() {
-        return new SegmentFilter(states.isEmpty() ? SegmentFilter.LIVE.states() : states, since, until, olderThan);
+    /** Passes on the selected segments of a partition: live ones first, so that one deleted meanwhile is not missed. */
+    void read(
+            CatalogueWalk walk,
+            PartitionKey key,
+            Consumer<SegmentRecord> readable,
+            Consumer<Unreadable<SegmentRecord>> unreadable) {
+        Consumer<SegmentRecord> selected = segment -> {
+            if ((states.isEmpty() || states.contains(segment.state()))
+                    && (since == null || segment.eventTimestampMs() >= since.toEpochMilli())
+                    && (until == null || segment.eventTimestampMs() < until.toEpochMilli())
+                    && (olderThan == null || segment.maxTimestampMs() < olderThan.toEpochMilli())) {
+                readable.accept(segment);
+            }
+        };
+        walk.segments(key, Kept.LIVE, selected, unreadable);
+        if (states.contains(SegmentState.DELETE_SEGMENT_FINISHED)) {
+            walk.segments(key, Kept.DELETED, selected, unreadable);
+        }
     }
 }

@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.audit;
+package dev.shelfmark.tool.inspect;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
@@ -15,12 +15,15 @@ import dev.shelfmark.catalogue.rules.MetadataEvent.DeletePartition;
 import dev.shelfmark.catalogue.rules.MetadataEvent.UpdateSegment;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.DeletionReason;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.audit.AuditFixture;
+import dev.shelfmark.tool.cluster.Actor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,7 +95,7 @@ final class HistoryCommandTest {
                         .map(line -> line.replaceFirst("\\d{4}-[^,]*Z,", "RECORDED,")))
                 .containsExactly(
                         "cluster,topic,topicId,partition,version,recordedAt,changedAt,brokerId,segmentId,startOffset,"
-                                + "endOffset,from,to",
+                                + "endOffset,from,to,why",
                         line(1, "2026-05-03T09:15:30Z,7," + id(first) + ",0,99,,COPY_SEGMENT_STARTED"),
                         line(2, MOMENT + ",2," + id(first) + ",0,99,COPY_SEGMENT_STARTED,COPY_SEGMENT_FINISHED"),
                         line(3, "2026-05-03T09:15:30Z,7," + id(second) + ",100,199,,COPY_SEGMENT_STARTED"),
@@ -100,11 +104,44 @@ final class HistoryCommandTest {
     }
 
     private String line(int version, String rest) {
-        return Shell.CLUSTER + ",orders," + TextualId.of(orders.topicId()) + ",7," + version + ",RECORDED," + rest;
+        return Shell.CLUSTER + ",orders," + TextualId.of(orders.topicId()) + ",7," + version + ",RECORDED," + rest
+                + ",";
     }
 
     private static String id(SegmentRecord segment) {
         return TextualId.of(segment.segmentId());
+    }
+
+    @Test
+    void deletionsTellWhy() {
+        fill();
+        report(
+                orders,
+                "orders",
+                new UpdateSegment(
+                        first.segmentId(),
+                        DELETE_SEGMENT_FINISHED,
+                        null,
+                        5,
+                        Shell.NOW.toEpochMilli(),
+                        DeletionReason.EXPIRATION),
+                new UpdateSegment(
+                        second.segmentId(), DELETE_SEGMENT_STARTED, null, 5, MOMENT_MS, DeletionReason.EXPIRATION),
+                new UpdateSegment(second.segmentId(), DELETE_SEGMENT_FINISHED, null, Actor.REPAIR, MOMENT_MS));
+        assertThat(why("--broker 5")).containsExactly("retention or delete-records", "replaced upload");
+        assertThat(why("--broker repair")).containsExactly("repair");
+
+        shell.topic(orders.topicId(), "orders", 3_600_000);
+        assertThat(why("--state delete_segment_finished --bootstrap-server b:1"))
+                .containsExactly("retention.ms", "repair");
+    }
+
+    private Stream<String> why(String options) {
+        return shell.runConfigured("history --output csv --columns why " + options)
+                .exits(0)
+                .out()
+                .lines()
+                .skip(1);
     }
 
     @Test

@@ -1,7 +1,8 @@
-package dev.shelfmark.tool.audit.walk;
+package dev.shelfmark.tool.inspect;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -16,12 +17,11 @@ public final class SegmentTotals {
     private long endOffset = -1;
     private long oldestMs = Long.MAX_VALUE;
     private long newestMs = -1;
-    private long grownSegments;
     private long grownBytes;
 
-    /** @param grownSince segments that finished at this time or later count as growth */
-    public SegmentTotals(Instant grownSince) {
-        this.grownSinceMs = grownSince.toEpochMilli();
+    /** @param now segments that finished in the 24 hours before it count as growth */
+    public SegmentTotals(Instant now) {
+        this.grownSinceMs = now.minus(Duration.ofDays(1)).toEpochMilli();
     }
 
     public void add(SegmentRecord segment) {
@@ -35,24 +35,8 @@ public final class SegmentTotals {
             newestMs = Math.max(newestMs, segment.maxTimestampMs());
         }
         if (segment.state() == SegmentState.COPY_SEGMENT_FINISHED && segment.eventTimestampMs() >= grownSinceMs) {
-            grownSegments++;
             grownBytes += segment.sizeInBytes();
         }
-    }
-
-    /** Adds the totals of another instance. */
-    public void add(SegmentTotals other) {
-        segments += other.segments;
-        bytes += other.bytes;
-        for (int i = 0; i < byState.length; i++) {
-            byState[i] += other.byState[i];
-        }
-        startOffset = Math.min(startOffset, other.startOffset);
-        endOffset = Math.max(endOffset, other.endOffset);
-        oldestMs = Math.min(oldestMs, other.oldestMs);
-        newestMs = Math.max(newestMs, other.newestMs);
-        grownSegments += other.grownSegments;
-        grownBytes += other.grownBytes;
     }
 
     public long segments() {
@@ -86,10 +70,6 @@ public final class SegmentTotals {
     /** The greatest timestamp, or null if none is known. */
     public @Nullable Instant newest() {
         return newestMs < 0 ? null : Instant.ofEpochMilli(newestMs);
-    }
-
-    public long grownSegments() {
-        return grownSegments;
     }
 
     public long grownBytes() {

@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.audit;
+package dev.shelfmark.tool.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

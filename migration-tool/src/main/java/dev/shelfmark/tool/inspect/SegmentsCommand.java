@@ -1,16 +1,11 @@
-package dev.shelfmark.tool.audit;
+package dev.shelfmark.tool.inspect;
 
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PartitionSummary;
-import dev.shelfmark.tool.audit.walk.CatalogueWalk;
-import dev.shelfmark.tool.audit.walk.SegmentFilter;
-import dev.shelfmark.tool.bucket.ObjectLayout;
-import dev.shelfmark.tool.bucket.ObjectOptions;
 import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.console.Cell;
 import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.console.RowWriter;
@@ -19,7 +14,6 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,7 +35,7 @@ import picocli.CommandLine.Option;
             "Example: which objects hold nothing but records older than 90 days?",
             "  shelfmark segments --config auditor.properties --older-than 90d --output csv"
         })
-final class SegmentsCommand extends AuditCommand {
+public final class SegmentsCommand extends InspectCommand {
 
     private static final List<Column> COLUMNS = List.of(
             Column.group("cluster"),
@@ -78,7 +72,7 @@ final class SegmentsCommand extends AuditCommand {
     private final SegmentOptions segments = new SegmentOptions();
 
     @Mixin
-    private final ObjectOptions objects = new ObjectOptions();
+    private final SegmentCells cells = new SegmentCells();
 
     @Mixin
     private final OutputOption output = new OutputOption();
@@ -90,22 +84,20 @@ final class SegmentsCommand extends AuditCommand {
                             + " or hold encryption keys.")
     private boolean showCustomMetadata;
 
-    SegmentsCommand(ToolContext context) {
+    public SegmentsCommand(ToolContext context) {
         super(context);
     }
 
     @Override
-    int run(CatalogueListing listing) {
-        SegmentFilter filter = segments.filter();
-        Optional<ObjectLayout> layout = objects.named();
+    protected int run(CatalogueListing listing) {
         CatalogueWalk walk = walk(listing);
         try (RowWriter rows = output.rows(out(), COLUMNS).sortedBy(BY_OFFSET)) {
             walk.partitions(
-                    partition -> walk.segments(
+                    partition -> segments.read(
+                            walk,
                             partition.key(),
-                            filter,
-                            segment -> print(rows, partition, segment, layout),
-                            row -> warn(partition, row.id(), row.reason())),
+                            segment -> print(rows, partition, segment),
+                            unreadable("segment", partition.key())),
                     this::unreadable);
             progress().end();
             rows.complete();
@@ -113,13 +105,7 @@ final class SegmentsCommand extends AuditCommand {
         return ExitCode.OK.code();
     }
 
-    private void warn(PartitionSummary partition, String segmentId, String reason) {
-        progress().end();
-        err().println("warning: segment " + segmentId + " of " + partition.key() + " can't be read: " + reason);
-    }
-
-    private void print(
-            RowWriter rows, PartitionSummary partition, SegmentRecord segment, Optional<ObjectLayout> layout) {
+    private void print(RowWriter rows, PartitionSummary partition, SegmentRecord segment) {
         CustomMetadata metadata = segment.customMetadata();
         rows.row(
                 partition.key().clusterId(),
@@ -131,8 +117,8 @@ final class SegmentsCommand extends AuditCommand {
                 segment.endOffset(),
                 segment.state(),
                 segment.sizeInBytes(),
-                segment.maxTimestampMs() < 0 ? null : Instant.ofEpochMilli(segment.maxTimestampMs()),
-                EpochRanges.of(segment),
+                SegmentCells.time(segment.maxTimestampMs()),
+                SegmentCells.epochs(segment),
                 segment.txnIndexEmpty(),
                 metadata == null ? null : metadata.size(),
                 metadata == null || !showCustomMetadata
@@ -142,7 +128,7 @@ final class SegmentsCommand extends AuditCommand {
                 Instant.ofEpochMilli(segment.eventTimestampMs()),
                 segment.version(),
                 segment.finishedVersion(),
-                objects.keys(layout, partition, segment).map(Cell::list).orElse(null));
+                cells.keys(partition, segment));
     }
 
     private static long number(List<@Nullable Object> row, int position) {

@@ -1,8 +1,11 @@
-package dev.shelfmark.tool.audit.walk;
+package dev.shelfmark.tool.inspect;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cluster.ClusterRecords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -27,8 +30,21 @@ public record PartitionFilter(
         partitions = Set.copyOf(partitions);
     }
 
-    boolean passes(PartitionSummary summary) {
-        return passes(summary.key(), summary.topicName());
+    /**
+     * The ids of the clusters to include: the one that the filter names, or all registered clusters.
+     *
+     * @throws ToolFailure if no cluster is registered, or not the one that the filter names
+     */
+    public List<String> clusters(CatalogueListing listing) {
+        List<ClusterRecord> registered = listing.clusters();
+        List<String> ids = registered.stream().map(ClusterRecord::clusterId).toList();
+        if (cluster != null && !ids.contains(cluster)) {
+            throw ClusterRecords.notRegistered(cluster, registered);
+        } else if (ids.isEmpty()) {
+            // Most likely the configuration names the wrong database, so "nothing found" would mislead.
+            throw ToolFailure.refused(ClusterRecords.NO_CLUSTER);
+        }
+        return cluster == null ? ids : List.of(cluster);
     }
 
     /** Whether it selects a partition. */

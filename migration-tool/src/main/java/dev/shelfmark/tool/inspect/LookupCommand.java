@@ -1,26 +1,21 @@
-package dev.shelfmark.tool.audit;
+package dev.shelfmark.tool.inspect;
 
-import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.PartitionSummary;
-import dev.shelfmark.tool.audit.lookup.OffsetLookup;
-import dev.shelfmark.tool.audit.lookup.OffsetLookup.Candidate;
-import dev.shelfmark.tool.audit.walk.CatalogueWalk;
-import dev.shelfmark.tool.bucket.ObjectLayout;
-import dev.shelfmark.tool.bucket.ObjectOptions;
 import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.console.Cell;
 import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.console.RowWriter;
 import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.inspect.OffsetLookup.Candidate;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +26,7 @@ import picocli.CommandLine.Option;
         name = "lookup",
         description = {
             "Shows which segment a broker would read an offset from, with every candidate and the reason. The "
-                    + "lookup is the same as a broker's, at one version of the partition.",
+                    + "lookup is the same as a broker's.",
             "Brokers look an offset up in the leader epoch that their log has there; without --epoch the command "
                     + "tries each epoch of the candidates. With --timestamp the answer is the first finished "
                     + "segment, by leader epoch and start offset, with a record of that time or later.",
@@ -43,7 +38,7 @@ import picocli.CommandLine.Option;
             "  shelfmark lookup --config auditor.properties \\",
             "      --topic orders --partition 7 --offset 84213"
         })
-final class LookupCommand extends AuditCommand {
+public final class LookupCommand extends InspectCommand {
 
     private static final List<Column> COLUMNS = List.of(
             Column.of("answer"),
@@ -56,8 +51,6 @@ final class LookupCommand extends AuditCommand {
             Column.time("maxTimestamp"),
             Column.note("why"),
             Column.note("objectKeys"));
-    private static final Comparator<List<@Nullable Object>> ANSWER_FIRST =
-            Comparator.comparing(row -> Boolean.TRUE.equals(row.get(0)) ? 0 : 1);
 
     @Option(names = "--offset", paramLabel = "OFFSET", description = "The offset to look for, from 0.")
     private @Nullable Long offset;
@@ -74,17 +67,17 @@ final class LookupCommand extends AuditCommand {
     private @Nullable Instant timestamp;
 
     @Mixin
-    private final ObjectOptions objects = new ObjectOptions();
+    private final SegmentCells cells = new SegmentCells();
 
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    LookupCommand(ToolContext context) {
+    public LookupCommand(ToolContext context) {
         super(context);
     }
 
     @Override
-    int run(CatalogueListing listing) {
+    protected int run(CatalogueListing listing) {
         if (offset == null && timestamp == null) {
             throw ToolFailure.usage("what to look for? Give --offset OFFSET or --timestamp WHEN");
         }
@@ -97,16 +90,15 @@ final class LookupCommand extends AuditCommand {
         if (epoch != null && timestamp != null) {
             throw ToolFailure.usage("--epoch and --timestamp exclude each other");
         }
-        CatalogueWalk walk = walk(listing);
-        PartitionSummary partition = onePartition(walk);
-        OffsetLookup lookup;
-        if (timestamp != null) {
-            lookup = OffsetLookup.ofTimestamp(walk, partition, timestamp.toEpochMilli(), offset == null ? 0 : offset);
-        } else {
-            try (CatalogueStore store = target().store()) {
-                lookup = OffsetLookup.ofOffset(store, partition, offset == null ? 0 : offset, epoch);
-            }
+        PartitionSummary partition = onePartition(walk(listing));
+        PartitionKey key = partition.key();
+        if (partition.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED) {
+            throw ToolFailure.refused("the deletion of " + key + " is finished: brokers get no answer");
         }
+        long from = offset == null ? 0 : offset;
+        OffsetLookup lookup = timestamp == null
+                ? OffsetLookup.ofOffset(listing, key, from, epoch)
+                : OffsetLookup.ofTimestamp(listing.segments(key, Kept.LIVE), timestamp, from);
         progress().end();
         print(partition, lookup);
         err().println(lookup.why());
@@ -115,13 +107,7 @@ final class LookupCommand extends AuditCommand {
 
     private PartitionSummary onePartition(CatalogueWalk walk) {
         List<PartitionSummary> partitions = new ArrayList<>();
-        walk.partitions(
-                partition -> {
-                    if (partitions.size() < 2) {
-                        partitions.add(partition);
-                    }
-                },
-                this::unreadable);
+        walk.partitions(partitions::add, this::unreadable);
         if (partitions.isEmpty()) {
             throw ToolFailure.refused("the catalogue holds no partition at all; 'shelfmark state' shows its clusters");
         }
@@ -135,8 +121,7 @@ final class LookupCommand extends AuditCommand {
     }
 
     private void print(PartitionSummary partition, OffsetLookup lookup) {
-        Optional<ObjectLayout> layout = objects.named();
-        try (RowWriter rows = output.rows(out(), COLUMNS).sortedBy(ANSWER_FIRST)) {
+        try (RowWriter rows = output.rows(out(), COLUMNS)) {
             for (Candidate candidate : lookup.candidates()) {
                 rows.row(
                         candidate.answer(),
@@ -144,15 +129,11 @@ final class LookupCommand extends AuditCommand {
                         candidate.segment().startOffset(),
                         candidate.segment().endOffset(),
                         candidate.segment().state(),
-                        EpochRanges.of(candidate.segment()),
+                        SegmentCells.epochs(candidate.segment()),
                         candidate.segment().finishedVersion(),
-                        candidate.segment().maxTimestampMs() < 0
-                                ? null
-                                : Instant.ofEpochMilli(candidate.segment().maxTimestampMs()),
+                        SegmentCells.time(candidate.segment().maxTimestampMs()),
                         candidate.why(),
-                        objects.keys(layout, partition, candidate.segment())
-                                .map(Cell::list)
-                                .orElse(null));
+                        cells.keys(partition, candidate.segment()));
             }
             rows.complete();
         }

@@ -1,25 +1,26 @@
-package dev.shelfmark.tool.audit;
+package dev.shelfmark.tool.inspect;
 
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
 import dev.shelfmark.store.admin.PacedListing;
-import dev.shelfmark.tool.audit.walk.CatalogueWalk;
-import dev.shelfmark.tool.audit.walk.PartitionFilter;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.util.HashSet;
-import java.util.Locale;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The base of the audit's commands: opens the store's listings, selects clusters, topics and partitions, and limits the
+ * The base of the commands that read the catalogue: opens the store's listings, selects clusters, topics and partitions, and limits the
  * read rate.
  */
-abstract class AuditCommand extends ToolCommand {
+public abstract class InspectCommand extends ToolCommand {
 
-    private static final int PAGE_SIZE = CatalogueListing.MAX_PAGE;
+    static final int ROWS_PER_SECOND = 20_000;
 
     @Option(
             names = "--cluster",
@@ -43,12 +44,12 @@ abstract class AuditCommand extends ToolCommand {
     @Option(
             names = "--rows-per-second",
             paramLabel = "N",
-            defaultValue = "20000",
+            defaultValue = "" + ROWS_PER_SECOND,
             description = "Read at most N rows a second, to leave capacity for brokers; a request counts as at "
                     + "least 100 rows. The default is ${DEFAULT-VALUE}.")
-    private double rowsPerSecond = 20_000;
+    private double rowsPerSecond = ROWS_PER_SECOND;
 
-    AuditCommand(ToolContext context) {
+    protected InspectCommand(ToolContext context) {
         super(context);
     }
 
@@ -69,30 +70,34 @@ abstract class AuditCommand extends ToolCommand {
     }
 
     /** Does the work and returns the exit code. */
-    abstract int run(CatalogueListing listing);
+    protected abstract int run(CatalogueListing listing);
 
-    final PartitionFilter filter() {
+    protected final PartitionFilter filter() {
         return new PartitionFilter(cluster, topic, partitions);
     }
 
-    final CatalogueWalk walk(CatalogueListing listing) {
-        return new CatalogueWalk(listing, filter(), PAGE_SIZE, context.stopped(), this::pagePassed);
+    protected final CatalogueWalk walk(CatalogueListing listing) {
+        return new CatalogueWalk(listing, filter(), CatalogueListing.MAX_PAGE, context.stopped(), this::pagePassed);
     }
 
     private void pagePassed(CatalogueWalk walk) {
         progress()
-                .soFar(() -> String.format(
-                        Locale.ROOT,
-                        "read %,d %s of %,d partitions",
-                        walk.changes() > 0 ? walk.changes() : walk.segments(),
-                        walk.changes() > 0 ? "changes" : "segments",
-                        walk.partitions()));
+                .soFar(() -> "read " + Human.count(walk.segments()) + " rows of " + Human.count(walk.partitions())
+                        + " partitions");
     }
 
     /** Warns about an unreadable row. The command continues. */
-    final void unreadable(CatalogueWalk.UnreadablePartition row) {
+    protected final void unreadable(CatalogueWalk.UnreadablePartition row) {
         progress().end();
         err().println("warning: partition " + row.id() + " of cluster " + row.clusterId() + " can't be read: "
                 + row.reason());
+    }
+
+    /** Returns what warns about the unreadable rows of a partition. */
+    final <T> Consumer<Unreadable<T>> unreadable(String what, PartitionKey key) {
+        return row -> {
+            progress().end();
+            err().println("warning: " + what + " " + row.id() + " of " + key + " can't be read: " + row.reason());
+        };
     }
 }

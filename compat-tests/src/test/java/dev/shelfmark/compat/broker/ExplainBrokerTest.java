@@ -1,0 +1,123 @@
+package dev.shelfmark.compat.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
+import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.compat.remote.StorageControl;
+import dev.shelfmark.compat.remote.StoragePoint;
+import dev.shelfmark.jdbc.JdbcStoreProvider;
+import dev.shelfmark.tool.Shelfmark;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.kafka.KafkaBrokers;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code explain}, {@code check} and {@code history} on one broker whose topics are not tiered for different reasons. */
+@Tag("long")
+final class ExplainBrokerTest {
+
+    @TempDir
+    private Path directory;
+
+    private String bootstrapServers = "";
+
+    @Test
+    void eachTopicGetsItsOwnReason() {
+        SkippedBackEnds.abortIfNamed("postgres");
+        try (SingleBroker single = new SingleBroker(JdbcCatalogue::start, Map.of())) {
+            TestCluster cluster = single.cluster();
+            bootstrapServers = cluster.bootstrapServers();
+            ShelfmarkCommand.in(directory, single.catalogue().auditorSettings(), bootstrapServers);
+
+            TieredTopic orders = written(cluster, TopicSpec.named("orders", 1).with("retention.ms", "604800000"), 200);
+            says("explain orders", "CLOSED: the cluster is not registered");
+            single.catalogue().register(cluster.clusterId());
+
+            written(cluster, TopicSpec.named("off", 1).with("remote.storage.enable", "false"), 5);
+            written(cluster, onDisk("paused").with("remote.log.copy.disable", "true"), 100);
+            written(cluster, onDisk("slow").partitions(3), 5);
+            says("explain off", "OFF: remote.storage.enable is false");
+            says("explain paused", "PAUSED: remote.log.copy.disable is true");
+            says("explain slow --stalled-after 0s", "has not rolled", "by segment.ms in 6 d 23 h");
+
+            orders.awaitTiered(0);
+            says("explain orders --retention-bytes 8192", "is deleted in 6 d 23 h", "KiB from the remote storage");
+            deletions(orders);
+            stalls(cluster, single.broker().storage());
+        }
+    }
+
+    private void deletions(TieredTopic orders) {
+        orders.cluster().admin().deleteRecords(Map.of(orders.partition(0), RecordsToDelete.beforeOffset(100)));
+        says("history --topic orders --state delete_segment_finished --broker 1", "delete-records or an earlier");
+        orders.delete();
+        says("history --topic orders --state delete_segment_finished", "topic deletion");
+        says("topics --columns topic,status", "orders deleted");
+        says("explain orders", "DELETED");
+    }
+
+    private void stalls(TestCluster cluster, StorageControl storage) {
+        storage.failAt(StoragePoint.BEFORE_COPY);
+        written(cluster, TopicSpec.named("stuck", 1), 100);
+        says("explain stuck --stalled-after 2s", "STALLED since", "times, last on broker 1");
+        says("history --topic stuck --state delete_segment_finished", "failed upload");
+
+        storage.pauseAt(StoragePoint.AFTER_COPY);
+        storage.release(StoragePoint.BEFORE_COPY);
+        says("explain stuck --stalled-after 1s", "hangs on broker 1", "restart it or move the leader");
+        storage.release(StoragePoint.AFTER_COPY);
+    }
+
+    private static TopicSpec onDisk(String name) {
+        return TopicSpec.named(name, 1).with("local.retention.bytes", "-2");
+    }
+
+    private static TieredTopic written(TestCluster cluster, TopicSpec spec, int records) {
+        TieredTopic topic = cluster.create(spec);
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            ledger.write(records);
+        }
+        return topic;
+    }
+
+    private void says(String command, String... words) {
+        String output = Awaitility.await(command)
+                .atMost(Duration.ofMinutes(1))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> run(command), text -> Stream.of(words).allMatch(text.replaceAll("\\s+", " ")::contains));
+        System.out.println("$ shelfmark " + command + "\n" + output);
+        assertThat(output).doesNotContain("warning:", "error:");
+    }
+
+    private String run(String command) {
+        StringWriter output = new StringWriter();
+        PrintWriter printer = new PrintWriter(output);
+        ToolContext context = new ToolContext(
+                List.of(new JdbcStoreProvider()),
+                connection -> new KafkaBrokers(connection, printer::println),
+                Clock.systemUTC(),
+                Map.of(),
+                "test",
+                false,
+                () -> false);
+        List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
+        arguments.addAll(List.of(
+                "--config=" + directory.resolve(ShelfmarkCommand.CONFIG), "--bootstrap-server=" + bootstrapServers));
+        Shelfmark.commandLine(context, printer, printer).execute(arguments.toArray(String[]::new));
+        return output.toString();
+    }
+}

@@ -1,0 +1,316 @@
+package dev.shelfmark.tool.inspect;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.kafka.NearestName;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.PacedListing;
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.cli.BrokerOptions;
+import dev.shelfmark.tool.cli.ToolCommand;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.console.Cell;
+import dev.shelfmark.tool.cli.console.Column;
+import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.OutputOption;
+import dev.shelfmark.tool.cli.console.Table;
+import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cluster.StateMeaning;
+import dev.shelfmark.tool.inspect.PartitionFacts.RetentionPass;
+import dev.shelfmark.tool.inspect.TopicStory.Statement;
+import dev.shelfmark.tool.inspect.TopicStory.Subject;
+import dev.shelfmark.tool.kafka.Brokers;
+import dev.shelfmark.tool.kafka.PartitionLog;
+import dev.shelfmark.tool.kafka.TopicInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code shelfmark explain}: tells whether a topic is tiered, where its data is, and what retention deletes. */
+@Command(
+        name = "explain",
+        description = {
+            "Tells whether a topic is tiered, and if not, why; how much of it is in the remote storage and on disk; and"
+                    + " what retention deletes next. With --retention or --retention-bytes it shows what that would delete.",
+            "Changes nothing. Needs an auditor's rights, and --bootstrap-server for most answers."
+        },
+        footer = {
+            "",
+            "Example: what would a retention of 7 days delete?",
+            "  shelfmark explain orders --config auditor.properties \\",
+            "      --bootstrap-server kafka:9092 --retention 7d"
+        })
+public final class ExplainCommand extends ToolCommand {
+
+    /** Brokers write a heartbeat every minute. */
+    private static final Duration SILENT = Duration.ofMinutes(5);
+
+    /** As many words as fit beside a label in 120 columns. */
+    private static final Pattern LINE = Pattern.compile(".{1,109}( |$)|\\S+");
+
+    private static final List<Column> PREVIEW = List.of(
+            Column.of("partition"),
+            Column.count("deletedSegments"),
+            Column.bytes("deletedBytes").titled("SAVED"),
+            Column.bytes("keptBytes").titled("KEPT"),
+            Column.of("firstKeptOffset"));
+
+    @Parameters(paramLabel = "TOPIC", description = "The topic's name, or its id if the name was used again.")
+    private String topic = "";
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "ID",
+            description = "The Kafka cluster; the default is that of the brokers.")
+    private @Nullable String cluster;
+
+    @Option(names = "--retention", paramLabel = "AGE", description = "Preview this retention.ms, such as 7d.")
+    private @Nullable Duration retention;
+
+    @Option(
+            names = "--retention-bytes",
+            paramLabel = "BYTES",
+            description = "Preview this retention.bytes, which is for each partition.")
+    private @Nullable Long retentionBytes;
+
+    @Option(
+            names = "--stalled-after",
+            paramLabel = "AGE",
+            description = "How long an upload may take. The default is 10m.")
+    private Duration patience = UploadProgress.PATIENCE;
+
+    @Mixin
+    private final BrokerOptions brokerOptions = new BrokerOptions();
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    public ExplainCommand(ToolContext context) {
+        super(context);
+    }
+
+    @Override
+    public Integer call() {
+        try (CatalogueListing listing = PacedListing.of(target().listing(), InspectCommand.ROWS_PER_SECOND);
+                Brokers brokers = brokerOptions
+                        .connection()
+                        .map(context.brokers()::connect)
+                        .orElse(null)) {
+            listing.verify();
+            explain(listing, brokers);
+            return ExitCode.OK.code();
+        } finally {
+            progress().end();
+        }
+    }
+
+    private void explain(CatalogueListing listing, @Nullable Brokers brokers) {
+        Map<PartitionKey, PartitionLog> logs = new HashMap<>();
+        List<PartitionKey> keys = find(listing, brokers, logs);
+        Instant now = context.clock().instant();
+        TopicInfo info =
+                logs.values().stream().map(PartitionLog::topic).findAny().orElse(null);
+        TopicStory story = new TopicStory(info, now, patience);
+        PartitionKey first = keys.get(0);
+        boolean deleted = brokers != null && info == null;
+        story.say(
+                Subject.TOPIC,
+                topic + ", id " + TextualId.of(first.topicId()) + ", cluster " + first.clusterId() + ", partitions: "
+                        + keys.size(),
+                "");
+        if (brokers == null) {
+            story.say(
+                    Subject.UNKNOWN,
+                    "The brokers were not asked: whether the topic exists and is tiered, its retention, what is on disk.",
+                    "Add --bootstrap-server HOST:PORT.");
+        } else if (deleted) {
+            story.say(
+                    Subject.TOPIC,
+                    "DELETED: the brokers no longer have it, and delete nothing more.",
+                    "If segments remain, see UNKNOWN_TOPIC in docs/repair.md.");
+        }
+        Predicate<@Nullable PartitionLog> open = catalogue(listing, first.clusterId(), logs.values(), story);
+
+        Table preview = new Table(PREVIEW);
+        long saved = 0;
+        for (PartitionKey key : keys) {
+            if (context.stopped().getAsBoolean()) {
+                throw ToolFailure.refused("stopped before the end");
+            }
+            progress().soFar(() -> "reading partition " + key.partition() + " of " + keys.size());
+            PartitionFacts partition = PartitionFacts.read(listing, key, logs.get(key));
+            story.storage(partition);
+            if (!deleted && open.test(partition.log())) {
+                story.uploads(partition, brokers);
+            }
+            RetentionPass pass = partition.retention(retention, retentionBytes, now);
+            SegmentRecord kept = pass.oldestKept();
+            preview.row(
+                    key.partition(),
+                    pass.segments(),
+                    pass.bytes(),
+                    pass.keptBytes(),
+                    kept == null ? null : kept.startOffset());
+            saved += pass.bytes();
+        }
+        if (previews()) {
+            story.say(
+                    Subject.PREVIEW,
+                    "That retention would delete " + Human.bytes(saved)
+                            + " from the remote storage now. Nothing was changed.",
+                    "Set it with kafka-configs.sh. The local retention must not be greater.");
+        }
+        progress().end();
+        print(story.end(), preview);
+    }
+
+    private boolean previews() {
+        return retention != null || retentionBytes != null;
+    }
+
+    /** Returns the topic's partitions in order: the brokers', whose logs it adds, or else the catalogue's. */
+    private List<PartitionKey> find(
+            CatalogueListing listing, @Nullable Brokers brokers, Map<PartitionKey, PartitionLog> logs) {
+        if (brokers != null) {
+            String clusterId = brokers.clusterId();
+            if (cluster != null && !cluster.equals(clusterId)) {
+                throw ToolFailure.usage("the brokers belong to cluster " + clusterId + ", not to " + cluster);
+            }
+            cluster = clusterId;
+            brokers.logs(List.of(topic)).forEach((id, log) -> logs.put(KafkaMapping.key(clusterId, id), log));
+        }
+        List<PartitionKey> keys = new ArrayList<>(logs.keySet());
+        if (keys.isEmpty()) {
+            List<PartitionSummary> known = inCatalogue(listing, brokers != null);
+            known.forEach(partition -> keys.add(partition.key()));
+            PartitionKey key = keys.get(0);
+            topic = known.get(0).topicName();
+            // The argument may be the id of a topic that still exists.
+            if (brokers != null
+                    && brokers.logs(List.of(topic)).keySet().stream()
+                            .anyMatch(id -> key.equals(KafkaMapping.key(key.clusterId(), id)))) {
+                return find(listing, brokers, logs);
+            }
+        }
+        keys.sort(Comparator.comparingInt(PartitionKey::partition));
+        return keys;
+    }
+
+    private List<PartitionSummary> inCatalogue(CatalogueListing listing, boolean brokersAsked) {
+        PartitionFilter filter = new PartitionFilter(cluster, topic, Set.of());
+        List<PartitionSummary> found = new ArrayList<>();
+        Set<String> names = new HashSet<>();
+        Set<String> ids = new TreeSet<>();
+        for (String clusterId : filter.clusters(listing)) {
+            for (PartitionSummary partition : listing.partitions(clusterId)) {
+                names.add(partition.topicName());
+                if (filter.passes(partition.key(), partition.topicName())) {
+                    found.add(partition);
+                    ids.add(TextualId.of(partition.key().topicId()) + " --cluster " + clusterId);
+                }
+            }
+        }
+        if (ids.size() > 1) {
+            throw ToolFailure.usage("several topics match '" + topic + "'; give one of: " + String.join(", ", ids));
+        } else if (ids.isEmpty()) {
+            throw ToolFailure.refused("nothing of topic '" + topic + "' was ever uploaded"
+                    + (brokersAsked ? ", and the brokers have no such topic" : "; add --bootstrap-server to learn why")
+                    + NearestName.of(topic, names)
+                            .map(name -> ". Did you mean '" + name + "'?")
+                            .orElse(""));
+        }
+        return found;
+    }
+
+    /** Tells which leaders do not use the catalogue, and returns a test for the logs of the others. */
+    private Predicate<@Nullable PartitionLog> catalogue(
+            CatalogueListing listing, String clusterId, Collection<PartitionLog> logs, TopicStory story) {
+        ClusterState state = listing.clusters().stream()
+                .filter(record -> record.clusterId().equals(clusterId))
+                .map(ClusterRecord::state)
+                .findAny()
+                .orElse(null);
+        if (state != ClusterState.READY) {
+            String why = state == null
+                    ? "not registered in it"
+                    : StateMeaning.name(state) + ", so " + StateMeaning.forBrokers(state);
+            story.say(Subject.CATALOGUE, "CLOSED: the cluster is " + why + ".", "Run 'shelfmark state'.");
+            return log -> false;
+        }
+        Map<Integer, String> closed = new TreeMap<>();
+        logs.stream()
+                .filter(log -> log.leader() >= 0 && log.topic().tiered())
+                .forEach(log -> closed.put(log.leader(), "has not reported to it yet"));
+        try (StoreAdministration administration = target().administration()) {
+            for (BrokerHeartbeat beat : administration.heartbeats(clusterId)) {
+                if (beat.at().isBefore(context.clock().instant().minus(SILENT))) {
+                    closed.replace(beat.brokerId(), "has not reported to it since " + Human.time(beat.at()));
+                } else if (!beat.waitingFor().isEmpty()) {
+                    closed.replace(beat.brokerId(), "waits for " + beat.waitingFor());
+                } else {
+                    closed.remove(beat.brokerId());
+                }
+            }
+        }
+        closed.forEach((broker, why) -> story.say(
+                Subject.CATALOGUE,
+                "CLOSED on broker " + broker + ", which leads partitions of this topic and " + why + ".",
+                "Search its log for 'catalogue is not ready'. Do not restart it before you know why."));
+        return log -> log == null || !closed.containsKey(log.leader());
+    }
+
+    private void print(List<Statement> statements, Table preview) {
+        Table table = new Table("subject", "text", "next", "partitions");
+        Subject last = null;
+        for (Statement statement : statements) {
+            String subject = statement.subject().name().toLowerCase(Locale.ROOT);
+            table.row(
+                    subject,
+                    statement.text(),
+                    statement.next(),
+                    new Cell(statement.partitions(), statement.partitions().toString()));
+            if (output.isTable()) {
+                print(statement.subject() == last ? "" : subject, statement.text());
+                print("", statement.next().isEmpty() ? "" : "Next: " + statement.next());
+            }
+            last = statement.subject();
+        }
+        if (previews() || !output.isTable()) {
+            output.print(previews() ? preview : table, out());
+        }
+    }
+
+    private void print(String label, String text) {
+        Matcher lines = LINE.matcher(text);
+        while (lines.find()) {
+            out().printf(
+                            "%-11s%s%n",
+                            lines.start() == 0 ? label : "", lines.group().strip());
+        }
+    }
+}

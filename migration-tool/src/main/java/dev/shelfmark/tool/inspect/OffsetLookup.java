@@ -1,0 +1,115 @@
+package dev.shelfmark.tool.inspect;
+
+import dev.shelfmark.catalogue.index.IndexEditor;
+import dev.shelfmark.catalogue.index.PartitionIndex;
+import dev.shelfmark.catalogue.index.SegmentColumns;
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.admin.CatalogueListing;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A lookup with an explanation. The brokers' index decides which segments answer; this class says why others do not.
+ *
+ * @param candidates the live segments considered, those that answer first
+ * @param why the result in one sentence
+ */
+record OffsetLookup(List<Candidate> candidates, String why) {
+
+    /** @param answer whether a broker would read from the segment */
+    record Candidate(SegmentRecord segment, boolean answer, String why) {}
+
+    boolean answered() {
+        return candidates.stream().anyMatch(Candidate::answer);
+    }
+
+    /** @param epoch the offset's leader epoch, or null for the one that each candidate has there */
+    static OffsetLookup ofOffset(CatalogueListing listing, PartitionKey key, long offset, @Nullable Integer epoch) {
+        List<SegmentRecord> holding = new ArrayList<>();
+        PartitionHead head = listing.read(key, new Selection.Holding(offset), holding::add);
+        IndexEditor editor = new IndexEditor();
+        holding.forEach(editor::put);
+        PartitionIndex index = editor.index(head);
+        List<Candidate> candidates = holding.stream()
+                .map(segment -> judge(segment, index, offset, epoch == null ? epochFrom(segment, offset) : epoch))
+                .sorted(Comparator.comparing(Candidate::answer).reversed())
+                .toList();
+        String where = "offset " + offset + " of " + head.topicName() + "-" + key.partition();
+        long answers = candidates.stream().filter(Candidate::answer).count();
+        Long highest = epoch == null ? null : head.highestOffsets().get(epoch);
+        return new OffsetLookup(
+                candidates,
+                answers > 0
+                        ? where + " is answered by " + answers + " of " + holding.size() + " segments that hold it"
+                        : "no segment answers for " + where + (holding.isEmpty() ? ": none holds it" : "")
+                                + (highest == null
+                                        ? ""
+                                        : "; the highest offset of epoch " + epoch + " ever uploaded is " + highest));
+    }
+
+    private static Candidate judge(SegmentRecord segment, PartitionIndex index, long offset, int epoch) {
+        if (index.lookup(epoch, offset, SegmentColumns::segment)
+                .map(SegmentRecord::segmentId)
+                .equals(Optional.of(segment.segmentId()))) {
+            return new Candidate(
+                    segment, true, "finished last of those that hold offset " + offset + " in epoch " + epoch);
+        }
+        LeaderEpochs epochs = segment.leaderEpochs();
+        int position = epochs.position(epoch);
+        String why = "another that holds the offset in epoch " + epoch + " was finished later";
+        if (segment.state() != SegmentState.COPY_SEGMENT_FINISHED) {
+            why = "not readable: it is " + segment.state();
+        } else if (position < 0) {
+            why = "it has no epoch " + epoch;
+        } else if (!epochs.holds(position, offset, segment.endOffset())) {
+            why = "its epoch " + epoch + " spans " + epochs.startOffset(position) + " to "
+                    + epochs.endOffset(position, segment.endOffset()) + " only";
+        }
+        return new Candidate(segment, false, why);
+    }
+
+    /**
+     * Finds what Kafka's RemoteLogManager does: the first finished segment, by leader epoch and start offset, that has a
+     * record of this time or later and ends at or after an offset.
+     */
+    static OffsetLookup ofTimestamp(Iterable<SegmentRecord> live, Instant time, long offset) {
+        Comparator<SegmentRecord> order = Comparator.comparingInt((SegmentRecord segment) -> epochFrom(segment, offset))
+                .thenComparing(SegmentRecord::startOffset)
+                .thenComparing(SegmentRecord::finishedVersion, Comparator.reverseOrder());
+        SegmentRecord first = null;
+        for (SegmentRecord segment : live) {
+            if (segment.state() == SegmentState.COPY_SEGMENT_FINISHED
+                    && segment.maxTimestampMs() >= time.toEpochMilli()
+                    && segment.endOffset() >= offset
+                    && (first == null || order.compare(segment, first) < 0)) {
+                first = segment;
+            }
+        }
+        String record = "a record of " + time + " or later";
+        if (first == null) {
+            return new OffsetLookup(List.of(), "no finished segment has " + record + "; the brokers' local logs may");
+        }
+        String why = "the first of epoch " + epochFrom(first, offset) + " with " + record;
+        return new OffsetLookup(List.of(new Candidate(first, true, why)), "the remote storage has " + record);
+    }
+
+    /** The epoch of the segment's first record at or after an offset. */
+    private static int epochFrom(SegmentRecord segment, long offset) {
+        LeaderEpochs epochs = segment.leaderEpochs();
+        int i = 0;
+        while (i < epochs.size() - 1
+                && epochs.endOffset(i, segment.endOffset()) < Math.max(offset, epochs.startOffset(i))) {
+            i++;
+        }
+        return epochs.epoch(i);
+    }
+}

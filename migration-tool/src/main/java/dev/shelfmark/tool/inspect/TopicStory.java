@@ -1,0 +1,315 @@
+package dev.shelfmark.tool.inspect;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.inspect.PartitionFacts.RetentionPass;
+import dev.shelfmark.tool.inspect.UploadProgress.Stall;
+import dev.shelfmark.tool.kafka.Brokers;
+import dev.shelfmark.tool.kafka.PartitionLog;
+import dev.shelfmark.tool.kafka.TopicInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What {@code explain} says about a topic. Partitions in the same situation share one statement, which is told of the
+ * oldest case, so that any topic fits a screen.
+ */
+final class TopicStory {
+
+    private static final long DAY_MS = Duration.ofDays(1).toMillis();
+    private static final int NAMED_PARTITIONS = 8;
+
+    /** What a statement is about, in the order of the output. */
+    enum Subject {
+        TOPIC,
+        CATALOGUE,
+        TIERING,
+        REMOTE,
+        LOCAL,
+        RETENTION,
+        PREVIEW,
+        UNKNOWN
+    }
+
+    /**
+     * One answer.
+     *
+     * @param next the next step; empty if there is none
+     * @param partitions all that are in this situation; empty if it is the topic's
+     */
+    record Statement(Subject subject, String text, String next, List<Integer> partitions) {}
+
+    private record Situation(Subject subject, String name) {}
+
+    private record Case(int partition, long sinceMs, String text, String next) {}
+
+    private final @Nullable TopicInfo topic;
+    private final Instant now;
+    private final Duration patience;
+    private final List<Statement> statements = new ArrayList<>();
+    private final Map<Situation, List<Case>> situations = new LinkedHashMap<>();
+    private final SegmentTotals remote;
+    private long lastUploadMs;
+    private long localBytes;
+    private long waitingBytes;
+    private long remoteOnlyMs = -1;
+    private int unknownSizes;
+
+    /** @param topic null if the brokers were not asked, or do not have the topic */
+    TopicStory(@Nullable TopicInfo topic, Instant now, Duration patience) {
+        this.topic = topic;
+        this.now = now;
+        this.patience = patience;
+        this.remote = new SegmentTotals(now);
+    }
+
+    /** Adds a statement about the whole topic. */
+    void say(Subject subject, String text, String next) {
+        statements.add(new Statement(subject, text, next, List.of()));
+    }
+
+    private void note(Subject subject, String situation, Case example) {
+        situations
+                .computeIfAbsent(new Situation(subject, situation), unused -> new ArrayList<>())
+                .add(example);
+    }
+
+    /** Counts what a partition has where, and tells what retention does with it next. */
+    void storage(PartitionFacts partition) {
+        PartitionLog log = partition.log();
+        for (SegmentRecord segment : partition.live()) {
+            long changedMs = segment.eventTimestampMs();
+            if (segment.state() == SegmentState.COPY_SEGMENT_FINISHED) {
+                remote.add(segment);
+                lastUploadMs = Math.max(lastUploadMs, changedMs);
+                if (log != null && segment.endOffset() < log.localStart()) {
+                    remoteOnlyMs = Math.max(remoteOnlyMs, Math.min(changedMs, segment.maxTimestampMs()));
+                }
+            } else if (segment.state() == SegmentState.DELETE_SEGMENT_STARTED
+                    && changedMs < now.minus(patience).toEpochMilli()) {
+                String text =
+                        "the deletion of " + offsets(segment) + " began " + when(changedMs) + " and has not ended.";
+                note(
+                        Subject.RETENTION,
+                        "deleting",
+                        new Case(partition.number(), changedMs, text, "Run 'shelfmark check'."));
+            }
+        }
+        if (log != null) {
+            unknownSizes += log.bytes() < 0 ? 1 : 0;
+            localBytes += Math.max(0, log.bytes());
+            waitingBytes += Math.max(0, partition.uploads().waitingBytes());
+            if (log.topic().tiered()) {
+                retention(partition.number(), log, partition.retention(null, null, now));
+            }
+        }
+    }
+
+    private void retention(int number, PartitionLog log, RetentionPass pass) {
+        SegmentRecord oldest = pass.oldestKept();
+        long limitMs = log.topic().retentionMs();
+        if (pass.segments() > 0) {
+            note(
+                    Subject.RETENTION,
+                    "due",
+                    new Case(
+                            number,
+                            0,
+                            Human.bytes(pass.bytes()) + " in " + segments(pass.segments())
+                                    + " are due for deletion. The leader deletes every 30 s by default.",
+                            "If they stay, search the leader's log for 'RLMExpirationTask' and failed deletions."));
+        } else if (oldest != null && (limitMs >= 0 || pass.bytesToGrow() >= 0)) {
+            long newestMs = oldest.maxTimestampMs();
+            List<String> ends = new ArrayList<>();
+            if (limitMs >= 0) {
+                ends.add(when(newestMs, limitMs) + ", because its newest record is dated "
+                        + Human.time(Instant.ofEpochMilli(newestMs)));
+            }
+            if (pass.bytesToGrow() >= 0) {
+                ends.add("when the partition has grown by " + Human.bytes(pass.bytesToGrow()));
+            }
+            boolean future = limitMs >= 0 && newestMs > now.plus(patience).toEpochMilli();
+            note(
+                    Subject.RETENTION,
+                    future ? "future" : "kept",
+                    new Case(
+                            number,
+                            newestMs,
+                            "the oldest segment (" + offsets(oldest) + ") is deleted " + String.join(", or ", ends)
+                                    + ".",
+                            future
+                                    ? "That date keeps all later segments too. kafka-delete-records.sh with offset "
+                                            + (oldest.endOffset() + 1) + " deletes the segment."
+                                    : ""));
+        }
+    }
+
+    /** Tells why a partition's newest records are not tiered. Its leader's catalogue must be open. */
+    void uploads(PartitionFacts partition, @Nullable Brokers brokers) {
+        if (topic != null && (!topic.tiered() || topic.copyDisabled())) {
+            return;
+        }
+        int number = partition.number();
+        PartitionLog log = partition.log();
+        UploadProgress uploads = partition.uploads();
+        Stall stall = uploads.stall(now, patience, brokers).orElse(null);
+        SegmentRecord attempt = uploads.lastAttempt();
+        if (stall != null) {
+            Instant since = stall.since();
+            String text =
+                    "STALLED" + (since == null ? "" : " since " + Human.time(since)) + ": " + stall.detail() + ".";
+            note(
+                    Subject.TIERING,
+                    stall.cause() + " " + stall.broker(),
+                    new Case(number, since == null ? 0 : since.toEpochMilli(), text, stall.advice()));
+        } else if (log != null && log.end() < 0) {
+            note(Subject.TIERING, "offline", new Case(number, 0, "no leader answers.", "Start one of its replicas."));
+        } else if (attempt != null) {
+            String verb = attempt.state() == SegmentState.COPY_SEGMENT_STARTED ? " began" : " failed";
+            String text = "broker " + attempt.brokerId() + verb + " to upload " + offsets(attempt) + " "
+                    + when(attempt.eventTimestampMs()) + ".";
+            note(Subject.TIERING, verb, new Case(number, attempt.eventTimestampMs(), text, ""));
+        } else if (log != null && !uploads.recordsWait()) {
+            note(Subject.TIERING, "done", new Case(number, 0, "no record waits for an upload.", ""));
+        } else if (log != null && uploads.waitingBytes() > log.topic().limits().segmentBytes()) {
+            String text = Human.bytes(uploads.waitingBytes()) + " wait, in part in closed segments."
+                    + (log.stable() >= 0 && log.stable() < log.end()
+                            ? " A transaction is open at offset " + log.stable() + "."
+                            : "");
+            note(
+                    Subject.TIERING,
+                    "closed",
+                    new Case(number, 0, text, "Ask again in " + Human.duration(patience.toMillis()) + "."));
+        } else if (log != null && brokers != null) {
+            activeSegment(number, log, uploads.waitingBytes(), uploads.firstWaitingMs(brokers));
+        }
+    }
+
+    private void activeSegment(int number, PartitionLog log, long bytes, long firstMs) {
+        TopicInfo.Limits limits = log.topic().limits();
+        long localMs = log.topic().localRetentionMs();
+        long ageMs = firstMs < 0 ? 0 : now.toEpochMilli() - firstMs;
+        String byTime = firstMs < 0
+                ? "after " + Human.duration(limits.segmentMs())
+                : ageMs > limits.segmentMs() ? "with the next record" : when(firstMs, limits.segmentMs());
+        String text = "the active segment" + (bytes < 0 ? "" : " (" + Human.bytes(bytes) + ")")
+                + " has not rolled. It rolls by segment.bytes at " + Human.bytes(limits.segmentBytes())
+                + ", by segment.ms " + byTime + ", or when all of it exceeds the local retention.";
+        boolean lingers = localMs >= 0 && ageMs > Math.max(DAY_MS, localMs) && limits.segmentMs() > DAY_MS;
+        String next =
+                Human.duration(ageMs) + " of data stay on disk only because the segment does not roll. Set segment.ms="
+                        + DAY_MS + " (1 d) or less.";
+        note(Subject.TIERING, "active", new Case(number, now.toEpochMilli() - ageMs, text, lingers ? next : ""));
+    }
+
+    /** Returns the statements, by subject. Call it once, after the last partition. */
+    List<Statement> end() {
+        Instant oldest = remote.oldest();
+        say(
+                Subject.REMOTE,
+                remote.segments() == 0
+                        ? "Nothing."
+                        : Human.bytes(remote.bytes()) + " in " + segments(remote.segments())
+                                + (oldest == null ? "" : ", back to " + Human.time(oldest) + " at least")
+                                + ". The last upload finished " + when(lastUploadMs) + ".",
+                "");
+        if (topic != null) {
+            settings(topic);
+        }
+        situations.forEach((situation, cases) -> {
+            Case first = Collections.min(cases, Comparator.comparingLong(Case::sinceMs));
+            List<Integer> all = cases.stream().map(Case::partition).distinct().toList();
+            List<String> others = all.stream()
+                    .filter(number -> number != first.partition())
+                    .limit(NAMED_PARTITIONS)
+                    .map(String::valueOf)
+                    .toList();
+            int more = all.size() - 1 - others.size();
+            String likewise = others.isEmpty()
+                    ? ""
+                    : " Similar: partition " + String.join(", ", others) + (more > 0 ? " and " + more + " more." : ".");
+            statements.add(new Statement(
+                    situation.subject(),
+                    "Partition " + first.partition() + ": " + first.text() + likewise,
+                    first.next(),
+                    all));
+        });
+        statements.sort(Comparator.comparing(Statement::subject));
+        return statements;
+    }
+
+    private void settings(TopicInfo info) {
+        if (!info.tiered() && info.limits().cleanupPolicy().contains("compact")) {
+            say(Subject.TIERING, "OFF: Kafka does not tier compacted topics.", "");
+        } else if (!info.tiered()) {
+            say(Subject.TIERING, "OFF: remote.storage.enable is false.", "Set it to true with kafka-configs.sh.");
+        } else if (info.copyDisabled()) {
+            say(
+                    Subject.TIERING,
+                    "PAUSED: remote.log.copy.disable is true. What is tiered can still be read.",
+                    "Set it to false with kafka-configs.sh.");
+        } else {
+            String delay = info.copyLagMs() < 0
+                    ? "remote.copy.lag.bytes"
+                    : "remote.copy.lag.ms (" + Human.duration(info.copyLagMs()) + ")";
+            say(
+                    Subject.TIERING,
+                    "Enabled." + (info.copyLagMs() == 0 ? "" : " Closed segments wait for " + delay + "."),
+                    "");
+        }
+        String size = unknownSizes > 0
+                ? "The size is not known: it needs a leader for each partition, and Describe on the cluster."
+                : Human.bytes(localBytes) + " on the leaders' disks, " + Human.bytes(waitingBytes)
+                        + " of it not tiered.";
+        say(
+                Subject.LOCAL,
+                size
+                        + (remoteOnlyMs < 0
+                                ? ""
+                                : " Records after " + Human.time(Instant.ofEpochMilli(remoteOnlyMs))
+                                        + " are read from disk."),
+                "");
+        say(
+                Subject.RETENTION,
+                "In all: " + limits(info.retentionMs(), info.limits().retentionBytes()) + "."
+                        + (info.tiered()
+                                ? " On disk: " + limits(info.localRetentionMs(), info.localRetentionBytes()) + "."
+                                : ""),
+                "");
+    }
+
+    private static String limits(long ms, long bytes) {
+        String size = Human.bytes(bytes) + " a partition";
+        if (ms < 0) {
+            return bytes < 0 ? "unlimited" : size;
+        }
+        return Human.duration(ms) + (bytes < 0 ? "" : " or " + size);
+    }
+
+    static String segments(long count) {
+        return Human.count(count) + (count == 1 ? " segment" : " segments");
+    }
+
+    private static String offsets(SegmentRecord segment) {
+        return "offsets " + segment.startOffset() + " to " + segment.endOffset();
+    }
+
+    private String when(long ms) {
+        return when(ms, 0);
+    }
+
+    /** Such as {@code 5 min ago} or {@code in 2 d}. A setting may be as large as a long, so the sum is a double. */
+    private String when(long ms, long laterMs) {
+        long fromNow = (long) ((double) ms - now.toEpochMilli() + laterMs) / 1000 * 1000;
+        String distance = Human.duration(Math.max(1000, Math.abs(fromNow)));
+        return fromNow > 0 ? "in " + distance : distance + " ago";
+    }
+}

@@ -1,0 +1,133 @@
+package dev.shelfmark.tool.inspect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.audit.AuditFixture;
+import dev.shelfmark.tool.kafka.PartitionLog;
+import dev.shelfmark.tool.kafka.TopicInfo;
+import dev.shelfmark.tool.kafka.TopicInfo.Limits;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each partition has three segments of 64 MiB, which are 20, 10 and 5 days old, and 1 MiB that is not tiered. */
+final class ExplainCommandTest {
+
+    private static final long MIB = 1 << 20;
+    private static final long DAY = 86_400_000;
+    private static final long NOW = Shell.NOW.toEpochMilli();
+
+    private final Shell shell;
+
+    ExplainCommandTest(@TempDir Path directory) throws IOException {
+        shell = new Shell(directory);
+        shell.registered();
+        heartbeat(Shell.NOW);
+    }
+
+    @Test
+    void manyPartitionsFitOneScreen() {
+        for (int i = 0; i < 50; i++) {
+            partition(i, 20);
+        }
+        assertThat(shell.runConfigured("explain orders --bootstrap-server b:1").out())
+                .hasLineCount(12);
+        assertThat(explain(""))
+                .contains(
+                        "the active segment (1.0 MiB) has not rolled",
+                        "by segment.ms in 3 d",
+                        "8 and 41 more",
+                        "4 d of data stay on disk only because",
+                        "9.4 GiB in 150 segments",
+                        "50.0 MiB of it not tiered",
+                        "(offsets 0 to 99) is deleted in 9 d 23 h");
+    }
+
+    @Test
+    void aPreviewDeletesWhatKafkaWould() {
+        partition(0, 20);
+        assertThat(explain("--retention 7d")).contains("would delete 128.0 MiB");
+        assertThat(explain("--output csv --retention-bytes " + 129 * MIB)).endsWith("0,1,67108864,134217728,100");
+        assertThat(explain("--output csv --retention-bytes " + (129 * MIB + 1))).endsWith("0,0,0,201326592,0");
+    }
+
+    @Test
+    void aRecordFromTheFutureKeepsAllLaterSegments() {
+        partition(0, -1_000);
+        assertThat(explain("--retention 1d"))
+                .contains("keeps all later segments", "with offset 100", "would delete 0 B");
+    }
+
+    @Test
+    void aSilentLeaderIsNamedInsteadOfItsSegment() {
+        partition(0, 40);
+        heartbeat(Shell.NOW.minusSeconds(600));
+        assertThat(explain(""))
+                .contains("CLOSED on broker 1", "are due for deletion")
+                .doesNotContain("active segment");
+    }
+
+    @Test
+    void withoutBrokersItSaysWhatItCouldNotAsk() {
+        partition(0, 20);
+        assertThat(shell.runConfigured("explain orders --output json").exits(0).out())
+                .contains("192.0 MiB in 3 segments", "The brokers were not asked");
+        assertThat(shell.runConfigured("explain ordres").exits(1).err())
+                .contains("add --bootstrap-server", "Did you mean 'orders'?");
+    }
+
+    private String explain(String options) {
+        return shell.runConfigured(("explain orders --bootstrap-server b:1 " + options).strip())
+                .exits(0)
+                .out()
+                .replaceAll("\\s+", " ")
+                .strip();
+    }
+
+    private void heartbeat(Instant at) {
+        shell.store()
+                .heartbeat(new BrokerHeartbeat(
+                        Shell.CLUSTER,
+                        1,
+                        "i",
+                        1,
+                        BrokerHeartbeat.Mode.CATALOGUE,
+                        "1",
+                        ClusterState.READY,
+                        1,
+                        Duration.ZERO,
+                        at,
+                        ""));
+    }
+
+    private void partition(int number, int oldestDays) {
+        AuditFixture orders = AuditFixture.of(shell.store(), "orders", number);
+        long start = 0;
+        for (int days : List.of(oldestDays, 10, 5)) {
+            orders.put(AuditFixture.segment(
+                    SegmentState.COPY_SEGMENT_FINISHED, start, start + 99, Map.of(0, start), Duration.ofDays(days)));
+            start += 100;
+        }
+        TopicInfo topic =
+                new TopicInfo("orders", true, 30 * DAY, false, 0, new Limits(7 * DAY, 64 * MIB, -1, DAY, -2, "delete"));
+        TopicPartition partition = new TopicPartition("orders", number);
+        shell.brokers.logs.put(
+                new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), partition),
+                new PartitionLog(partition, topic, 1, 0, 200, 310, 310, 65 * MIB, NOW));
+        shell.brokers.timestamps.put(partition, new TreeSet<>(Set.of(NOW - 4 * DAY, NOW)));
+    }
+}
