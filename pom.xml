@@ -50,6 +50,10 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
+    <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -XepOpt:NullAway:OnlyNullMarked=true</compiler.checks>
+    <!-- When archives and single jars are made, and when jars are fetched that only tests need. -->
+    <downloads.phase>package</downloads.phase>
+    <tests.jars.phase>generate-test-resources</tests.jars.phase>
     <!-- Tests that take minutes; the profile "full" runs them too. -->
     <tests.excluded>long</tests.excluded>
     <!-- JVMs with tests at a time, because tests wait more than they compute. -->
@@ -422,6 +426,37 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
           <version>3.8.0</version>
+          <configuration>
+            <appendAssemblyId>false</appendAssemblyId>
+            <attach>false</attach>
+            <tarLongFileMode>posix</tarLongFileMode>
+          </configuration>
+          <executions>
+            <execution>
+              <id>directory</id>
+              <goals>
+                <goal>single</goal>
+              </goals>
+              <phase>package</phase>
+              <configuration>
+                <descriptors>
+                  <descriptor>src/assembly/directory.xml</descriptor>
+                </descriptors>
+              </configuration>
+            </execution>
+            <execution>
+              <id>archive</id>
+              <goals>
+                <goal>single</goal>
+              </goals>
+              <phase>${downloads.phase}</phase>
+              <configuration>
+                <descriptors>
+                  <descriptor>src/assembly/archive.xml</descriptor>
+                </descriptors>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -444,7 +479,7 @@
               <arg>-XDstringConcat=inline</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+              <arg>${compiler.checks}</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -569,7 +604,8 @@
           <version>3.5.6</version>
           <configuration>
             <!-- A session zone that is neither UTC nor the database's finds every place that relies on one. -->
-            <argLine>-Duser.timezone=Pacific/Chatham ${tests.language} -Xmx1g</argLine>
+            <!-- Tests end before the second compiler pays. -->
+            <argLine>-Duser.timezone=Pacific/Chatham ${tests.language} -Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -XX:+UseSerialGC</argLine>
             <trimStackTrace>false</trimStackTrace>
             <excludedGroups>${tests.excluded}</excludedGroups>
             <forkCount>${tests.forks}</forkCount>
@@ -662,6 +698,18 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Only what the commands in bin/ run: no checks, no tests, no downloads. -->
+      <id>quick</id>
+      <properties>
+        <compiler.checks>-proc:none</compiler.checks>
+        <downloads.phase>none</downloads.phase>
+        <enforcer.skip>true</enforcer.skip>
+        <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <tests.jars.phase>none</tests.jars.phase>
+      </properties>
+    </profile>
     <profile>
       <!-- Every test, also those that take minutes. -->
       <id>full</id>

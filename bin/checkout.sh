@@ -24,7 +24,7 @@ version=$("$java" -version 2>&1 | sed -n 's/.*version "\([0-9]*\).*/\1/p' | head
 
 # Whether a file of the last build is missing or older than the sources.
 is_stale() { # FILE
-  [ -f "$1" ] || return 0
+  [ -e "$1" ] || return 0
   local module
   for module in $modules; do
     if [ -n "$(find "$root/pom.xml" "$root/$module" \
@@ -46,8 +46,8 @@ build() { # FILE ...
   log=$(mktemp)
   begun=$SECONDS
   printf 'Building Shelfmark (only when its sources changed; the first time Maven also fetches what it needs) ...\n' >&2
-  rm -rf "$root"/migration-tool/target/shelfmark-*/ "$root"/migration-tool/target/shelfmark-*.tar.gz
-  if ! (cd "$root" && mvn -B -q -Dmaven.test.skip=true -Dspotless.check.skip=true -pl "${modules// /,}" -am package) \
+  rm -rf "$root"/migration-tool/target/shelfmark-*/
+  if ! (cd "$root" && mvn -B -q -Pquick -pl "${modules// /,}" -am package) \
     >"$log" 2>&1; then
     tail -n 40 "$log" >&2
     fail "the build failed; its whole output is in $log"

@@ -124,7 +124,7 @@
             <goals>
               <goal>copy</goal>
             </goals>
-            <phase>generate-test-resources</phase>
+            <phase>${tests.jars.phase}</phase>
             <configuration>
               <artifactItems>
                 <artifactItem>
@@ -197,7 +197,7 @@
             <goals>
               <goal>copy</goal>
             </goals>
-            <phase>generate-test-resources</phase>
+            <phase>${tests.jars.phase}</phase>
             <configuration>
               <artifactItems>
                 <artifactItem>

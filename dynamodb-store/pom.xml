@@ -92,25 +92,9 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>plugin-directory</id>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <phase>package</phase>
-            <configuration>
-              <finalName>shelfmark-dynamodb-${project.version}</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
-              <descriptors>
-                <descriptor>src/assembly/directory.xml</descriptor>
-                <descriptor>src/assembly/archive.xml</descriptor>
-              </descriptors>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <finalName>shelfmark-dynamodb-${project.version}</finalName>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -121,7 +105,7 @@
             <goals>
               <goal>shade</goal>
             </goals>
-            <phase>package</phase>
+            <phase>${downloads.phase}</phase>
             <configuration>
               <outputFile>${project.build.directory}/shelfmark-dynamodb-${project.version}.jar</outputFile>
               <artifactSet>

@@ -104,25 +104,9 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>plugin-directory</id>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <phase>package</phase>
-            <configuration>
-              <finalName>shelfmark-jdbc-${project.version}</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
-              <descriptors>
-                <descriptor>src/assembly/directory.xml</descriptor>
-                <descriptor>src/assembly/archive.xml</descriptor>
-              </descriptors>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <finalName>shelfmark-jdbc-${project.version}</finalName>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -155,7 +139,7 @@
             <goals>
               <goal>shade</goal>
             </goals>
-            <phase>package</phase>
+            <phase>${downloads.phase}</phase>
             <configuration>
               <outputFile>${project.build.directory}/shelfmark-jdbc-${project.version}.jar</outputFile>
               <artifactSet>

@@ -106,25 +106,9 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>distribution</id>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <phase>package</phase>
-            <configuration>
-              <descriptors>
-                <descriptor>src/assembly/directory.xml</descriptor>
-                <descriptor>src/assembly/archive.xml</descriptor>
-              </descriptors>
-              <finalName>shelfmark-${project.version}</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <finalName>shelfmark-${project.version}</finalName>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -35,5 +35,5 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: mvn -B -ntp -Pfull verify
+      - run: .ci/run -Pfull
       - run: bin/release --verify

@@ -24,7 +24,6 @@ final class CheckoutCommandTest {
     private static final String BUILDS = """
             echo "$@" >> builds
             mkdir -p migration-tool/target/shelfmark-1/bin
-            touch migration-tool/target/shelfmark-1.tar.gz
             printf '#!/bin/sh\\necho ran "$@"\\nexit 3\\n' > migration-tool/target/shelfmark-1/bin/shelfmark
             chmod +x migration-tool/target/shelfmark-1/bin/shelfmark
             """;
