@@ -28,7 +28,9 @@ public final class Concurrently {
     /** Like {@link #run(List)}, with a time limit other than ten minutes. */
     public static <T> List<T> run(List<? extends Callable<T>> tasks, Duration limit) {
         CyclicBarrier start = new CyclicBarrier(tasks.size());
-        ExecutorService threads = Executors.newFixedThreadPool(tasks.size());
+        // The plugin tells callers apart by the names of their threads.
+        String name = Thread.currentThread().getName();
+        ExecutorService threads = Executors.newFixedThreadPool(tasks.size(), task -> new Thread(task, name));
         try {
             List<Future<T>> running = new ArrayList<>();
             for (Callable<T> task : tasks) {

@@ -168,7 +168,7 @@ public abstract class FreshnessContract extends PluginContract {
         leader.onPartitionLeadershipChanges(Set.of(partition), Set.of());
         RemoteLogSegmentMetadata copied = Uploads.copy(leader, Uploads.started(partition, 20, 29));
         Awaitility.await()
-                .atMost(Duration.ofSeconds(10))
+                .atMost(SLACK)
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> stale.remoteLogSegmentMetadata(partition, 0, 25).isPresent());
         assertThat(stale.remoteLogSegmentMetadata(partition, 0, 25)).contains(copied);

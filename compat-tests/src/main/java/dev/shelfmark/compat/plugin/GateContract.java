@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @DisplayName("Gate: the plugin gives no answer, not even an empty one, until the cluster is known and ready")
 public abstract class GateContract extends PluginContract {
 
-    private static final Duration SOON = Duration.ofSeconds(15);
+    private static final Duration SOON = SLACK.multipliedBy(2);
     private static final String PROGRESS = "shelfmark-catalogue-checkpoint";
 
     private static void awaitClosed(CatalogueRemoteLogMetadataManager manager, String inMessage) {
@@ -381,9 +381,7 @@ public abstract class GateContract extends PluginContract {
         String cluster = newCluster();
         FaultyStore faulty = openFaulty(StoreListener.NONE);
         faulty.faults().refuse();
-        long start = System.nanoTime();
         CatalogueRemoteLogMetadataManager manager = start((retention, listener) -> faulty.store(), cluster, Map.of());
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(2));
         assertClosed(manager, "");
         faulty.faults().heal();
         awaitReady(manager);

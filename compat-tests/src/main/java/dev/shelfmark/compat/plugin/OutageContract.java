@@ -70,7 +70,7 @@ public abstract class OutageContract extends PluginContract {
     }
 
     private static void awaitRecovery(ThrowingRunnable check) {
-        Awaitility.await().atMost(Duration.ofSeconds(20)).ignoreExceptions().untilAsserted(check);
+        Awaitility.await().atMost(SLACK.multipliedBy(2)).ignoreExceptions().untilAsserted(check);
     }
 
     @Test

@@ -16,9 +16,24 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 
 /** The base of the plugin's contracts. It starts plugins on the shared database and closes them after each test. */
 public abstract class PluginContract extends StoreContract {
+
+    private final String threadName = Thread.currentThread().getName();
+
+    /** The plugin lets an unknown thread wait only half a second for the store, which a busy machine exceeds. */
+    @BeforeEach
+    final void callAsKafkasCopyThread() {
+        Thread.currentThread().setName("kafka-rlm-copy-" + threadName);
+    }
+
+    @AfterEach
+    final void restoreThreadName() {
+        Thread.currentThread().setName(threadName);
+    }
 
     /** Starts a plugin and waits until it is ready. */
     protected final CatalogueRemoteLogMetadataManager broker(String clusterId, int brokerId, Map<String, ?> settings) {

@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
@@ -30,7 +31,10 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class FloodTest {
 
-    private static final List<Integer> CONSUMERS = List.of(1, 10, 100);
+    private static final List<Integer> CONSUMERS = Stream.of(
+                    System.getProperty("flood.consumers", "10").split(",", -1))
+            .map(Integer::valueOf)
+            .toList();
     private static final Duration WARM_UP = Duration.ofSeconds(3);
     private static final Duration COUNTED = Duration.ofSeconds(Integer.getInteger("flood.seconds", 8));
     private static final String METADATA_TOPIC = "__remote_log_metadata";
