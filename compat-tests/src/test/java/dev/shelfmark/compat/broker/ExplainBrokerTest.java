@@ -51,7 +51,7 @@ final class ExplainBrokerTest {
             written(cluster, onDisk("slow").partitions(3), 5);
             says("explain off", "OFF: remote.storage.enable is false");
             says("explain paused", "PAUSED: remote.log.copy.disable is true");
-            says("explain slow --stalled-after 0s", "has not rolled", "by segment.ms in 6 d 23 h");
+            says("explain slow --stalled-after 0s", "has not rolled", "by segment.ms with a record in 6 d 23 h");
 
             orders.awaitTiered(0);
             says("explain orders --retention-bytes 8192", "is deleted in 6 d 23 h", "KiB from the remote storage");

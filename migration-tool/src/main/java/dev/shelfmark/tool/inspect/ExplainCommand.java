@@ -259,7 +259,10 @@ public final class ExplainCommand extends ToolCommand {
             String why = state == null
                     ? "not registered in it"
                     : StateMeaning.name(state) + ", so " + StateMeaning.forBrokers(state);
-            story.say(Subject.CATALOGUE, "CLOSED: the cluster is " + why + ".", "Run 'shelfmark state'.");
+            story.say(
+                    Subject.CATALOGUE,
+                    "CLOSED: the cluster is " + why + ". The remote figures below may be incomplete.",
+                    "Run 'shelfmark state'.");
             return log -> false;
         }
         Map<Integer, String> closed = new TreeMap<>();

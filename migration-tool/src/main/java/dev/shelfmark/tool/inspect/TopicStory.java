@@ -199,10 +199,15 @@ final class TopicStory {
         long ageMs = firstMs < 0 ? 0 : now.toEpochMilli() - firstMs;
         String byTime = firstMs < 0
                 ? "after " + Human.duration(limits.segmentMs())
-                : ageMs > limits.segmentMs() ? "with the next record" : when(firstMs, limits.segmentMs());
+                : ageMs > limits.segmentMs()
+                        ? "with the next record"
+                        : "with a record " + when(firstMs, limits.segmentMs());
         String text = "the active segment" + (bytes < 0 ? "" : " (" + Human.bytes(bytes) + ")")
                 + " has not rolled. It rolls by segment.bytes at " + Human.bytes(limits.segmentBytes())
-                + ", by segment.ms " + byTime + ", or when all of it exceeds the local retention.";
+                + ", or by segment.ms " + byTime + "."
+                + (localMs < 0 || localMs >= limits.segmentMs()
+                        ? ""
+                        : " It also rolls after " + Human.duration(localMs) + " without a record.");
         boolean lingers = localMs >= 0 && ageMs > Math.max(DAY_MS, localMs) && limits.segmentMs() > DAY_MS;
         String next =
                 Human.duration(ageMs) + " of data stay on disk only because the segment does not roll. Set segment.ms="
@@ -250,12 +255,12 @@ final class TopicStory {
         if (!info.tiered() && info.limits().cleanupPolicy().contains("compact")) {
             say(Subject.TIERING, "OFF: Kafka does not tier compacted topics.", "");
         } else if (!info.tiered()) {
-            say(Subject.TIERING, "OFF: remote.storage.enable is false.", "Set it to true with kafka-configs.sh.");
+            say(Subject.TIERING, "OFF: remote.storage.enable is false.", set(info, "remote.storage.enable=true"));
         } else if (info.copyDisabled()) {
             say(
                     Subject.TIERING,
                     "PAUSED: remote.log.copy.disable is true. What is tiered can still be read.",
-                    "Set it to false with kafka-configs.sh.");
+                    set(info, "remote.log.copy.disable=false"));
         } else {
             String delay = info.copyLagMs() < 0
                     ? "remote.copy.lag.bytes"
@@ -284,6 +289,10 @@ final class TopicStory {
                                 ? " On disk: " + limits(info.localRetentionMs(), info.localRetentionBytes()) + "."
                                 : ""),
                 "");
+    }
+
+    private static String set(TopicInfo info, String setting) {
+        return "kafka-configs.sh --bootstrap-server ... --alter --topic " + info.name() + " --add-config " + setting;
     }
 
     private static String limits(long ms, long bytes) {

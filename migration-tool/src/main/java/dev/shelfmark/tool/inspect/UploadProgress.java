@@ -150,7 +150,7 @@ public final class UploadProgress {
         }
         String advice =
                 "Search the log of broker " + log.leader() + " for 'catalogue is not ready' and 'Custom metadata size',"
-                        + " and check its copy quota; else restart it or move the leader. A lowered segment.ms or segment.bytes"
+                        + " and check its copy quota and threads; else restart it or move the leader. A lowered segment.ms or segment.bytes"
                         + " applies only with the next record.";
         if (log.stable() >= 0 && log.stable() < log.end()) {
             advice = "Nothing is uploaded beyond the open transaction at offset " + log.stable()
