@@ -1,6 +1,6 @@
 package dev.shelfmark;
 
-import dev.shelfmark.plugin.AnswerWaits;
+import dev.shelfmark.plugin.BrokerThread;
 import dev.shelfmark.plugin.CataloguePlugin;
 import dev.shelfmark.plugin.MetadataService;
 import dev.shelfmark.plugin.bridge.Bridge;
@@ -24,14 +24,13 @@ import org.jspecify.annotations.Nullable;
  * {@code remote.log.metadata.manager.class.name}. Its settings are in {@code docs/configuration.md}.
  *
  * <p>If a read cannot be answered now, it throws {@link ReplicaNotAvailableException}, which brokers and clients retry.
- * It never returns an empty answer instead. On the broker's remote-log-reader threads, a read first waits a moment for
- * the answer to become possible, because consumers retry at once. A write reports a failure through its future.
+ * It never returns an empty answer instead. On the broker's remote-log-reader threads, the exception is delayed by a
+ * moment, because consumers retry at once. A write reports a failure through its future.
  *
  * <p>Thread-safe. Before {@link #configure}, reads and writes throw {@link IllegalStateException}.
  */
 public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManager {
 
-    private final AnswerWaits waits = new AnswerWaits();
     private volatile @Nullable MetadataService plugin;
 
     /** Called by the broker, which then calls {@link #configure}. */
@@ -50,9 +49,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
         }
         ClassLoader loader = CatalogueRemoteLogMetadataManager.class.getClassLoader();
         RlmmConfig config = RlmmConfig.of(configs, loader);
-        plugin = config.bridge()
-                ? Bridge.start(config, loader, waits::wake)
-                : CataloguePlugin.start(config, waits::wake);
+        plugin = config.bridge() ? Bridge.start(config, loader) : CataloguePlugin.start(config);
     }
 
     @Override
@@ -73,23 +70,20 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     @Override
     public Optional<RemoteLogSegmentMetadata> remoteLogSegmentMetadata(
             TopicIdPartition partition, int epochForOffset, long offset) throws RemoteStorageException {
-        long wakeUps = waits.wakeUps();
         try {
             return plugin().remoteLogSegmentMetadata(partition, epochForOffset, offset);
         } catch (ReplicaNotAvailableException e) {
-            return waits.askAgain(
-                    e, wakeUps, () -> plugin().remoteLogSegmentMetadata(partition, epochForOffset, offset));
+            throw BrokerThread.delayed(e);
         }
     }
 
     @Override
     public Optional<RemoteLogSegmentMetadata> nextSegmentWithTxnIndex(
             TopicIdPartition partition, int epoch, long offset) throws RemoteStorageException {
-        long wakeUps = waits.wakeUps();
         try {
             return plugin().nextSegmentWithTxnIndex(partition, epoch, offset);
         } catch (ReplicaNotAvailableException e) {
-            return waits.askAgain(e, wakeUps, () -> plugin().nextSegmentWithTxnIndex(partition, epoch, offset));
+            throw BrokerThread.delayed(e);
         }
     }
 
@@ -108,11 +102,10 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     @Override
     public Iterator<RemoteLogSegmentMetadata> listRemoteLogSegments(TopicIdPartition partition, int leaderEpoch)
             throws RemoteStorageException {
-        long wakeUps = waits.wakeUps();
         try {
             return plugin().listRemoteLogSegments(partition, leaderEpoch);
         } catch (ReplicaNotAvailableException e) {
-            return waits.askAgain(e, wakeUps, () -> plugin().listRemoteLogSegments(partition, leaderEpoch));
+            throw BrokerThread.delayed(e);
         }
     }
 

@@ -1,94 +1,85 @@
 package dev.shelfmark.catalogue;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import dev.shelfmark.catalogue.CachedPartition.View;
+import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.VersionReading;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 
 /**
- * Checks the versions of many cached partitions with one read of the store. A broker lists every partition that it
- * leads twice a minute, and each list needs to know whether the cached version is current. This class only compares
- * versions; whoever needs a changed partition reads the changes.
+ * Checks the versions of many cached partitions with one read of the store. Retention and consumers ask for one led
+ * partition after the other, and each answer needs to know whether the cached version is current. This class only
+ * compares versions; whoever needs a changed partition reads the changes.
  */
 final class BatchedVersionCheck {
 
-    private final VersionReading store;
-    private final BoundedReads reads;
-    private final Cache<PartitionKey, CachedPartition> cache;
-    private final Leadership leadership;
-    private final long maxAgeNanos;
-    private final ReentrantLock lock = new ReentrantLock();
+    /** With a lower staleness, a shared check would expire before a retention pass has used it for all partitions. */
+    private static final Duration LEAST_STALENESS = Duration.ofSeconds(1);
 
-    BatchedVersionCheck(
-            VersionReading store,
-            BoundedReads reads,
-            Cache<PartitionKey, CachedPartition> cache,
-            Leadership leadership,
-            CatalogueSettings settings) {
-        this.store = store;
+    /** A store that is too slow for many partitions at once may still answer for each by itself. */
+    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(30);
+
+    /** How long to wait for another thread's check. A healthy store needs a few milliseconds. */
+    private static final long LOCK_WAIT_MS = 50;
+
+    private final BoundedReads reads;
+    private final Duration staleness;
+    private final ReentrantLock lock = new ReentrantLock();
+    private volatile Deadline pause = Deadline.in(Duration.ZERO);
+
+    BatchedVersionCheck(BoundedReads reads, Duration staleness) {
         this.reads = reads;
-        this.cache = cache;
-        this.leadership = leadership;
-        this.maxAgeNanos = settings.leaderMaxStaleness().toNanos();
+        this.staleness = staleness;
     }
 
     /**
-     * Checks the version of a cached partition, together with other led partitions whose own check is due soon.
+     * Confirms the cached partitions that have not changed. May do nothing: the caller then checks its own partition.
      *
-     * @param checkedAtOrAfterNanos nothing is read if the partition was checked at or after this time
-     * @param waitNanos how long to wait for another thread's check, which may include this partition
-     * @throws dev.shelfmark.store.StoreException if the store cannot be read
+     * @param due returns the partitions to check; called after another thread's check has ended
+     * @throws StoreException if the store cannot be read
      */
-    void at(PartitionKey key, CachedPartition asked, long checkedAtOrAfterNanos, long waitNanos) {
-        try {
-            if (!lock.tryLock(waitNanos, TimeUnit.NANOSECONDS)) {
-                return;
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    void check(String clusterId, Supplier<Map<PartitionKey, CachedPartition>> due, Duration silence) {
+        if (!(reads.store instanceof VersionReading store)
+                || staleness.compareTo(LEAST_STALENESS) < 0
+                || !pause.passed()
+                || !lock()) {
             return;
         }
         try {
-            View held = asked.view();
-            if (held != null && !asked.holds(held, checkedAtOrAfterNanos)) {
-                check(key, asked, waitNanos);
+            long began = System.nanoTime();
+            Map<PartitionKey, CachedPartition> partitions = due.get();
+            // A single partition is left to its own check, which also reads the changes.
+            if (partitions.size() > 1) {
+                List<PartitionKey> keys = List.copyOf(partitions.keySet());
+                Map<PartitionKey, Long> versions = reads.ask(
+                        "the versions of " + keys.size() + " partitions",
+                        () -> store.versions(clusterId, keys),
+                        silence.toNanos());
+                // After the store went back, an equal version proves nothing.
+                partitions.keySet().removeIf(reads.versions::wentBack);
+                partitions.forEach((key, partition) -> partition.seen(versions.getOrDefault(key, 0L), began));
             }
+        } catch (StoreException e) {
+            if (!Thread.currentThread().isInterrupted()) {
+                pause = Deadline.in(PAUSE_AFTER_FAILURE);
+            }
+            throw e;
         } finally {
             lock.unlock();
         }
     }
 
-    private void check(PartitionKey key, CachedPartition asked, long silenceNanos) {
-        long began = System.nanoTime();
-        Map<PartitionKey, CachedPartition> partitions = new HashMap<>(Map.of(key, asked));
-        for (Map.Entry<PartitionKey, CachedPartition> other : cache.asMap().entrySet()) {
-            if (partitions.size() == VersionReading.MAX_PARTITIONS) {
-                break;
-            }
-            View held = other.getValue().view();
-            OptionalLong ledSince = leadership.ledSince(other.getKey());
-            if (held != null
-                    && ledSince.isPresent()
-                    && !(held.since(began - maxAgeNanos / 2) && held.since(ledSince.getAsLong()))) {
-                partitions.put(other.getKey(), other.getValue());
-            }
+    private boolean lock() {
+        try {
+            return lock.tryLock(LOCK_WAIT_MS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
         }
-        if (partitions.size() == 1) {
-            // Leave it to the partition's own check, which also reads the changes.
-            return;
-        }
-        List<PartitionKey> keys = new ArrayList<>(partitions.keySet());
-        Map<PartitionKey, Long> versions = reads.ask(
-                "the versions of " + keys.size() + " partitions",
-                () -> store.versions(key.clusterId(), keys),
-                silenceNanos);
-        partitions.forEach((each, partition) -> partition.seen(versions.getOrDefault(each, 0L), began));
     }
 }

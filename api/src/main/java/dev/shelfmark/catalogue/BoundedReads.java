@@ -1,5 +1,6 @@
 package dev.shelfmark.catalogue;
 
+import dev.shelfmark.catalogue.StoreHealth.Patience;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
@@ -19,17 +20,25 @@ import org.jspecify.annotations.Nullable;
  * Reads the store on other threads, so that callers can give up when it is silent for too long. A driver's call cannot
  * be cancelled: an abandoned read ends by the store's own limits, and its result is dropped.
  */
-final class BoundedReads {
+public final class BoundedReads {
 
-    private final CatalogueStore store;
-    private final SeenVersions versions;
-    private final @Nullable Executor threads;
+    final CatalogueStore store;
+    final SeenVersions versions;
+    final Supplier<Patience> patience;
+    private final Executor threads;
 
-    /** @param threads run the reads; null to read on the caller's thread, which then waits as long as the store does */
-    BoundedReads(CatalogueStore store, SeenVersions versions, @Nullable Executor threads) {
+    /**
+     * Does not close the store.
+     *
+     * @param versions what this broker has seen, also before its last start
+     * @param threads run the reads. With {@code Runnable::run} the caller waits as long as the store does
+     * @param patience returns how long the calling thread may wait
+     */
+    public BoundedReads(CatalogueStore store, SeenVersions versions, Executor threads, Supplier<Patience> patience) {
         this.store = store;
         this.versions = versions;
         this.threads = threads;
+        this.patience = patience;
     }
 
     /**
@@ -41,9 +50,6 @@ final class BoundedReads {
      * @throws CatalogueException.Busy if most of that time passed before a thread was free
      */
     PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments, long silenceNanos) {
-        if (threads == null) {
-            return versions.read(store, key, selection, segments);
-        }
         Attempt<PartitionHead> attempt = new Attempt<>();
         return attempt.run(
                 threads,
@@ -57,7 +63,7 @@ final class BoundedReads {
 
     /** Runs any other read of the store, and gives up if it takes longer than {@code silenceNanos}. */
     <T> T ask(String what, Supplier<T> question, long silenceNanos) {
-        return threads == null ? question.get() : new Attempt<T>().run(threads, question, what, silenceNanos);
+        return new Attempt<T>().run(threads, question, what, silenceNanos);
     }
 
     private static final class Attempt<T> {

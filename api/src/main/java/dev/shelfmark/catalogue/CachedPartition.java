@@ -19,7 +19,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cached partition, and how it is kept current. Readers use {@link #view()} without a lock. A thread that reads the
+ * A cached partition, and how it is kept current. Readers of a current index take no lock. A thread that reads the
  * store or applies a change holds the lock, so a partition is loaded once, however many threads ask for it.
  */
 final class CachedPartition {
@@ -31,11 +31,10 @@ final class CachedPartition {
     private IndexEditor editor = new IndexEditor();
     private volatile @Nullable View view;
     private volatile long notBeforeNanos = System.nanoTime();
-    private final AtomicBoolean loadingInBackground = new AtomicBoolean();
-    private final RecentFailure recentFailure = new RecentFailure();
-    private volatile boolean dropped;
-
     private int weighed;
+
+    /** Set while a load ahead of need is queued or running. */
+    final AtomicBoolean loading = new AtomicBoolean();
 
     CachedPartition(PartitionKey key, BoundedReads store, CatalogueListener listener) {
         this.key = key;
@@ -47,25 +46,25 @@ final class CachedPartition {
      * An index and its age.
      *
      * @param index the partition's segments
-     * @param lookedAtNanos when the last check of the store that the index agrees with began, by
+     * @param checkedAtNanos when the last check of the store that the index agrees with began, by
      *     {@link System#nanoTime()}
      */
-    record View(PartitionIndex index, long lookedAtNanos) {
+    private record View(PartitionIndex index, long checkedAtNanos) {
         /** Whether that check began at or after the given time. */
         boolean since(long nanos) {
-            return lookedAtNanos - nanos >= 0;
+            return checkedAtNanos - nanos >= 0;
         }
     }
 
-    /** Whether this partition could not be read recently. Others may be readable. */
-    RecentFailure recentFailure() {
-        return recentFailure;
+    boolean loaded() {
+        return view != null;
     }
 
-    /** Returns the last index, however old; null before the first load. */
+    /** Returns the index if a check of the store that began at or after the given time vouches for it, else null. */
     @Nullable
-    View view() {
-        return view;
+    PartitionIndex checkedSince(long nanos) {
+        View held = view;
+        return held != null && holds(held, nanos) ? held.index() : null;
     }
 
     /** Returns the number of cached segments. */
@@ -87,18 +86,21 @@ final class CachedPartition {
      * @throws CatalogueException.TimedOut if another thread holds the lock for too long
      * @throws StoreException if the store cannot be read, or went back to an earlier version
      */
-    View current(long checkedAtOrAfterNanos, long waitNanos) {
-        View held = view;
-        if (held != null && holds(held, checkedAtOrAfterNanos)) {
-            return held;
+    PartitionIndex current(long checkedAtOrAfterNanos, long waitNanos) {
+        PartitionIndex known = checkedSince(checkedAtOrAfterNanos);
+        if (known != null) {
+            return known;
         }
         if (!lock(waitNanos)) {
             throw new CatalogueException.TimedOut("partition " + key + " has been read by another thread for more than "
                     + TimeUnit.NANOSECONDS.toMillis(waitNanos) + " ms");
         }
         try {
-            held = view;
-            return held != null && holds(held, checkedAtOrAfterNanos) ? held : check(waitNanos);
+            View held = view;
+            if (held == null) {
+                return load(waitNanos);
+            }
+            return holds(held, checkedAtOrAfterNanos) ? held.index() : follow(held, waitNanos);
         } finally {
             lock.unlock();
         }
@@ -113,12 +115,7 @@ final class CachedPartition {
         }
     }
 
-    private View check(long silenceNanos) {
-        View held = view;
-        return held == null ? load(silenceNanos) : follow(held, silenceNanos);
-    }
-
-    private View load(long silenceNanos) {
+    private PartitionIndex load(long silenceNanos) {
         long began = System.nanoTime();
         // Load into a new editor. If a load into the old one failed halfway, what it had read and segments that were
         // deleted since could add up to the right count.
@@ -137,7 +134,7 @@ final class CachedPartition {
         return publish(index, began);
     }
 
-    private View follow(View held, long silenceNanos) {
+    private PartitionIndex follow(View held, long silenceNanos) {
         long began = System.nanoTime();
         PartitionHead before = held.index().head();
         List<SegmentRecord> changes = new ArrayList<>();
@@ -164,10 +161,9 @@ final class CachedPartition {
         }
     }
 
-    private View publish(PartitionIndex index, long lookedAtNanos) {
-        View next = new View(index, lookedAtNanos);
-        view = next;
-        return next;
+    private PartitionIndex publish(PartitionIndex index, long checkedAtNanos) {
+        view = new View(index, checkedAtNanos);
+        return index;
     }
 
     /**
@@ -221,31 +217,26 @@ final class CachedPartition {
      * Records that the store had a version at or after the given time. If the cached version is the same, the cached
      * index agrees with a check that began then.
      */
-    void seen(long version, long lookedAtNanos) {
+    void seen(long version, long checkedAtNanos) {
         if (!lock.tryLock()) {
             // Another thread is reading the store and learns at least as much.
             return;
         }
         try {
             View held = view;
-            if (held != null && held.index().head().version() == version && !held.since(lookedAtNanos)) {
-                publish(held.index(), lookedAtNanos);
+            if (held != null && held.index().head().version() == version && !held.since(checkedAtNanos)) {
+                publish(held.index(), checkedAtNanos);
             }
         } finally {
             lock.unlock();
         }
     }
 
-    /** Returns the cached version, or 0. */
-    long version() {
-        View held = view;
-        return held == null ? 0 : held.index().head().version();
-    }
-
     /** Expires the cached partition if it is older than a version that the store is known to have reached. */
     void expireIfBehind(long version) {
         // This also applies if nothing is cached yet: a first load under way may have begun earlier.
-        if (version() < version) {
+        View held = view;
+        if ((held == null ? 0 : held.index().head().version()) < version) {
             expire();
         }
     }
@@ -259,29 +250,8 @@ final class CachedPartition {
      * Whether a cached view may be answered from: it agrees with a check that began at or after the given time and
      * after the last {@link #expire()}.
      */
-    boolean holds(View held, long checkedAtOrAfterNanos) {
+    private boolean holds(View held, long checkedAtOrAfterNanos) {
         return held.since(checkedAtOrAfterNanos) && held.since(notBeforeNanos);
-    }
-
-    /** Marks the partition as removed from the cache. It receives no more changes, so no handle may answer from it. */
-    void drop() {
-        dropped = true;
-    }
-
-    boolean dropped() {
-        return dropped;
-    }
-
-    /**
-     * Whether the caller should load the partition in the background. The caller must then call
-     * {@link #backgroundLoadEnded()}.
-     */
-    boolean claimsBackgroundLoad() {
-        return loadingInBackground.compareAndSet(false, true);
-    }
-
-    void backgroundLoadEnded() {
-        loadingInBackground.set(false);
     }
 
     /** Whether the weight has changed enough since the last time to tell the cache. If so, remembers the new weight. */

@@ -43,13 +43,9 @@ final class CommitLoop {
     private final Cache<PartitionKey, CachedPartition> cache;
     private final CatalogueListener listener;
 
-    CommitLoop(
-            CatalogueStore store,
-            SeenVersions versions,
-            Cache<PartitionKey, CachedPartition> cache,
-            CatalogueListener listener) {
-        this.store = store;
-        this.versions = versions;
+    CommitLoop(BoundedReads reads, Cache<PartitionKey, CachedPartition> cache, CatalogueListener listener) {
+        this.store = reads.store;
+        this.versions = reads.versions;
         this.cache = cache;
         this.listener = listener;
     }

@@ -1,8 +1,6 @@
 package dev.shelfmark.kafka;
 
-import dev.shelfmark.catalogue.CatalogueException;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
-import dev.shelfmark.store.StoreException;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
@@ -22,23 +20,6 @@ import org.jspecify.annotations.Nullable;
 public final class KafkaExceptions {
 
     private KafkaExceptions() {}
-
-    /** Returns the exception for a read that the store could not answer. */
-    public static RuntimeException unanswered(StoreException failure) {
-        return notReady(String.valueOf(failure.getMessage()));
-    }
-
-    /**
-     * Returns the exception for a read that the catalogue could not answer now.
-     *
-     * @throws RemoteResourceNotFoundException if the partition is deleted, as Kafka's own manager does
-     */
-    public static RuntimeException unanswered(CatalogueException failure) throws RemoteResourceNotFoundException {
-        if (failure instanceof CatalogueException.PartitionDeleted) {
-            throw new RemoteResourceNotFoundException(String.valueOf(failure.getMessage()));
-        }
-        return notReady(String.valueOf(failure.getMessage()));
-    }
 
     /**
      * Returns the exception for a read that cannot be answered now. It has no cause, because brokers log the stack trace

@@ -1,6 +1,5 @@
 package dev.shelfmark.kafka;
 
-import dev.shelfmark.catalogue.index.SegmentColumns;
 import dev.shelfmark.catalogue.rules.MetadataEvent.AddSegment;
 import dev.shelfmark.catalogue.rules.MetadataEvent.DeletePartition;
 import dev.shelfmark.catalogue.rules.MetadataEvent.UpdateSegment;
@@ -13,6 +12,7 @@ import dev.shelfmark.store.SegmentState;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
@@ -25,6 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts between Kafka's metadata classes and the catalogue's, without loss. */
 public final class KafkaMapping {
+
+    /**
+     * Brokers before 4.0 lack {@code isTxnIdxEmpty}. The JVM resolves a method or constructor at its first call, so this
+     * class also works there, as long as it does not call them.
+     */
+    private static final boolean HAS_TXN_INDEX_FLAG = Stream.of(RemoteLogSegmentMetadata.class.getMethods())
+            .anyMatch(method -> method.getName().equals("isTxnIdxEmpty"));
 
     private KafkaMapping() {}
 
@@ -67,7 +74,7 @@ public final class KafkaMapping {
                 .state(state(segment.state()))
                 .maxTimestampMs(segment.maxTimestampMs())
                 .sizeInBytes(segment.segmentSizeInBytes())
-                .txnIndexEmpty(TxnIndexFlag.empty(segment))
+                .txnIndexEmpty(HAS_TXN_INDEX_FLAG && segment.isTxnIdxEmpty())
                 .customMetadata(custom(segment.customMetadata()))
                 .brokerId(segment.brokerId())
                 .eventTimestampMs(segment.eventTimestampMs())
@@ -79,7 +86,20 @@ public final class KafkaMapping {
      * had another name when the record was written.
      */
     public static RemoteLogSegmentMetadata segment(TopicIdPartition partition, SegmentRecord segment) {
-        return TxnIndexFlag.segment(
+        if (!HAS_TXN_INDEX_FLAG) {
+            return new RemoteLogSegmentMetadata(
+                    new RemoteLogSegmentId(partition, uuid(segment.segmentId())),
+                    segment.startOffset(),
+                    segment.endOffset(),
+                    segment.maxTimestampMs(),
+                    segment.brokerId(),
+                    segment.eventTimestampMs(),
+                    segment.sizeInBytes(),
+                    custom(segment.customMetadata()),
+                    state(segment.state()),
+                    epochs(segment.leaderEpochs()));
+        }
+        return new RemoteLogSegmentMetadata(
                 new RemoteLogSegmentId(partition, uuid(segment.segmentId())),
                 segment.startOffset(),
                 segment.endOffset(),
@@ -91,23 +111,6 @@ public final class KafkaMapping {
                 state(segment.state()),
                 epochs(segment.leaderEpochs()),
                 segment.txnIndexEmpty());
-    }
-
-    /** Same as {@link #segment(TopicIdPartition, SegmentRecord)}, but reads the cache's columns directly. */
-    public static RemoteLogSegmentMetadata segment(TopicIdPartition partition, SegmentColumns segments, int position) {
-        LeaderEpochs epochs = segments.epochs(position);
-        return TxnIndexFlag.segment(
-                new RemoteLogSegmentId(partition, new Uuid(segments.idHigh(position), segments.idLow(position))),
-                segments.startOffset(position),
-                segments.endOffset(position),
-                segments.maxTimestampMs(position),
-                segments.brokerId(position),
-                segments.eventTimestampMs(position),
-                segments.sizeInBytes(position),
-                custom(segments.customMetadata(position)),
-                state(segments.state(position)),
-                epochs == null ? Map.of(segments.firstEpoch(position), segments.startOffset(position)) : epochs(epochs),
-                segments.txnIndexEmpty(position));
     }
 
     private static Map<Integer, Long> epochs(LeaderEpochs epochs) {

@@ -1,6 +1,6 @@
 package dev.shelfmark.plugin;
 
-import dev.shelfmark.catalogue.ReadPatience;
+import dev.shelfmark.catalogue.StoreHealth.Patience;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.store.DeletionReason;
 import java.time.Duration;
@@ -24,6 +24,9 @@ public enum BrokerThread {
      * it.
      */
     TIERING,
+
+    /** {@code kafka-rlm-follower-…}: polls how far the leader has copied. Waits like {@link #TIERING}. */
+    FOLLOWER,
 
     /**
      * {@code kafka-rlm-expiration-…}: deletes what retention does not keep. It gets no answers from the cache during an
@@ -54,6 +57,24 @@ public enum BrokerThread {
      */
     public static final Duration STATE_WAIT = Duration.ofMillis(300);
 
+    /** As long as Kafka's own manager waits for a partition that is not ready. */
+    static final Duration FAILURE_DELAY = Duration.ofMillis(100);
+
+    /**
+     * Returns a failure, on a {@link #REMOTE_READER} after a delay. A consumer fetches again at once after an error, so
+     * errors without a delay would flood the broker with fetches and log lines.
+     */
+    public static RuntimeException delayed(RuntimeException failure) {
+        if (current() == REMOTE_READER) {
+            try {
+                Thread.sleep(FAILURE_DELAY.toMillis());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        return failure;
+    }
+
     /** Returns the kind of the calling thread. */
     public static BrokerThread current() {
         return named(Thread.currentThread().getName());
@@ -69,6 +90,9 @@ public enum BrokerThread {
         if (name.contains("rlm-expiration")) {
             return RETENTION;
         }
+        if (name.contains("rlm-follower")) {
+            return FOLLOWER;
+        }
         return name.contains("rlm-") || name.startsWith("shelfmark-") ? TIERING : OTHER;
     }
 
@@ -83,14 +107,14 @@ public enum BrokerThread {
     }
 
     /** Returns how long such a thread may wait for the store. */
-    ReadPatience patience(RlmmConfig config) {
+    Patience patience(RlmmConfig config) {
         Duration longest = config.duration(RlmmConfig.CACHE_LOAD_WAIT_MS);
         return switch (this) {
-            case TIERING -> new ReadPatience(longest, Duration.ZERO);
-            case RETENTION -> new ReadPatience(longest, RETRY_SELDOM, false);
-            case REMOTE_READER -> new ReadPatience(shorter(SHORT, longest), RETRY_SOON);
-            case METADATA -> new ReadPatience(shorter(METADATA_WAIT, longest), RETRY_SELDOM);
-            case OTHER -> new ReadPatience(shorter(SHORT, longest), RETRY_SELDOM);
+            case TIERING, FOLLOWER -> new Patience(longest, Duration.ZERO, true);
+            case RETENTION -> new Patience(longest, RETRY_SELDOM, false);
+            case REMOTE_READER -> new Patience(shorter(SHORT, longest), RETRY_SOON, true);
+            case METADATA -> new Patience(shorter(METADATA_WAIT, longest), RETRY_SELDOM, true);
+            case OTHER -> new Patience(shorter(SHORT, longest), RETRY_SELDOM, true);
         };
     }
 

@@ -1,11 +1,9 @@
 package dev.shelfmark.plugin;
 
+import dev.shelfmark.catalogue.BoundedReads;
 import dev.shelfmark.catalogue.CatalogueException;
-import dev.shelfmark.catalogue.PartitionHandle;
 import dev.shelfmark.catalogue.SeenVersions;
 import dev.shelfmark.catalogue.SegmentCatalogue;
-import dev.shelfmark.catalogue.index.PartitionIndex;
-import dev.shelfmark.catalogue.index.SegmentColumns;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.KafkaMapping;
@@ -13,11 +11,11 @@ import dev.shelfmark.plugin.cluster.ClusterGate;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
 import dev.shelfmark.plugin.config.PluginThreads;
 import dev.shelfmark.plugin.config.RlmmConfig;
-import dev.shelfmark.plugin.metrics.FailureLog;
 import dev.shelfmark.plugin.metrics.LedPartitions;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.plugin.writes.WriteQueues;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.QuietLog;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -28,16 +26,13 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
@@ -55,6 +50,7 @@ import org.apache.kafka.common.metrics.Gauge;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,6 +63,7 @@ public final class CataloguePlugin implements MetadataService {
 
     private static final Logger LOG = LoggerFactory.getLogger(CataloguePlugin.class);
     private static final long METRICS_AFTER_MS = 500;
+    private static final long LEARN_INTERVAL_MS = 60_000;
 
     /**
      * The gate must not close because a poll of the cluster's record and the heartbeat after it take as long as the
@@ -89,71 +86,43 @@ public final class CataloguePlugin implements MetadataService {
     private final WriteQueues writes;
     private final ClusterGate gate;
     private final ClusterWatch watch;
-    private final ClusterWatch.ClusterObserver observer;
+    private final ClusterWatch.@Nullable ClusterObserver bridge;
     private final ScheduledExecutorService background;
     private final ThreadPoolExecutor loads;
     private final ThreadPoolExecutor readers;
     private final DeletionWrites deletions;
-    private final Map<TopicIdPartition, Assigned> assigned = new ConcurrentHashMap<>();
+    private final Set<TopicIdPartition> assigned = ConcurrentHashMap.newKeySet();
+    private final FollowerPolls polls = new FollowerPolls();
     private final EarlyRetention earlyRetention = EarlyRetention.ofThisBroker();
     private final LedPartitions led = new LedPartitions(System::nanoTime);
-    private final FailureLog failures = new FailureLog();
+    private final QuietLog failures = new QuietLog(Duration.ofMinutes(1));
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private CataloguePlugin(
-            RlmmConfig config,
-            Duration trust,
-            ClusterWatch.@Nullable ClusterObserver observer,
-            Runnable whenAnswering) {
+    private CataloguePlugin(RlmmConfig config, Duration trust, ClusterWatch.@Nullable ClusterObserver bridge) {
         this.config = config;
         this.metrics = new RlmmMetrics();
         this.store = config.provider()
                 .open(new StoreContext(
                         config.storeValues(), config.retention(), StoreContext.BROKER + config.brokerId(), metrics));
         this.watch = new ClusterWatch(store, config, versions, trust);
-        this.loads = new ThreadPoolExecutor(
-                1,
-                1,
-                1,
-                TimeUnit.MINUTES,
-                new ArrayBlockingQueue<>(MAX_QUEUED_LOADS),
-                new PluginThreads(config.brokerId(), "loader"));
-        // If everything fits into the cache, each partition is loaded once, so keep no idle thread for it.
-        this.loads.allowCoreThreadTimeOut(true);
-        this.readers = new ThreadPoolExecutor(
-                READERS,
-                READERS,
-                1,
-                TimeUnit.MINUTES,
-                new LinkedBlockingQueue<>(),
-                new PluginThreads(config.brokerId(), "reader"));
-        this.readers.allowCoreThreadTimeOut(true);
-        this.catalogue = new SegmentCatalogue(
-                store,
-                versions,
-                config.catalogueSettings(),
-                metrics,
-                loads,
-                readers,
-                () -> BrokerThread.current().patience(config),
-                whenAnswering);
+        this.loads = new PluginThreads(config.brokerId(), "loader").pool(1, MAX_QUEUED_LOADS);
+        this.readers = new PluginThreads(config.brokerId(), "reader").pool(READERS, Integer.MAX_VALUE);
+        BoundedReads reads = new BoundedReads(
+                store, versions, readers, () -> BrokerThread.current().patience(config));
+        this.catalogue = new SegmentCatalogue(reads, config.catalogueSettings(), metrics, loads);
         this.deletions = new DeletionWrites(watch);
         this.writes = new WriteQueues(catalogue, watch::mayWrite, store.maxSegmentsPerCommit(), config, metrics);
         this.gate = new ClusterGate(config.clusterId(), trust, config.bridge(), catalogue::forget);
-        this.observer = new ClusterObservers(gate, observer, catalogue, this::refused, whenAnswering);
+        this.bridge = bridge;
         this.background =
                 Executors.newSingleThreadScheduledExecutor(new PluginThreads(config.brokerId(), "background"));
     }
 
-    /**
-     * Starts the plugin of a broker that is not in bridge mode. Returns without waiting for the store.
-     *
-     * @param whenAnswering runs, on any thread, when reads that failed may be answered again; must not block
-     */
-    public static CataloguePlugin start(RlmmConfig config, Runnable whenAnswering) {
+    /** Starts the plugin of a broker that is not in bridge mode. Returns without waiting for the store. */
+    public static CataloguePlugin start(RlmmConfig config) {
         Duration outage = config.catalogueSettings().outageMaxStaleness();
         Duration trust = (outage.compareTo(LEAST_TRUST) < 0 ? LEAST_TRUST : outage).plus(config.clusterStatePoll());
-        CataloguePlugin plugin = new CataloguePlugin(config, trust, null, whenAnswering);
+        CataloguePlugin plugin = new CataloguePlugin(config, trust, null);
         plugin.start();
         return plugin;
     }
@@ -162,22 +131,25 @@ public final class CataloguePlugin implements MetadataService {
      * Creates the plugin of a broker in bridge mode. The caller must {@link #start()} it.
      *
      * @param observer receives each poll of the cluster's record, and decides what this broker acknowledges
-     * @param whenAnswering runs, on any thread, when reads that failed may be answered again; must not block
      */
-    public static CataloguePlugin behind(
-            RlmmConfig config, ClusterWatch.ClusterObserver observer, Runnable whenAnswering) {
-        return new CataloguePlugin(config, config.duration(RlmmConfig.MIGRATION_LEASE_MS), observer, whenAnswering);
+    public static CataloguePlugin behind(RlmmConfig config, ClusterWatch.ClusterObserver observer) {
+        return new CataloguePlugin(config, config.duration(RlmmConfig.MIGRATION_LEASE_MS), observer);
     }
 
     /** Starts the background work. */
     public void start() {
-        watch.start(observer);
+        watch.start(new Observer());
         // Registering the metrics takes as long as connecting, so answer first.
         Future<?> unused = background.schedule(this::publishMetrics, METRICS_AFTER_MS, TimeUnit.MILLISECONDS);
         long interval = config.duration(RlmmConfig.PURGE_INTERVAL_MS).toMillis();
-        unused = background.scheduleWithFixedDelay(
-                this::purge, ThreadLocalRandom.current().nextLong(interval) + 1, interval, TimeUnit.MILLISECONDS);
-        unused = background.scheduleWithFixedDelay(this::learn, 1, 1, TimeUnit.MINUTES);
+        long first = ThreadLocalRandom.current().nextLong(interval) + 1;
+        repeat(
+                "removing records of deleted segments",
+                first,
+                interval,
+                () -> purge(() -> store.purgeDeleted(config.clusterId(), PURGE_BATCH)));
+        repeat("removing history", first, interval, () -> purge(() -> store.purgeHistory(PURGE_BATCH)));
+        repeat("reading the versions of partitions", LEARN_INTERVAL_MS, LEARN_INTERVAL_MS, this::learn);
         LOG.info(
                 "Shelfmark {}: catalogue of cluster {} in store '{}' for broker {}",
                 watch.version(),
@@ -201,33 +173,23 @@ public final class CataloguePlugin implements MetadataService {
     }
 
     /** Passes each poll to the gate and, in bridge mode, to the bridge, which then decides what is acknowledged. */
-    private record ClusterObservers(
-            ClusterGate gate,
-            ClusterWatch.@Nullable ClusterObserver other,
-            SegmentCatalogue catalogue,
-            Supplier<String> refused,
-            Runnable whenAnswering)
-            implements ClusterWatch.ClusterObserver {
+    private final class Observer implements ClusterWatch.ClusterObserver {
         @Override
         public void observed(ClusterWatch.ClusterSnapshot snapshot) {
-            boolean wasOpen = gate.closedBecause().isEmpty();
             gate.observed(snapshot);
             if (snapshot.state() != null) {
                 catalogue.storeAnswers();
             }
-            if (other != null) {
-                other.observed(snapshot);
-            }
-            if (!wasOpen && gate.closedBecause().isEmpty()) {
-                whenAnswering.run();
+            if (bridge != null) {
+                bridge.observed(snapshot);
             }
         }
 
         @Override
         public ClusterWatch.Acknowledgement acknowledgement() {
-            ClusterWatch.Acknowledgement now = other == null ? gate.acknowledgement() : other.acknowledgement();
+            ClusterWatch.Acknowledgement now = bridge == null ? gate.acknowledgement() : bridge.acknowledgement();
             return now.waitingFor().isEmpty()
-                    ? new ClusterWatch.Acknowledgement(now.state(), now.revision(), refused.get())
+                    ? new ClusterWatch.Acknowledgement(now.state(), now.revision(), refused())
                     : now;
         }
     }
@@ -257,7 +219,7 @@ public final class CataloguePlugin implements MetadataService {
 
     /** Returns which partitions this broker refuses to answer for, or an empty text; part of its heartbeat. */
     private String refused() {
-        List<TopicIdPartition> partitions = assigned.keySet().stream()
+        List<TopicIdPartition> partitions = assigned.stream()
                 .filter(partition -> versions.wentBack(key(partition)))
                 .toList();
         return partitions.isEmpty()
@@ -322,16 +284,7 @@ public final class CataloguePlugin implements MetadataService {
     @Override
     public Optional<RemoteLogSegmentMetadata> remoteLogSegmentMetadata(
             TopicIdPartition partition, int epoch, long offset) throws RemoteStorageException {
-        Assigned known = assigned(partition);
-        long began = System.nanoTime();
-        requireOpen("lookup", began);
-        PartitionIndex held = catalogue.held(known.handle(), began);
-        if (held == null) {
-            return read("lookup", () -> catalogue.read(known.key(), epoch, offset, known));
-        }
-        Optional<RemoteLogSegmentMetadata> answer = held.lookup(epoch, offset, known);
-        metrics.lookedUpInMemory(began);
-        return answer;
+        return read("lookup", () -> catalogue.lookup(key(partition), epoch, offset, as(partition)));
     }
 
     @Override
@@ -343,8 +296,11 @@ public final class CataloguePlugin implements MetadataService {
 
     @Override
     public Optional<Long> highestOffsetForEpoch(TopicIdPartition partition, int epoch) throws RemoteStorageException {
-        Assigned known = assigned(partition);
-        Optional<Long> highest = read("highest-offset", () -> catalogue.highestOffset(known.key(), epoch));
+        Optional<Long> highest = read(
+                "highest-offset",
+                () -> BrokerThread.current() == BrokerThread.FOLLOWER
+                        ? polls.highestOffset(catalogue, key(partition), epoch)
+                        : catalogue.highestOffset(key(partition), epoch));
         if (highest.isPresent()) {
             earlyRetention.answered(partition);
         }
@@ -354,9 +310,9 @@ public final class CataloguePlugin implements MetadataService {
     @Override
     public Iterator<RemoteLogSegmentMetadata> listRemoteLogSegments(TopicIdPartition partition)
             throws RemoteStorageException {
-        Assigned known = assigned(partition);
         try {
-            Iterator<RemoteLogSegmentMetadata> segments = read("list", () -> catalogue.readAll(known.key(), known));
+            Iterator<RemoteLogSegmentMetadata> segments =
+                    read("list", () -> catalogue.list(key(partition), as(partition)));
             if (BrokerThread.current() == BrokerThread.RETENTION && segments.hasNext()) {
                 earlyRetention.check(partition);
             }
@@ -372,8 +328,7 @@ public final class CataloguePlugin implements MetadataService {
     @Override
     public Iterator<RemoteLogSegmentMetadata> listRemoteLogSegments(TopicIdPartition partition, int epoch)
             throws RemoteStorageException {
-        Assigned known = assigned(partition);
-        return read("list-epoch", () -> catalogue.readAll(known.key(), epoch, known));
+        return read("list-epoch", () -> catalogue.list(key(partition), epoch, as(partition)));
     }
 
     @Override
@@ -383,61 +338,33 @@ public final class CataloguePlugin implements MetadataService {
 
     private <T> T read(String call, Supplier<T> answer) throws RemoteStorageException {
         long began = System.nanoTime();
-        requireOpen(call, began);
         try {
+            Optional<String> closedBecause = gate.closedBecause(began);
+            if (closedBecause.isPresent()) {
+                metrics.failed(call);
+                throw KafkaExceptions.notReady(closedBecause.get());
+            }
             return answer.get();
         } catch (StoreException | CatalogueException e) {
-            throw unanswered(call, e);
+            metrics.failed(call);
+            String reason = String.valueOf(e.getMessage());
+            // There may be thousands, and Kafka retries them without a log message.
+            LOG.debug("{} can't be answered", call, e);
+            failures.log(
+                    e.getClass(),
+                    omitted -> LOG.warn(
+                            "{} can't be answered ({} more failures of this kind since the last such line): {}",
+                            call,
+                            omitted,
+                            reason));
+            if (e instanceof CatalogueException.PartitionDeleted) {
+                // As in Kafka's own manager.
+                throw new RemoteResourceNotFoundException(reason);
+            }
+            throw KafkaExceptions.notReady(reason);
         } finally {
             metrics.call(call).record(System.nanoTime() - began);
         }
-    }
-
-    private void requireOpen(String call, long began) {
-        Optional<String> closedBecause = gate.closedBecause(began);
-        if (closedBecause.isPresent()) {
-            metrics.call(call).record(System.nanoTime() - began);
-            metrics.failed(call);
-            throw KafkaExceptions.notReady(closedBecause.get());
-        }
-    }
-
-    private RuntimeException unanswered(String call, RuntimeException failure) throws RemoteStorageException {
-        metrics.failed(call);
-        failures.failed(call, failure);
-        return failure instanceof StoreException store
-                ? KafkaExceptions.unanswered(store)
-                : KafkaExceptions.unanswered((CatalogueException) failure);
-    }
-
-    /**
-     * A partition's handle and the conversion to Kafka's records. Created once per partition, because there may be
-     * millions of lookups.
-     */
-    private record Assigned(TopicIdPartition partition, PartitionHandle handle)
-            implements SegmentColumns.Reader<RemoteLogSegmentMetadata> {
-
-        PartitionKey key() {
-            return handle.key();
-        }
-
-        @Override
-        public RemoteLogSegmentMetadata read(SegmentColumns segments, int position) {
-            return KafkaMapping.segment(partition, segments, position);
-        }
-    }
-
-    private Assigned assigned(TopicIdPartition partition) {
-        Assigned known = assigned.get(partition);
-        return known == null ? newlyAssigned(partition) : known;
-    }
-
-    private Assigned newlyAssigned(TopicIdPartition partition) {
-        return new Assigned(partition, catalogue.handle(key(partition)));
-    }
-
-    private void assign(Collection<TopicIdPartition> partitions) {
-        partitions.forEach(partition -> assigned.put(partition, newlyAssigned(partition)));
     }
 
     private static Function<SegmentRecord, RemoteLogSegmentMetadata> as(TopicIdPartition partition) {
@@ -454,8 +381,8 @@ public final class CataloguePlugin implements MetadataService {
 
     @Override
     public void onPartitionLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
-        assign(leaders);
-        assign(followers);
+        assigned.addAll(leaders);
+        assigned.addAll(followers);
         earlyRetention.leads(leaders);
         earlyRetention.leadsNoMore(followers);
         led.leads(leaders);
@@ -472,9 +399,9 @@ public final class CataloguePlugin implements MetadataService {
     private void learn() {
         try {
             if (ready()) {
-                catalogue.learn(keys(assigned.keySet()));
+                catalogue.learn(keys(assigned));
             }
-        } catch (RuntimeException | Error e) {
+        } catch (StoreException | CatalogueException e) {
             LOG.debug("Cluster {}: the versions of partitions can't be read yet", config.clusterId(), e);
         }
     }
@@ -483,36 +410,32 @@ public final class CataloguePlugin implements MetadataService {
     public void onStopPartitions(Set<TopicIdPartition> partitions) {
         earlyRetention.leadsNoMore(partitions);
         led.leadsNoMore(partitions);
+        polls.forget(keys(partitions));
         catalogue.stops(keys(partitions));
         partitions.forEach(assigned::remove);
     }
 
-    private void purge() {
-        try {
-            if (ready()) {
-                purge("records of deleted segments", () -> store.purgeDeleted(config.clusterId(), PURGE_BATCH));
-                purge("history", () -> store.purgeHistory(PURGE_BATCH));
-            }
-        } catch (RuntimeException | Error untold) {
-            // Even logging the failure failed. An exception here would cancel all further purges.
+    private void purge(IntSupplier batch) {
+        int purged = PURGE_BATCH;
+        for (int i = 0; i < PURGE_BATCHES_AT_ONCE && purged == PURGE_BATCH && ready(); i++) {
+            purged = batch.getAsInt();
         }
     }
 
-    private void purge(String what, IntSupplier batch) {
-        try {
-            int purged = PURGE_BATCH;
-            for (int i = 0; i < PURGE_BATCHES_AT_ONCE && purged == PURGE_BATCH && !closed.get(); i++) {
-                purged = batch.getAsInt();
+    /** Repeats a task until the plugin is closed. The JDK's own schedule would end in silence at the first failure. */
+    private void repeat(String what, long delayMs, long intervalMs, Runnable task) {
+        Runnable turn = () -> {
+            try {
+                task.run();
+            } catch (StoreException e) {
+                LOG.warn("Cluster {}: {} failed and will be tried again: {}", config.clusterId(), what, e.getMessage());
+            } catch (RuntimeException | Error e) {
+                LOG.error("Cluster {}: {} failed unexpectedly", config.clusterId(), what, e);
+            } finally {
+                repeat(what, intervalMs, intervalMs, task);
             }
-        } catch (StoreException e) {
-            LOG.warn(
-                    "Cluster {}: removing {} failed and will be tried again: {}",
-                    config.clusterId(),
-                    what,
-                    e.getMessage());
-        } catch (RuntimeException | Error e) {
-            LOG.error("Cluster {}: removing {} failed unexpectedly", config.clusterId(), what, e);
-        }
+        };
+        Future<?> unused = background.schedule(turn, delayMs, TimeUnit.MILLISECONDS);
     }
 
     @Override

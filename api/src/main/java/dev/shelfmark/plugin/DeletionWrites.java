@@ -2,11 +2,9 @@ package dev.shelfmark.plugin;
 
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
+import dev.shelfmark.retry.QuietLog;
 import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,13 +17,12 @@ import org.slf4j.LoggerFactory;
 public final class DeletionWrites {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeletionWrites.class);
-    private static final int MANY = 1_000;
 
     /** Why a write fails at once. */
     public static final String NOT_TRIED = "not tried, as the store did not answer a moment ago";
 
     private final ClusterWatch watch;
-    private final Set<Uuid> told = ConcurrentHashMap.newKeySet();
+    private final QuietLog topics = new QuietLog(Duration.ofDays(1));
     private volatile long silentAtNanos;
     private volatile boolean silent;
 
@@ -62,16 +59,13 @@ public final class DeletionWrites {
 
     /** Tells the operator that a read or write failed, and that Kafka has given up the deletion of this partition. */
     public void givenUp(TopicIdPartition partition, String why) {
-        if (told.size() >= MANY) {
-            told.clear();
-        }
-        if (told.add(partition.topicId())) {
-            LOG.warn(
-                    "Topic {} ({}): its deletion could not be recorded, and Kafka does not try again; its remote segments stay."
-                            + " When the database answers, 'shelfmark repair --kind UNKNOWN_TOPIC' deletes what is left. Logged once per topic: {}",
-                    partition.topic(),
-                    partition.topicId(),
-                    why);
-        }
+        topics.log(
+                partition.topicId(),
+                omitted -> LOG.warn(
+                        "Topic {} ({}): its deletion could not be recorded, and Kafka does not try again; its remote segments stay."
+                                + " When the database answers, 'shelfmark repair --kind UNKNOWN_TOPIC' deletes what is left. Logged once per topic: {}",
+                        partition.topic(),
+                        partition.topicId(),
+                        why));
     }
 }

@@ -6,6 +6,7 @@ import static dev.shelfmark.catalogue.Segments.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.catalogue.StoreHealth.Patience;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -20,7 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Lists of many partitions that are led, over a store that tells many versions at once. */
+/** Lists and lookups of many partitions that are led, over a store that tells many versions at once. */
 class BatchedVersionCheckTest {
 
     private static final Duration LONG = Duration.ofHours(1);
@@ -106,5 +107,37 @@ class BatchedVersionCheckTest {
         store.down = true;
 
         assertThatThrownBy(() -> list(PARTITIONS.get(0))).isInstanceOf(StoreException.Unavailable.class);
+    }
+
+    @Test
+    void lookups_share_the_check_and_see_what_changed() {
+        otherBroker.write(PARTITIONS.get(3), TOPIC, List.of(Segments.finish(1)), Deadline.in(LONG));
+        store.asked.clear();
+
+        assertThat(PARTITIONS.stream()
+                        .filter(key -> broker.lookup(key, 0, 1, SegmentRecord::segmentId)
+                                .isPresent()))
+                .containsExactly(PARTITIONS.get(3));
+        assertThat(store.asked).containsExactly("versions of 5", "ChangedSince");
+    }
+
+    @Test
+    void a_thread_that_must_not_wait_asks_a_failing_store_once_and_then_for_its_partition_alone() {
+        Patience hurried = new Patience(Duration.ofMillis(500), Duration.ZERO, true);
+        SegmentCatalogue reader = new SegmentCatalogue(
+                new BoundedReads(store, new SeenVersions(), Runnable::run, () -> hurried),
+                PATIENT,
+                CatalogueListener.NONE,
+                unused -> {});
+        PARTITIONS.forEach(key -> reader.sizeInBytes(key, 0));
+        reader.leads(Set.copyOf(PARTITIONS));
+        store.asked.clear();
+
+        store.down = true;
+        assertThatThrownBy(() -> reader.sizeInBytes(PARTITIONS.get(0), 0))
+                .isInstanceOf(StoreException.Unavailable.class);
+        store.down = false;
+        assertThat(reader.sizeInBytes(PARTITIONS.get(0), 0)).isPositive();
+        assertThat(store.asked).containsExactly("versions of 5", "ChangedSince");
     }
 }

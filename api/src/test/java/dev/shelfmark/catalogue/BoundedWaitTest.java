@@ -8,6 +8,7 @@ import static dev.shelfmark.catalogue.Segments.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.catalogue.StoreHealth.Patience;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
@@ -18,7 +19,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,20 +33,19 @@ class BoundedWaitTest {
     private final WatchedStore store = new WatchedStore(WatchedStore.database(), HOUR);
     private final ExecutorService readers = Executors.newCachedThreadPool();
     private final CountDownLatch hang = new CountDownLatch(1);
-    private final AtomicInteger recovered = new AtomicInteger();
     private volatile Duration retryAfter = HOUR;
     private final SegmentCatalogue broker = broker(readers);
 
     private SegmentCatalogue broker(ExecutorService threads) {
         return new SegmentCatalogue(
-                store,
-                new SeenVersions(),
+                new BoundedReads(
+                        store,
+                        new SeenVersions(),
+                        threads,
+                        () -> new Patience(Duration.ofMillis(100), retryAfter, true)),
                 new CatalogueSettings(1_000_000, Duration.ZERO, Duration.ZERO, HOUR, HOUR),
                 CatalogueListener.NONE,
-                Runnable::run,
-                threads,
-                () -> new ReadPatience(Duration.ofMillis(100), retryAfter),
-                recovered::incrementAndGet);
+                Runnable::run);
     }
 
     @BeforeEach
@@ -124,14 +123,13 @@ class BoundedWaitTest {
     }
 
     @Test
-    void aStoreThatAnswersAgainIsAskedAtOnceAndEndsTheWaits() {
+    void aStoreThatAnswersAgainIsAskedAtOnce() {
         hang();
         assertThatThrownBy(() -> broker.highestOffset(PARTITION, 0)).isInstanceOf(StoreException.Unavailable.class);
         store.beforeRead = () -> {};
 
         broker.storeAnswers();
 
-        assertThat(recovered).hasValue(1);
         assertThat(broker.highestOffset(PARTITION, 0)).contains(9L);
     }
 
@@ -143,6 +141,5 @@ class BoundedWaitTest {
         retryAfter = Duration.ZERO;
 
         assertThat(broker.highestOffset(PARTITION, 0)).contains(9L);
-        assertThat(recovered).hasValue(1);
     }
 }

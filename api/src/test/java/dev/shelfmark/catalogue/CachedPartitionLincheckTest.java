@@ -1,5 +1,6 @@
 package dev.shelfmark.catalogue;
 
+import dev.shelfmark.catalogue.StoreHealth.Patience;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
@@ -31,8 +32,11 @@ public class CachedPartitionLincheckTest {
             new InMemoryCatalogueStore.Database(Clock.systemUTC()),
             new Retention(Duration.ofDays(1), Duration.ZERO),
             StoreListener.NONE);
-    private final CachedPartition cached =
-            new CachedPartition(KEY, new BoundedReads(store, new SeenVersions(), null), CatalogueListener.NONE);
+    private final CachedPartition cached = new CachedPartition(
+            KEY,
+            new BoundedReads(
+                    store, new SeenVersions(), Runnable::run, () -> new Patience(Duration.ZERO, Duration.ZERO, false)),
+            CatalogueListener.NONE);
 
     private static PartitionHead head(long version) {
         return new PartitionHead(version, Segments.TOPIC, 0, 0, PartitionDeletion.NONE, new TreeMap<>());
@@ -67,7 +71,7 @@ public class CachedPartitionLincheckTest {
 
     @Operation
     public long readAsOfNow() {
-        return cached.current(System.nanoTime(), LONG).index().head().version();
+        return cached.current(System.nanoTime(), LONG).head().version();
     }
 
     /** What a check shared by many partitions does. */

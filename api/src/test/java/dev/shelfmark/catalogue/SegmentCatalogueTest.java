@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.shelfmark.catalogue.WatchedStore.Fate;
-import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.retry.Deadline;
@@ -36,7 +35,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -68,8 +66,6 @@ class SegmentCatalogueTest {
     private final SegmentCatalogue broker = catalogue(store, PATIENT);
     private final SegmentCatalogue otherBroker = catalogue(new WatchedStore(database, LONG), PATIENT);
 
-    private final Map<SegmentCatalogue, PartitionHandle> handles = new ConcurrentHashMap<>();
-
     private static SegmentCatalogue catalogue(WatchedStore store, CatalogueSettings settings) {
         return new SegmentCatalogue(store, settings, CatalogueListener.NONE, Runnable::run);
     }
@@ -86,16 +82,8 @@ class SegmentCatalogueTest {
         return catalogue.write(PARTITION, TOPIC, List.of(events), Deadline.in(Duration.ofSeconds(5)));
     }
 
-    /** As the plugin asks: by a handle that it keeps, and only then in the long way. */
-    private Optional<UUID> lookup(SegmentCatalogue catalogue, int epoch, long offset) {
-        PartitionHandle handle = handles.computeIfAbsent(catalogue, asked -> asked.handle(PARTITION));
-        PartitionIndex held = catalogue.held(handle, System.nanoTime());
-        return held != null
-                ? held.lookup(
-                        epoch,
-                        offset,
-                        (segments, position) -> segments.segment(position).segmentId())
-                : catalogue.lookup(PARTITION, epoch, offset, SegmentRecord::segmentId);
+    private static Optional<UUID> lookup(SegmentCatalogue catalogue, int epoch, long offset) {
+        return catalogue.lookup(PARTITION, epoch, offset, SegmentRecord::segmentId);
     }
 
     private static List<UUID> list(SegmentCatalogue catalogue) {
@@ -186,6 +174,20 @@ class SegmentCatalogueTest {
             ends.set(true);
             hurried.forget();
             assertThat(askedBy(() -> lookup(hurried, 0, 5))).containsExactly("Holding", "All");
+        }
+
+        @Test
+        void is_not_answered_from_memory_once_it_is_followed_stopped_or_forgotten() {
+            for (Runnable change : List.<Runnable>of(
+                    () -> broker.follows(Set.of(PARTITION)), () -> broker.stops(Set.of(PARTITION)), broker::forget)) {
+                store.down = false;
+                broker.leads(Set.of(PARTITION));
+                list(broker);
+                change.run();
+                store.down = true;
+
+                assertUnanswered(broker);
+            }
         }
 
         @Test

@@ -2,7 +2,7 @@ package dev.shelfmark.plugin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.catalogue.ReadPatience;
+import dev.shelfmark.catalogue.StoreHealth.Patience;
 import dev.shelfmark.plugin.bridge.SwitchableProvider;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import java.io.IOException;
@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +30,7 @@ class BrokerThreadTest {
         "kafka-1-metadata-loader-event-handler, METADATA",
         "kafka-rlm-copy-thread-pool-0, TIERING",
         "kafka-rlm-expiration-thread-pool-3, RETENTION",
-        "kafka-rlm-follower-thread-pool-1, TIERING",
+        "kafka-rlm-follower-thread-pool-1, FOLLOWER",
         "kafka-rlm-thread-pool-1, TIERING",
         "shelfmark-1-loader-1, TIERING",
         "ReplicaFetcherThread-0-2, OTHER",
@@ -51,7 +53,7 @@ class BrokerThreadTest {
     })
     void noThreadWaitsForTheStoreForLonger(BrokerThread thread, long silence, long retryAfter) {
         assertThat(thread.patience(DEFAULTS))
-                .isEqualTo(new ReadPatience(
+                .isEqualTo(new Patience(
                         Duration.ofMillis(silence), Duration.ofMillis(retryAfter), thread != BrokerThread.RETENTION));
     }
 
@@ -67,7 +69,7 @@ class BrokerThreadTest {
     void theTableSaysTheSame() throws IOException {
         assertThat(row("`remote-log-reader-N`"))
                 .contains(ms(BrokerThread.REMOTE_READER) + " for the store")
-                .contains("up to " + Duration.ofNanos(AnswerWaits.WAIT_NANOS).toMillis() + " ms")
+                .contains("delayed by " + BrokerThread.FAILURE_DELAY.toMillis() + " ms")
                 .contains("one try each "
                         + BrokerThread.REMOTE_READER
                                 .patience(DEFAULTS)
@@ -97,5 +99,17 @@ class BrokerThreadTest {
             assertThat(rows).as("rows of " + thread).hasSize(1);
             return rows.get(0);
         }
+    }
+
+    @Test
+    void aConsumersFailedLookupIsDelayed() throws Exception {
+        FutureTask<Duration> took = new FutureTask<>(() -> {
+            long began = System.nanoTime();
+            RuntimeException failure = new IllegalStateException();
+            assertThat(BrokerThread.delayed(failure)).isSameAs(failure);
+            return Duration.ofNanos(System.nanoTime() - began);
+        });
+        new Thread(took, "remote-log-reader-0").start();
+        assertThat(took.get(1, TimeUnit.MINUTES)).isGreaterThanOrEqualTo(BrokerThread.FAILURE_DELAY);
     }
 }

@@ -5,15 +5,16 @@ import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Up to {@link #MAX_SIZE} neighbouring segments in {@link SegmentOrder}, stored as columns. This takes about 100 bytes
+ * Up to {@link #MAX_SIZE} neighbouring segments in order, stored as columns. This takes about 100 bytes
  * per segment, several times less than an object each. Never empty. Immutable, so readers need no lock.
  */
-final class SegmentChunk implements SegmentColumns {
+final class SegmentChunk {
 
     /** Large enough to make the arrays' headers negligible, small enough to copy a chunk in about a microsecond. */
     static final int MAX_SIZE = 128;
@@ -48,7 +49,7 @@ final class SegmentChunk implements SegmentColumns {
     private final int maxEpoch;
     private final boolean anyTxnIndex;
 
-    private SegmentChunk(List<SegmentRecord> segments) {
+    SegmentChunk(List<SegmentRecord> segments) {
         int size = segments.size();
         idHigh = new long[size];
         idLow = new long[size];
@@ -106,11 +107,6 @@ final class SegmentChunk implements SegmentColumns {
         anyTxnIndex = txnIndex;
     }
 
-    /** Creates a chunk of at least one segment; the segments must be in order. */
-    static SegmentChunk of(List<SegmentRecord> segments) {
-        return new SegmentChunk(segments);
-    }
-
     int size() {
         return startOffset.length;
     }
@@ -137,64 +133,16 @@ final class SegmentChunk implements SegmentColumns {
         return anyTxnIndex;
     }
 
-    @Override
-    public long startOffset(int i) {
+    long startOffset(int i) {
         return startOffset[i];
     }
 
-    @Override
-    public long endOffset(int i) {
+    long endOffset(int i) {
         return endOffset[i];
     }
 
-    @Override
-    public int sizeInBytes(int i) {
+    int sizeInBytes(int i) {
         return sizeInBytes[i];
-    }
-
-    @Override
-    public long idHigh(int i) {
-        return idHigh[i];
-    }
-
-    @Override
-    public long idLow(int i) {
-        return idLow[i];
-    }
-
-    @Override
-    public int firstEpoch(int i) {
-        return firstEpoch[i];
-    }
-
-    @Override
-    public SegmentState state(int i) {
-        return SegmentState.ofCode(flags[i] & STATE_BITS);
-    }
-
-    @Override
-    public long maxTimestampMs(int i) {
-        return maxTimestampMs[i];
-    }
-
-    @Override
-    public boolean txnIndexEmpty(int i) {
-        return (flags[i] & TXN_INDEX_EMPTY_BIT) != 0;
-    }
-
-    @Override
-    public @Nullable CustomMetadata customMetadata(int i) {
-        return customMetadata == null ? null : customMetadata[i];
-    }
-
-    @Override
-    public int brokerId(int i) {
-        return brokerId[i];
-    }
-
-    @Override
-    public long eventTimestampMs(int i) {
-        return eventTimestampMs[i];
     }
 
     long finishedVersion(int i) {
@@ -213,6 +161,16 @@ final class SegmentChunk implements SegmentColumns {
         return idHigh[i] == id.getMostSignificantBits() && idLow[i] == id.getLeastSignificantBits();
     }
 
+    /** Whether the lower half of a segment's id is among these, which must be sorted. */
+    boolean mayHaveAny(long[] lowerHalves) {
+        for (long half : idLow) {
+            if (Arrays.binarySearch(lowerHalves, half) >= 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     boolean hasEpoch(int i, int epoch) {
         LeaderEpochs epochs = epochs(i);
         return epochs == null ? firstEpoch[i] == epoch : epochs.position(epoch) >= 0;
@@ -225,18 +183,6 @@ final class SegmentChunk implements SegmentColumns {
             return firstEpoch[i] == epoch && startOffset[i] <= offset && offset <= endOffset[i];
         }
         return epochs.holds(epochs.position(epoch), offset, endOffset[i]);
-    }
-
-    /** Returns the first offset of the segment's range within an epoch, which the segment must have. */
-    long firstOffset(int i, int epoch) {
-        LeaderEpochs epochs = epochs(i);
-        return epochs == null ? startOffset[i] : Math.max(startOffset[i], epochs.startOffset(epochs.position(epoch)));
-    }
-
-    /** Returns the last offset of the segment's range within an epoch, which the segment must have. */
-    long lastOffset(int i, int epoch) {
-        LeaderEpochs epochs = epochs(i);
-        return epochs == null ? endOffset[i] : epochs.heldEndOffset(epochs.position(epoch), endOffset[i]);
     }
 
     /** Whether the segment has records of the epoch at or after the offset. */
@@ -255,11 +201,16 @@ final class SegmentChunk implements SegmentColumns {
 
     /** Returns the last position whose segment starts at or before the offset, or -1. */
     int floor(long offset) {
+        return floor(startOffset, offset);
+    }
+
+    /** Returns the last position of an ascending array whose value is at most the offset, or -1. */
+    static int floor(long[] offsets, long offset) {
         int low = 0;
-        int high = startOffset.length - 1;
+        int high = offsets.length - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            if (startOffset[middle] <= offset) {
+            if (offsets[middle] <= offset) {
                 low = middle + 1;
             } else {
                 high = middle - 1;
@@ -268,19 +219,18 @@ final class SegmentChunk implements SegmentColumns {
         return high;
     }
 
-    @Override
-    public SegmentRecord segment(int i) {
+    SegmentRecord segment(int i) {
         LeaderEpochs epochs = epochs(i);
         return SegmentRecord.builder(
                         new UUID(idHigh[i], idLow[i]),
                         startOffset[i],
                         endOffset[i],
                         epochs == null ? LeaderEpochs.of(firstEpoch[i], startOffset[i]) : epochs)
-                .state(state(i))
+                .state(SegmentState.ofCode(flags[i] & STATE_BITS))
                 .maxTimestampMs(maxTimestampMs[i])
                 .sizeInBytes(sizeInBytes[i])
-                .txnIndexEmpty(txnIndexEmpty(i))
-                .customMetadata(customMetadata(i))
+                .txnIndexEmpty((flags[i] & TXN_INDEX_EMPTY_BIT) != 0)
+                .customMetadata(customMetadata == null ? null : customMetadata[i])
                 .brokerId(brokerId[i])
                 .eventTimestampMs(eventTimestampMs[i])
                 .version(version[i])
@@ -297,8 +247,7 @@ final class SegmentChunk implements SegmentColumns {
         return all;
     }
 
-    @Override
-    public @Nullable LeaderEpochs epochs(int i) {
+    private @Nullable LeaderEpochs epochs(int i) {
         return leaderEpochs == null ? null : leaderEpochs[i];
     }
 }

@@ -8,10 +8,10 @@ import dev.shelfmark.plugin.MetadataService;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
 import dev.shelfmark.plugin.cluster.ClusterWatch.Acknowledgement;
 import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
-import dev.shelfmark.plugin.cluster.FailureReasons;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.QuietLog;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import java.time.Duration;
@@ -56,8 +56,7 @@ public final class Bridge implements MetadataService, ClusterWatch.ClusterObserv
     private final RlmmMetrics metrics;
     private final Duration lease;
     private final Duration writeWait;
-    private final Runnable whenAnswering;
-    private final FailureReasons failures = new FailureReasons();
+    private final QuietLog failures = new QuietLog(Duration.ofMinutes(10));
 
     /** The last poll that timed out. */
     private volatile @Nullable CompletableFuture<ClusterSnapshot> silent;
@@ -65,14 +64,13 @@ public final class Bridge implements MetadataService, ClusterWatch.ClusterObserv
     /** The last revision that named the topic as the source of truth. Used by the watch's thread only. */
     private long topicRevision;
 
-    private Bridge(RlmmConfig config, ClassLoader loader, Runnable whenAnswering) {
+    private Bridge(RlmmConfig config, ClassLoader loader) {
         this.config = config;
-        this.whenAnswering = whenAnswering;
         this.lease = config.duration(RlmmConfig.MIGRATION_LEASE_MS);
         this.writeWait = config.duration(RlmmConfig.MIGRATION_WRITE_WAIT_MS);
         this.permits = new InFlightWrites(lease);
         this.topic = new TopicManager(config, loader, this::topicOpened);
-        this.catalogue = CataloguePlugin.behind(config, this, whenAnswering);
+        this.catalogue = CataloguePlugin.behind(config, this);
         this.metrics = catalogue.metrics();
         this.writes = new BridgedWrites(config, permits, this::nextPoll, topic, catalogue, metrics);
     }
@@ -81,11 +79,10 @@ public final class Bridge implements MetadataService, ClusterWatch.ClusterObserv
      * Starts to poll the cluster's record. Returns without waiting for the store.
      *
      * @param loader finds the class of Kafka's own manager
-     * @param whenAnswering runs, on any thread, when reads that failed may be answered again; must not block
      * @throws org.apache.kafka.common.config.ConfigException if Kafka's own manager rejects its settings
      */
-    public static Bridge start(RlmmConfig config, ClassLoader loader, Runnable whenAnswering) {
-        Bridge bridge = new Bridge(config, loader, whenAnswering);
+    public static Bridge start(RlmmConfig config, ClassLoader loader) {
+        Bridge bridge = new Bridge(config, loader);
         bridge.publishMetrics();
         bridge.catalogue.start();
         LOG.info("Bridge between Kafka's metadata topic and the catalogue of cluster {}", config.clusterId());
@@ -111,7 +108,6 @@ public final class Bridge implements MetadataService, ClusterWatch.ClusterObserv
     private void topicOpened() {
         // Poll, so that writes that wait for the manager continue at once.
         CompletableFuture<ClusterSnapshot> unused = nextPoll();
-        whenAnswering.run();
     }
 
     @Override
@@ -122,18 +118,12 @@ public final class Bridge implements MetadataService, ClusterWatch.ClusterObserv
                 && (state.sourceOfTruth() == SourceOfTruth.CATALOGUE || !managerIsOf(state, next.revision()))) {
             topic.drop();
         }
-        boolean answeredNothing = sourceOfTruth() == SourceOfTruth.NOWHERE;
         permits.observed(next);
-        if (answeredNothing && sourceOfTruth() != SourceOfTruth.NOWHERE) {
-            whenAnswering.run();
-        }
         if (state != null && state.sourceOfTruth() == SourceOfTruth.TOPIC) {
             topicRevision = next.revision();
             topic.open();
         }
-        if (failures.news(before, next)) {
-            log(before, next);
-        }
+        next.logIfNews(before, failures, () -> log(before, next));
         writes.observed(next);
     }
 

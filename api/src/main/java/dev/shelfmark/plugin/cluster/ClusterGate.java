@@ -3,6 +3,7 @@ package dev.shelfmark.plugin.cluster;
 import dev.shelfmark.plugin.cluster.ClusterWatch.Acknowledgement;
 import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
 import dev.shelfmark.plugin.config.RlmmConfig;
+import dev.shelfmark.retry.QuietLog;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,7 +25,7 @@ public final class ClusterGate implements ClusterWatch.ClusterObserver {
     private final Runnable whenChanged;
     private volatile ClusterSnapshot snapshot =
             new ClusterSnapshot(null, "the store has not been reached yet", 0, System.nanoTime());
-    private final FailureReasons failures = new FailureReasons();
+    private final QuietLog failures = new QuietLog(Duration.ofMinutes(10));
     private volatile boolean closed;
 
     /**
@@ -101,13 +102,15 @@ public final class ClusterGate implements ClusterWatch.ClusterObserver {
             whenChanged.run();
         }
         snapshot = next;
-        boolean news = failures.news(before, next);
-        if (bridge) {
-            return;
+        if (!bridge) {
+            next.logIfNews(before, failures, () -> log(before, next));
         }
+    }
+
+    private void log(ClusterSnapshot before, ClusterSnapshot next) {
         if (opens(next) && !opens(before)) {
             LOG.info("Cluster {}: the catalogue is ready", clusterId);
-        } else if (!opens(next) && news) {
+        } else if (!opens(next)) {
             LOG.warn("Cluster {}: the catalogue is not ready: {}", clusterId, reason(next));
         }
     }

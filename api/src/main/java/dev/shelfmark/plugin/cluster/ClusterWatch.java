@@ -3,6 +3,7 @@ package dev.shelfmark.plugin.cluster;
 import dev.shelfmark.catalogue.SeenVersions;
 import dev.shelfmark.plugin.config.PluginThreads;
 import dev.shelfmark.plugin.config.RlmmConfig;
+import dev.shelfmark.retry.QuietLog;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -115,6 +116,19 @@ public final class ClusterWatch implements AutoCloseable {
         /** Returns the age in nanoseconds at a given time. */
         long ageNanos(long now) {
             return now - seenAtNanos;
+        }
+
+        /**
+         * Writes a log message if this poll is news. A change of the cluster's record always is. Failures are limited
+         * by their reason; reasons that differ only in numbers count as the same.
+         */
+        public void logIfNews(ClusterSnapshot before, QuietLog failures, Runnable message) {
+            if (state == null) {
+                failures.log(reason.replaceAll("[0-9]+", "#"), omitted -> message.run());
+            } else if (state != before.state || revision != before.revision) {
+                failures.reset();
+                message.run();
+            }
         }
     }
 

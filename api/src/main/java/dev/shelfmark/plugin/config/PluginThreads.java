@@ -1,6 +1,9 @@
 package dev.shelfmark.plugin.config;
 
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -17,6 +20,14 @@ public final class PluginThreads implements ThreadFactory {
     public PluginThreads(int brokerId, String purpose) {
         this.prefix = "shelfmark-" + brokerId + "-" + purpose + "-";
         this.loader = PluginThreads.class.getClassLoader();
+    }
+
+    /** Returns a pool of at most so many of these threads. A thread ends after a minute without work. */
+    public ThreadPoolExecutor pool(int threads, int maxQueued) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads, threads, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(maxQueued), this);
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     @Override

@@ -95,21 +95,19 @@ public final class RlmmConfig {
     private final int brokerId;
     private final Path stateDirectory;
 
-    private RlmmConfig(
-            AbstractConfig values,
-            StoreProvider provider,
-            Map<String, Object> storeValues,
-            Map<String, Object> topicBasedValues,
-            String clusterId,
-            int brokerId,
-            Path stateDirectory) {
-        this.values = values;
-        this.provider = provider;
-        this.storeValues = storeValues;
-        this.topicBasedValues = topicBasedValues;
-        this.clusterId = clusterId;
-        this.brokerId = brokerId;
-        this.stateDirectory = stateDirectory;
+    private RlmmConfig(Map<String, ?> given, ClassLoader stores) {
+        OneBuild.require(stores);
+        values = new AbstractConfig(configDef(), given, false);
+        provider = provider(values.getString(STORE), stores);
+        Set<String> known = new TreeSet<>(configDef().names());
+        known.addAll(provider.configDef().names());
+        refuseUnknown(given, known, BRIDGE.equals(values.getString(MIGRATION_MODE)));
+        Placeholders.refuseUnresolved(given, BROKER_PREFIX);
+        storeValues = provider.configDef().parse(given);
+        topicBasedValues = topicBased(given);
+        clusterId = fromBroker(given, "cluster.id");
+        brokerId = Integer.parseInt(fromBroker(given, given.containsKey("node.id") ? "node.id" : "broker.id"));
+        stateDirectory = stateDirectory(values.getString(STATE_DIRECTORY), given);
     }
 
     /** Returns the definitions of the plugin's own settings. The store defines its own. */
@@ -271,21 +269,7 @@ public final class RlmmConfig {
      * @throws ConfigException if a setting is invalid; the message names it and says what is allowed
      */
     public static RlmmConfig of(Map<String, ?> given, ClassLoader stores) {
-        OneBuild.require(stores);
-        AbstractConfig values = new AbstractConfig(configDef(), given, false);
-        StoreProvider provider = provider(values.getString(STORE), stores);
-        Set<String> known = new TreeSet<>(configDef().names());
-        known.addAll(provider.configDef().names());
-        refuseUnknown(given, known, BRIDGE.equals(values.getString(MIGRATION_MODE)));
-        Placeholders.refuseUnresolved(given, BROKER_PREFIX);
-        return new RlmmConfig(
-                values,
-                provider,
-                provider.configDef().parse(given),
-                topicBased(given),
-                fromBroker(given, "cluster.id"),
-                Integer.parseInt(fromBroker(given, given.containsKey("node.id") ? "node.id" : "broker.id")),
-                stateDirectory(values.getString(STATE_DIRECTORY), given));
+        return new RlmmConfig(given, stores);
     }
 
     /** Returns the setting, or the broker's first log directory, or a directory that does not exist. */

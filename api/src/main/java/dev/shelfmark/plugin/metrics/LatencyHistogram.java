@@ -1,6 +1,5 @@
 package dev.shelfmark.plugin.metrics;
 
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -13,9 +12,6 @@ import java.util.concurrent.atomic.LongAdder;
 public final class LatencyHistogram {
 
     private static final int STEPS = 8;
-    /** A power of two makes drawing a random number cheap. */
-    private static final int ONE_OF = 16;
-
     private static final int BUCKETS = Long.SIZE * STEPS;
     private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -27,25 +23,8 @@ public final class LatencyHistogram {
     /** Records a call. */
     public void record(long nanos) {
         count.increment();
-        record(nanos, System.nanoTime(), 1);
-    }
-
-    /**
-     * Counts a call and measures a random one in {@value #ONE_OF}, which then stands for that many calls.
-     *
-     * @param began when the call began, by {@link System#nanoTime}
-     */
-    void recordSometimes(long began) {
-        count.increment();
-        if (ThreadLocalRandom.current().nextInt(ONE_OF) == 0) {
-            long now = System.nanoTime();
-            record(now - began, now, ONE_OF);
-        }
-    }
-
-    private void record(long nanos, long now, int times) {
-        rotate(now);
-        current.addAndGet(bucket(nanos), times);
+        rotate(System.nanoTime());
+        current.incrementAndGet(bucket(nanos));
     }
 
     /** Returns the number of calls since the start. */

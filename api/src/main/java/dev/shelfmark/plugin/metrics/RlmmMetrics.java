@@ -42,11 +42,6 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     private @Nullable Metrics jmx;
     private boolean closed;
 
-    /** Kept in a field because every lookup uses it. */
-    private volatile @Nullable LongAdder memoryAnswers;
-
-    private volatile @Nullable LatencyHistogram lookups;
-
     /**
      * Publishes all metrics as JMX beans. Their names include the broker's id, because a JVM may run several brokers.
      */
@@ -114,22 +109,7 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
 
     /** Returns the latencies of a call by the broker. */
     public LatencyHistogram call(String name) {
-        LatencyHistogram known = calls.get(name);
-        return known != null ? known : latency(calls, "call", name, Map.of("operation", name));
-    }
-
-    /**
-     * Records a lookup that the cache answered. All are counted but only some are measured, because reading the clock
-     * takes as long as the lookup.
-     */
-    public void lookedUpInMemory(long began) {
-        LatencyHistogram latencies = lookups;
-        if (latencies == null) {
-            latencies = call("lookup");
-            lookups = latencies;
-        }
-        latencies.recordSometimes(began);
-        answeredFromMemory();
+        return calls.computeIfAbsent(name, unused -> histogram("call", Map.of("operation", name)));
     }
 
     /** Counts a failed call. */
@@ -137,35 +117,17 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
         count("call-failures-total", "calls of the broker that failed", Map.of("operation", call), 1);
     }
 
-    private LatencyHistogram latency(String what, String operation) {
-        return latency(others, what, what + operation, Map.of("operation", operation));
+    private LatencyHistogram latency(String what, Map<String, String> tags) {
+        return others.computeIfAbsent(what + tags, unused -> histogram(what, tags));
     }
 
-    private LatencyHistogram latency(
-            Map<String, LatencyHistogram> latencies, String what, String key, Map<String, String> tags) {
-        LatencyHistogram known = latencies.get(key);
-        return known != null
-                ? known
-                : latencies.computeIfAbsent(key, unused -> {
-                    LatencyHistogram histogram = new LatencyHistogram();
-                    publish(what + "s-total", what + "s since the start", tags, histogram::count);
-                    publish(
-                            what + "-latency-p50-ms",
-                            "median time of the last minutes",
-                            tags,
-                            () -> histogram.quantileMs(0.5));
-                    publish(
-                            what + "-latency-p99-ms",
-                            "99th percentile of the last minutes",
-                            tags,
-                            () -> histogram.quantileMs(0.99));
-                    publish(
-                            what + "-latency-max-ms",
-                            "longest time of the last minutes",
-                            tags,
-                            () -> histogram.quantileMs(1.0));
-                    return histogram;
-                });
+    private LatencyHistogram histogram(String what, Map<String, String> tags) {
+        LatencyHistogram times = new LatencyHistogram();
+        publish(what + "s-total", what + "s since the start", tags, times::count);
+        publish(what + "-latency-p50-ms", "median time of the last minutes", tags, () -> times.quantileMs(0.5));
+        publish(what + "-latency-p99-ms", "99th percentile of the last minutes", tags, () -> times.quantileMs(0.99));
+        publish(what + "-latency-max-ms", "longest time of the last minutes", tags, () -> times.quantileMs(1.0));
+        return times;
     }
 
     /** Counts an event. */
@@ -174,20 +136,17 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     }
 
     private void count(String name, String description, Map<String, String> tags, long by) {
-        counter(name, description, tags).add(by);
-    }
-
-    private LongAdder counter(String name, String description, Map<String, String> tags) {
-        return counters.computeIfAbsent(name + tags, unused -> {
-            LongAdder counter = new LongAdder();
-            publish(name, description, tags, counter::sum);
-            return counter;
+        LongAdder counter = counters.computeIfAbsent(tags.isEmpty() ? name : name + tags, unused -> {
+            LongAdder created = new LongAdder();
+            publish(name, description, tags, created::sum);
+            return created;
         });
+        counter.add(by);
     }
 
     @Override
     public void requested(String operation, long rows, long nanos) {
-        latency("store-request", operation).record(nanos);
+        latency("store-request", Map.of("operation", operation)).record(nanos);
         count("store-rows-total", "rows or items read or written", Map.of("operation", operation), rows);
     }
 
@@ -215,37 +174,30 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
 
     @Override
     public void loaded(long segments, long nanos) {
-        latency(others, "partition-load", "partition-load", Map.of()).record(nanos);
+        latency("partition-load", Map.of()).record(nanos);
         count("loaded-segments-total", "segments read into memory", Map.of(), segments);
     }
 
     @Override
     public void answeredFromMemory() {
-        LongAdder answers = memoryAnswers;
-        if (answers == null) {
-            answers = counter("memory-answers-total", "answers from memory", Map.of());
-            memoryAnswers = answers;
-        }
-        answers.increment();
+        happened("memory-answers-total", "answers from memory");
     }
 
     @Override
     public void answeredDuringOutage() {
-        count("outage-answers-total", "answers from memory because the store was unreachable", Map.of(), 1);
+        happened("outage-answers-total", "answers from memory because the store was unreachable");
     }
 
     @Override
     public void conflicted() {
-        count("commit-conflicts-total", "commits retried because another writer came first", Map.of(), 1);
+        happened("commit-conflicts-total", "commits retried because another writer came first");
     }
 
     @Override
     public void outcomeUnknown() {
-        count(
+        happened(
                 "commit-outcomes-unknown-total",
-                "commits whose answer was lost and whose outcome was found by reading",
-                Map.of(),
-                1);
+                "commits whose answer was lost and whose outcome was found by reading");
     }
 
     /**

@@ -1,4 +1,4 @@
-/** Metrics, and the log of failed reads. Used by the whole plugin. */
+/** Metrics. Used by the whole plugin. */
 @NullMarked
 package dev.shelfmark.plugin.metrics;
 

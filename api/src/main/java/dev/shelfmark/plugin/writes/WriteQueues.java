@@ -20,13 +20,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,10 +34,9 @@ import org.slf4j.LoggerFactory;
  * writes a partition's events, in the order of the calls, and commits all that are waiting together (group commit).
  * Every future completes by its deadline.
  */
-public final class WriteQueues implements AutoCloseable {
+public final class WriteQueues {
 
     private static final Logger LOG = LoggerFactory.getLogger(WriteQueues.class);
-    private static final long AFTER_A_FAILED_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long NOT_YET_MS = 100;
 
@@ -48,13 +44,10 @@ public final class WriteQueues implements AutoCloseable {
     private final BooleanSupplier mayWrite;
     private final RlmmMetrics metrics;
     private final int maxBatch;
-    private final Duration timeout;
-    private final Duration closeTimeout;
     private final Map<PartitionKey, Deque<Pending>> queues = new ConcurrentHashMap<>();
     private final Set<Pending> open;
     private final ThreadPoolExecutor writers;
     private final ScheduledThreadPoolExecutor deadlines;
-    private final AtomicBoolean watching = new AtomicBoolean();
     private volatile boolean accepting = true;
 
     /** @param mayWrite whether events may be written yet; until then they wait */
@@ -68,7 +61,7 @@ public final class WriteQueues implements AutoCloseable {
     }
 
     /** For tests: uses a given concurrent set for the calls that are not done. */
-    public WriteQueues(
+    WriteQueues(
             SegmentCatalogue catalogue,
             BooleanSupplier mayWrite,
             int maxBatch,
@@ -80,15 +73,7 @@ public final class WriteQueues implements AutoCloseable {
         this.metrics = metrics;
         this.catalogue = catalogue;
         this.maxBatch = maxBatch;
-        this.timeout = config.duration(RlmmConfig.WRITE_TIMEOUT_MS);
-        this.closeTimeout = config.duration(RlmmConfig.CLOSE_TIMEOUT_MS);
-        this.writers = new ThreadPoolExecutor(
-                config.writeThreads(),
-                config.writeThreads(),
-                0,
-                TimeUnit.MILLISECONDS,
-                new LinkedBlockingQueue<>(),
-                new PluginThreads(config.brokerId(), "writer"));
+        this.writers = new PluginThreads(config.brokerId(), "writer").pool(config.writeThreads(), Integer.MAX_VALUE);
         this.deadlines = new ScheduledThreadPoolExecutor(1, new PluginThreads(config.brokerId(), "deadlines"));
         this.deadlines.setRemoveOnCancelPolicy(true);
     }
@@ -110,10 +95,6 @@ public final class WriteQueues implements AutoCloseable {
             this.deadline = Deadline.in(limit);
         }
 
-        boolean done() {
-            return future.isDone();
-        }
-
         void overdue() {
             fail(
                     "partition " + key + ": not written within " + limit.toMillis() + " ms ("
@@ -127,18 +108,7 @@ public final class WriteQueues implements AutoCloseable {
         }
     }
 
-    /**
-     * Queues an event. The future completes when the event is durable, and fails if the event is refused or the
-     * deadline passes.
-     */
-    public CompletableFuture<Void> submit(PartitionKey key, String topicName, MetadataEvent event) {
-        return submit(key, topicName, event, timeout);
-    }
-
-    /**
-     * Same as {@link #submit(PartitionKey, String, MetadataEvent)}, with a limit that may be shorter than the
-     * configured one.
-     */
+    /** Queues an event. The future completes when it is durable, and fails if it is refused or the limit passes. */
     public CompletableFuture<Void> submit(PartitionKey key, String topicName, MetadataEvent event, Duration limit) {
         Pending pending = new Pending(key, topicName, event, limit);
         open.add(pending);
@@ -149,7 +119,8 @@ public final class WriteQueues implements AutoCloseable {
             return told;
         }
         try {
-            watch(pending);
+            Future<?> timer = deadlines.schedule(pending::overdue, limit.toNanos(), TimeUnit.NANOSECONDS);
+            CompletableFuture<Void> unused = pending.future.whenComplete((done, failure) -> timer.cancel(false));
             queues.compute(key, (partition, queue) -> {
                 if (queue != null) {
                     queue.add(pending);
@@ -168,81 +139,6 @@ public final class WriteQueues implements AutoCloseable {
         return told;
     }
 
-    /**
-     * Starts the timers for a call. The common timer may be set for later, so a call with a shorter limit gets its own.
-     */
-    private void watch(Pending pending) {
-        if (pending.limit.compareTo(timeout) < 0) {
-            Future<?> timer = deadlines.schedule(pending::overdue, pending.limit.toNanos(), TimeUnit.NANOSECONDS);
-            CompletableFuture<Void> unused = pending.future.whenComplete((done, failure) -> timer.cancel(false));
-        }
-        watch(timeout.toNanos());
-    }
-
-    /**
-     * Starts the common timer unless it is running. One timer for all calls, because a timer costs more than a write.
-     */
-    private void watch(long nanos) {
-        if (!watching.compareAndSet(false, true)) {
-            return;
-        }
-        try {
-            endOverdueIn(nanos);
-        } catch (RuntimeException | Error e) {
-            // The next call starts a new timer.
-            watching.set(false);
-            throw e;
-        }
-    }
-
-    private void endOverdueIn(long nanos) {
-        Future<?> unused = deadlines.schedule(this::endOverdue, nanos, TimeUnit.NANOSECONDS);
-    }
-
-    private void endOverdue() {
-        Throwable failure = null;
-        while (!deadlines.isShutdown()) {
-            try {
-                endOverdueAndWatchOn();
-                break;
-            } catch (RuntimeException | Error e) {
-                // For example an OutOfMemoryError. Without another run, no deadline would be enforced any more. Don't
-                // schedule it, because that can fail too.
-                failure = e;
-                LockSupport.parkNanos(AFTER_A_FAILED_TURN_NANOS);
-            }
-        }
-        if (failure != null) {
-            LOG.error("Checking the deadlines of writes failed unexpectedly; it was tried again", failure);
-        }
-    }
-
-    private void endOverdueAndWatchOn() {
-        long next = endOverdueAndTellNext();
-        if (next < Long.MAX_VALUE) {
-            endOverdueIn(Math.max(0, next));
-            return;
-        }
-        watching.set(false);
-        if (!open.isEmpty()) {
-            // A call arrived meanwhile and saw the timer running.
-            watch(0);
-        }
-    }
-
-    /** Fails overdue calls. Returns the nanoseconds until the next deadline, or the maximum value if there is none. */
-    private long endOverdueAndTellNext() {
-        long next = Long.MAX_VALUE;
-        for (Pending pending : open) {
-            if (pending.deadline.passed()) {
-                pending.overdue();
-            } else {
-                next = Math.min(next, pending.deadline.nanosLeft());
-            }
-        }
-        return next;
-    }
-
     /** Returns the number of calls that are not done. */
     public int waiting() {
         return open.size();
@@ -250,37 +146,27 @@ public final class WriteQueues implements AutoCloseable {
 
     /** Writes a partition's events until none are left, or until another partition waits for a thread. */
     private void drain(PartitionKey key) {
+        List<Pending> batch = List.of();
         try {
             if (!mayWrite.getAsBoolean()) {
                 Future<?> unused = deadlines.schedule(() -> again(key), NOT_YET_MS, TimeUnit.MILLISECONDS);
                 return;
             }
-            drainUntilEmpty(key);
+            for (batch = take(key); !batch.isEmpty(); batch = take(key)) {
+                write(key, batch);
+                if (!writers.getQueue().isEmpty() || writers.isShutdown()) {
+                    again(key);
+                    return;
+                }
+            }
         } catch (RuntimeException | Error e) {
             // Remove the queue first, so that the next call starts a new thread. Logging the failure can fail too.
             Deque<Pending> left = queues.remove(key);
-            LOG.error("Partition {}: emptying its queue failed unexpectedly", key, e);
+            LOG.error("Partition {}: writing failed unexpectedly", key, e);
+            fail(batch, e);
             if (left != null) {
                 fail(List.copyOf(left), e);
             }
-        }
-    }
-
-    private void drainUntilEmpty(PartitionKey key) {
-        List<Pending> batch = take(key);
-        while (!batch.isEmpty()) {
-            try {
-                write(key, batch);
-            } catch (RuntimeException | Error e) {
-                // An unexpected failure must neither block the callers nor stop the queue.
-                LOG.error("Partition {}: writing {} event(s) failed unexpectedly", key, batch.size(), e);
-                fail(batch, e);
-            }
-            if (!writers.getQueue().isEmpty() || writers.isShutdown()) {
-                again(key);
-                return;
-            }
-            batch = take(key);
         }
     }
 
@@ -302,7 +188,7 @@ public final class WriteQueues implements AutoCloseable {
             while (batch.size() < maxBatch && !queue.isEmpty()) {
                 Pending next = queue.poll();
                 // The caller was already told that this one failed, so do not write it.
-                if (!next.done()) {
+                if (!next.future.isDone()) {
                     batch.add(next);
                 }
             }
@@ -366,13 +252,7 @@ public final class WriteQueues implements AutoCloseable {
                 "the catalogue was not changed, or the outcome is unknown: " + failure.getMessage(), failure));
     }
 
-    /** Accepts no more calls, waits a limited time for those under way, and fails the rest. */
-    @Override
-    public void close() {
-        close(Deadline.in(closeTimeout));
-    }
-
-    /** Same as {@link #close()}, but waits until a given deadline. */
+    /** Accepts no more calls, waits until the deadline for those under way, and fails the rest. */
     public void close(Deadline deadline) {
         accepting = false;
         deadline.await(open::isEmpty);

@@ -53,8 +53,7 @@ public class IndexEditorLincheckTest {
     public String list() {
         PartitionIndex index = published;
         StringBuilder offsets = new StringBuilder().append(index.size());
-        Iterator<Long> all =
-                index.list((segments, position) -> segments.segment(position).startOffset());
+        Iterator<Long> all = index.list(SegmentRecord::startOffset);
         while (all.hasNext()) {
             offsets.append(' ').append(all.next());
         }
@@ -64,12 +63,7 @@ public class IndexEditorLincheckTest {
     /** What a lookup gives. */
     @Operation
     public boolean holds(@Param(name = "segment") int number) {
-        return published
-                .lookup(
-                        0,
-                        number * 10L + 5,
-                        (segments, position) -> segments.segment(position).startOffset())
-                .isPresent();
+        return published.lookup(0, number * 10L + 5, SegmentRecord::startOffset).isPresent();
     }
 
     @Test

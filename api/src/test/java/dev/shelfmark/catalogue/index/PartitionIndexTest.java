@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,7 +44,8 @@ class PartitionIndexTest {
         long offsets = seed % 2 == 0 ? 60 : 20_000;
         long span = 0;
         for (int round = 0; round < 60; round++) {
-            int changes = random.nextInt(ids);
+            // A few changes leave most chunks as they are; very many are merged in several batches.
+            int changes = random.nextInt(round % 2 == 0 ? 2 * ids : 4);
             for (int i = 0; i < changes; i++) {
                 SegmentRecord next = randomSegment(random, ids, offsets, round * 10_000L + i + 1);
                 span = Math.max(span, next.endOffset() - next.startOffset());
@@ -79,27 +81,11 @@ class PartitionIndexTest {
                 .build();
     }
 
-    @Test
-    void hands_an_answer_out_again_while_its_segment_is_asked_for_in_its_epoch() {
-        PartitionIndex index =
-                index(finished(1, 0, 19, 1, Map.of(0, 0L, 1, 10L)), finished(2, 20, 29, 2, Map.of(1, 20L)));
-        SegmentColumns.Reader<Object> reader = (segments, position) -> new Object[] {segments.idLow(position)};
-        index.lookup(0, 0, reader);
-        Optional<Object> kept = index.lookup(0, 1, reader);
-        assertThat(index.lookup(0, 9, reader)).isPresent().isSameAs(kept);
-        assertThat(index.lookup(0, 10, reader)).isEmpty();
-        assertThat(index.lookup(1, 9, reader)).isEmpty();
-        assertThat(index.lookup(1, 10, SegmentColumns::segment).orElseThrow().segmentId())
-                .isEqualTo(id(1));
-        assertThat(index.lookup(1, 20, SegmentColumns::segment).orElseThrow().segmentId())
-                .isEqualTo(id(2));
-    }
-
     /** No broker reports epochs beyond its segment; whatever else was brought in must not have two answers, or none that ends. */
     @Test
-    void answers_alike_whether_kept_or_not_where_epochs_go_beyond_their_segment() {
+    void answers_only_within_a_segment_whose_epochs_go_beyond_it() {
         PartitionIndex index = index(finished(1, 10, 19, 1, Map.of(0, 5L, 1, 30L)));
-        SegmentColumns.Reader<Object> reader = (segments, position) -> segments.idLow(position);
+        Function<SegmentRecord, UUID> reader = SegmentRecord::segmentId;
         assertThat(index.lookup(0, 25, reader)).isEmpty();
         assertThat(index.lookup(0, 7, reader)).isEmpty();
         assertThat(index.lookup(0, 10, reader)).isPresent();
@@ -126,44 +112,8 @@ class PartitionIndexTest {
                         .finishedVersion(1)
                         .build(),
                 finished(2, 20, 29, 2, Map.of(1, 20L)));
-        assertThat(index.nextWithTxnIndex(0, 19, SegmentColumns::startOffset)).contains(10L);
-        assertThat(index.nextWithTxnIndex(0, 20, SegmentColumns::startOffset)).isEmpty();
-    }
-
-    @Test
-    void hands_the_next_segments_first_answer_out_again_but_none_of_a_segment_elsewhere() {
-        PartitionIndex index = index(
-                finished(1, 0, 9, 1, Map.of(0, 0L)),
-                finished(2, 10, 19, 2, Map.of(0, 10L)),
-                finished(3, 20, 29, 3, Map.of(0, 20L)),
-                finished(4, 30, 39, 4, Map.of(0, 30L)));
-        SegmentColumns.Reader<Object> reader = (segments, position) -> new Object[] {segments.idLow(position)};
-        assertThat(index.lookup(0, 0, reader)).isPresent();
-        Optional<Object> next = index.lookup(0, 10, reader);
-        assertThat(index.lookup(0, 15, reader)).isPresent().isSameAs(next);
-        assertThat(index.lookup(0, 30, reader)).isPresent();
-        // Back to the second: its answer is still there, as none was kept of the one that is elsewhere.
-        assertThat(index.lookup(0, 19, reader)).isPresent().isSameAs(next);
-    }
-
-    @Test
-    void hands_an_answer_out_to_its_reader_only() {
-        PartitionIndex index = index(finished(1, 0, 9, 1, Map.of(0, 0L)));
-        for (int i = 0; i < 3; i++) {
-            assertThat(index.lookup(0, i, (segments, position) -> "one")).contains("one");
-            assertThat(index.lookup(0, i, (segments, position) -> "other")).contains("other");
-        }
-    }
-
-    @Test
-    void hands_no_answer_out_again_where_a_newer_segment_has_some_of_the_offsets() {
-        PartitionIndex index = index(finished(1, 0, 19, 1, Map.of(0, 0L)), finished(2, 5, 9, 2, Map.of(0, 5L)));
-        for (int i = 0; i < 3; i++) {
-            assertThat(index.lookup(0, i, SegmentColumns::segment).orElseThrow().segmentId())
-                    .isEqualTo(id(1));
-        }
-        assertThat(index.lookup(0, 5, SegmentColumns::segment).orElseThrow().segmentId())
-                .isEqualTo(id(2));
+        assertThat(index.nextWithTxnIndex(0, 19, SegmentRecord::startOffset)).contains(10L);
+        assertThat(index.nextWithTxnIndex(0, 20, SegmentRecord::startOffset)).isEmpty();
     }
 
     private static SegmentRecord randomSegment(Random random, int ids, long offsets, long version) {
@@ -199,7 +149,7 @@ class PartitionIndexTest {
             long offsets) {
         List<SegmentRecord> sorted = plain.values().stream().sorted(ORDER).toList();
         assertThat(index.size()).isEqualTo(sorted.size());
-        assertThat(all(index.list(SegmentColumns::segment))).isEqualTo(sorted);
+        assertThat(all(index.list(Function.identity()))).isEqualTo(sorted);
         for (int number = 0; number < ids; number++) {
             assertThat(editor.find(id(number))).isEqualTo(Optional.ofNullable(plain.get(id(number))));
         }
@@ -208,7 +158,7 @@ class PartitionIndexTest {
             List<SegmentRecord> ofEpoch = sorted.stream()
                     .filter(segment -> segment.leaderEpochs().toMap().containsKey(e))
                     .toList();
-            assertThat(all(index.list(epoch, SegmentColumns::segment))).isEqualTo(ofEpoch);
+            assertThat(all(index.list(epoch, Function.identity()))).isEqualTo(ofEpoch);
             assertThat(index.sizeInBytes(epoch))
                     .isEqualTo(ofEpoch.stream()
                             .mapToLong(SegmentRecord::sizeInBytes)
@@ -219,13 +169,13 @@ class PartitionIndexTest {
                 offset =
                         probe % 6 == 0 ? (long) (random.nextDouble() * (offsets + 20)) - 2 : offset + random.nextInt(2);
                 long at = offset;
-                assertThat(index.lookup(epoch, offset, SegmentColumns::segment))
+                assertThat(index.lookup(epoch, offset, Function.identity()))
                         .as("epoch %d, offset %d", epoch, offset)
                         .isEqualTo(ofEpoch.stream()
                                 .filter(segment -> segment.state() == SegmentState.COPY_SEGMENT_FINISHED)
                                 .filter(segment -> start(segment, e) <= at && at <= end(segment, e))
                                 .max(Comparator.comparingLong(SegmentRecord::finishedVersion)));
-                assertThat(index.nextWithTxnIndex(epoch, offset, SegmentColumns::segment))
+                assertThat(index.nextWithTxnIndex(epoch, offset, Function.identity()))
                         .as("epoch %d, txn index from %d", epoch, offset)
                         .isEqualTo(ofEpoch.stream()
                                 .filter(segment -> segment.state() == SegmentState.COPY_SEGMENT_FINISHED)

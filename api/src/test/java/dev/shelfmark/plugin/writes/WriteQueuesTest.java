@@ -8,10 +8,10 @@ import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.plugin.bridge.SwitchableProvider;
-import dev.shelfmark.plugin.config.FailingScheduler;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.plugin.writes.WriteQueues.Pending;
+import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
@@ -55,14 +55,13 @@ final class WriteQueuesTest {
     @AfterEach
     void close() {
         mayRead.countDown();
-        queues.close();
+        queues.close(Deadline.in(Duration.ZERO));
     }
 
     /** The calls that are not done. */
     private static final class Open extends AbstractSet<Pending> {
         private final Set<Pending> calls = ConcurrentHashMap.newKeySet();
         private volatile Runnable beforeAdd = () -> {};
-        private volatile Runnable beforeIterator = () -> {};
 
         @Override
         public boolean add(Pending call) {
@@ -77,7 +76,6 @@ final class WriteQueuesTest {
 
         @Override
         public Iterator<Pending> iterator() {
-            beforeIterator.run();
             return calls.iterator();
         }
 
@@ -88,8 +86,7 @@ final class WriteQueuesTest {
     }
 
     private WriteQueues queues() {
-        RlmmConfig config = SwitchableProvider.config(
-                Map.of("write.timeout.ms", "200", "write.threads", "1", "close.timeout.ms", "0"));
+        RlmmConfig config = SwitchableProvider.config(Map.of("write.threads", "1"));
         SegmentCatalogue catalogue = new SegmentCatalogue(
                 stuckInReads(), CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run);
         return new WriteQueues(catalogue, () -> true, 10, config, new RlmmMetrics(), open);
@@ -133,7 +130,7 @@ final class WriteQueuesTest {
     }
 
     private CompletableFuture<Void> submit() {
-        return queues.submit(key, "orders", EVENT);
+        return queues.submit(key, "orders", EVENT, Duration.ofMillis(200));
     }
 
     private static void fails(CompletableFuture<Void> future, String why) {
@@ -142,32 +139,9 @@ final class WriteQueuesTest {
                 .hasMessageContaining(why);
     }
 
-    /** Such as a moment without memory. */
     @Test
-    void anErrorEndsOneLookAtTheDeadlinesAndNotAllOfThem() throws Exception {
-        CountDownLatch failed = new CountDownLatch(1);
-        open.beforeIterator = () -> {
-            open.beforeIterator = () -> {};
-            failed.countDown();
-            throw new OutOfMemoryError("once");
-        };
-        CompletableFuture<Void> during = submit();
-        assertThat(failed.await(10, TimeUnit.SECONDS)).isTrue();
-        CompletableFuture<Void> after = submit();
-
-        fails(during, "not written within 200 ms");
-        fails(after, "not written within 200 ms");
-    }
-
-    @Test
-    void aDeadlineIsKeptThoughItsTimerCouldNotBeSetAgain() throws Exception {
-        FailingScheduler.replace(queues, "deadlines");
-        open.beforeIterator = () -> {
-            open.beforeIterator = () -> {};
-            throw new OutOfMemoryError("once");
-        };
-
-        fails(submit(), "not written within 200 ms");
+    void everyWriteFailsByItsDeadlineWhileTheStoreHangs() {
+        List.of(submit(), submit()).forEach(write -> fails(write, "not written within 200 ms"));
     }
 
     /** A failure that can't even be told, such as for want of memory: to make its message fails too. */
@@ -189,13 +163,13 @@ final class WriteQueuesTest {
         mayRead.countDown();
         fails(submit(), "not written within 200 ms");
 
-        assertThat(submit()).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(queues.submit(key, "orders", EVENT, Duration.ofMinutes(1))).succeedsWithin(Duration.ofSeconds(10));
     }
 
     /** The caller's thread sleeps on its way into the queue, and finds there what the closing left. */
     @Test
     void whoComesWhileItIsBeingClosedIsTold() throws Exception {
-        CompletableFuture<Void> before = submit();
+        CompletableFuture<Void> before = queues.submit(key, "orders", EVENT, Duration.ofMinutes(1));
         assertThat(reading.await(10, TimeUnit.SECONDS)).isTrue();
         CountDownLatch mayCome = new CountDownLatch(1);
         CountDownLatch coming = new CountDownLatch(1);
@@ -207,7 +181,7 @@ final class WriteQueuesTest {
         Thread caller = new Thread(() -> during.add(submit()));
         caller.start();
         assertThat(coming.await(10, TimeUnit.SECONDS)).isTrue();
-        queues.close();
+        queues.close(Deadline.in(Duration.ZERO));
         mayCome.countDown();
         caller.join();
 

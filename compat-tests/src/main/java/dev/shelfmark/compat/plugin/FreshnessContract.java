@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -132,6 +135,37 @@ public abstract class FreshnessContract extends PluginContract {
         CountingListener.Cost cost = countedToo.costOf(() -> pass(strict, led));
         assertThat(cost.requests()).isLessThanOrEqualTo(3L * led.size());
         assertThat(cost.rows()).isLessThanOrEqualTo(3L * led.size());
+    }
+
+    @Test
+    @DisplayName("A follower's poll is one request, however many leader epochs it tries, and sees the latest upload")
+    void followerPoll() throws Exception {
+        String cluster = newCluster();
+        CatalogueRemoteLogMetadataManager leader = broker(cluster);
+        CountingListener counted = new CountingListener();
+        CatalogueRemoteLogMetadataManager follower = counted(counted, cluster, Map.of());
+        TopicIdPartition partition = Uploads.newPartition();
+        assertThat(poll(follower, partition)).isEmpty();
+        for (long end : new long[] {9, 19}) {
+            Uploads.copy(leader, Uploads.started(partition, end - 9, end));
+            CountingListener.Cost cost =
+                    counted.costOf(() -> assertThat(poll(follower, partition)).contains(end));
+            assertThat(cost.requests()).isOne();
+        }
+    }
+
+    /** Asks as Kafka's follower task does after 20 leader changes. */
+    private static Optional<Long> poll(CatalogueRemoteLogMetadataManager follower, TopicIdPartition partition)
+            throws Exception {
+        FutureTask<Optional<Long>> poll = new FutureTask<>(() -> {
+            Optional<Long> highest = Optional.empty();
+            for (int epoch = 20; epoch >= 0 && highest.isEmpty(); epoch--) {
+                highest = follower.highestOffsetForEpoch(partition, epoch);
+            }
+            return highest;
+        });
+        new Thread(poll, "kafka-rlm-follower-thread-pool-0").start();
+        return poll.get(1, TimeUnit.MINUTES);
     }
 
     /** Creates partitions of three segments each. */

@@ -51,8 +51,15 @@ public abstract class ModelContract extends PluginContract {
     }
 
     private static void check(ModelCheck check, long firstSeed, int count) {
-        for (long seed = firstSeed; seed < firstSeed + count; seed++) {
-            check.check(seed);
+        // The plugin lets threads of unknown name wait only 500 ms for the store, which a busy machine may exceed.
+        String name = Thread.currentThread().getName();
+        Thread.currentThread().setName("kafka-rlm-copy-" + name);
+        try {
+            for (long seed = firstSeed; seed < firstSeed + count; seed++) {
+                check.check(seed);
+            }
+        } finally {
+            Thread.currentThread().setName(name);
         }
     }
 

@@ -5,6 +5,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
 import com.zaxxer.hikari.SQLExceptionOverride;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.QuietLog;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
@@ -12,14 +13,17 @@ import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A HikariCP pool set up for use inside a broker. It connects only when a connection is needed, closes idle
  * connections, and names its threads. HikariCP's own warnings about lost and failed connections are avoided:
- * {@link LossLog} reports losses, and callers get the failures.
+ * {@link #lost} logs losses, and callers get the failures.
  */
 public final class ConnectionPool extends PlainDataSource implements AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionPool.class);
     private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
 
@@ -28,14 +32,15 @@ public final class ConnectionPool extends PlainDataSource implements AutoCloseab
 
     private final PostgresDataSource source;
     private final Duration wait;
-    private final LossLog losses;
+    private final ServerAddress server;
+    private final QuietLog losses = new QuietLog(Duration.ofMinutes(10));
     private final HikariDataSource pool;
     private volatile @Nullable SQLException lastFailure;
 
     private ConnectionPool(JdbcStoreConfig config, String applicationName) {
         source = new PostgresDataSource(config, applicationName);
         wait = config.poolWait();
-        losses = new LossLog(source.server(), System::nanoTime);
+        server = source.server();
         HikariConfig hikari = new HikariConfig();
         hikari.setPoolName(applicationName);
         hikari.setDataSource(new Connections(config.socketTimeout()));
@@ -167,7 +172,13 @@ public final class ConnectionPool extends PlainDataSource implements AutoCloseab
      * when they are returned.
      */
     void lost(String why) {
-        losses.lost(why);
+        losses.log(
+                server,
+                omitted -> LOG.warn(
+                        "lost a connection to PostgreSQL at {}: {}. All open connections are replaced when they are next needed.{}",
+                        server,
+                        why,
+                        omitted == 0 ? "" : " " + omitted + " more were lost since the last warning."));
         leave();
     }
 

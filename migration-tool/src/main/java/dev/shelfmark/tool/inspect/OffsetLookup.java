@@ -2,7 +2,6 @@ package dev.shelfmark.tool.inspect;
 
 import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.catalogue.index.PartitionIndex;
-import dev.shelfmark.catalogue.index.SegmentColumns;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +57,7 @@ record OffsetLookup(List<Candidate> candidates, String why) {
     }
 
     private static Candidate judge(SegmentRecord segment, PartitionIndex index, long offset, int epoch) {
-        if (index.lookup(epoch, offset, SegmentColumns::segment)
+        if (index.lookup(epoch, offset, Function.identity())
                 .map(SegmentRecord::segmentId)
                 .equals(Optional.of(segment.segmentId()))) {
             return new Candidate(

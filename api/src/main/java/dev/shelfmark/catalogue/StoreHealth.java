@@ -1,0 +1,153 @@
+package dev.shelfmark.catalogue;
+
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.StoreException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers that the store failed, so that not every thread has to find it out by a timeout. It only decides who asks
+ * the store, never what may be answered from the cache. Thread-safe.
+ *
+ * <ul>
+ *   <li>A caller that needs the store fails at once, except for one try at intervals: a circuit breaker.
+ *   <li>A caller that the cache can answer does not ask the store for a second after a failure.
+ * </ul>
+ */
+public final class StoreHealth {
+
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final CatalogueStore store;
+    private final Executor background;
+    private final AtomicLong triedAtNanos = new AtomicLong();
+    private final AtomicBoolean probing = new AtomicBoolean();
+    private final Map<PartitionKey, Deadline> partitionPauses = new ConcurrentHashMap<>();
+    private volatile @Nullable Deadline pause;
+    private volatile @Nullable String failure;
+
+    /**
+     * How long a thread waits for the store.
+     *
+     * @param silence how long the store may return nothing before a read is abandoned. A long read that makes progress
+     *     continues
+     * @param retryAfter how long reads fail at once after a failure, before one of them tries the store again. Zero:
+     *     every read tries the store
+     * @param cacheInOutage whether the cache may answer while the store is unreachable
+     */
+    public record Patience(Duration silence, Duration retryAfter, boolean cacheInOutage) {}
+
+    StoreHealth(CatalogueStore store, Executor background) {
+        this.store = store;
+        this.background = background;
+    }
+
+    /**
+     * Checks whether a caller that needs the store may ask it now.
+     *
+     * @throws StoreException.Unavailable if the store failed recently and the next try is not due
+     */
+    void admit(Patience caller) {
+        String known = failure;
+        if (known == null || caller.retryAfter().isZero()) {
+            return;
+        }
+        long tried = triedAtNanos.get();
+        long now = System.nanoTime();
+        if (now - tried < caller.retryAfter().toNanos() || !triedAtNanos.compareAndSet(tried, now)) {
+            throw new StoreException.Unavailable(
+                    "the store failed " + TimeUnit.NANOSECONDS.toMillis(now - tried) + " ms ago: " + known, null);
+        }
+    }
+
+    /**
+     * Records a failed read. Failures that say nothing about the store as a whole are ignored: inconsistent data, a
+     * record beyond the limits, an interrupted caller.
+     */
+    void failed(StoreException e) {
+        if (e instanceof StoreException.Corrupt
+                || e instanceof StoreException.Unsupported
+                || Thread.currentThread().isInterrupted()) {
+            return;
+        }
+        triedAtNanos.set(System.nanoTime());
+        failure = String.valueOf(e.getMessage());
+    }
+
+    /** Records that the store answered. */
+    void answered() {
+        failure = null;
+        pause = null;
+    }
+
+    /** Records that a cached partition was brought up to date. */
+    void refreshed(PartitionKey key) {
+        partitionPauses.remove(key);
+        answered();
+    }
+
+    /** Whether a caller that the cache can answer should not ask the store for this partition now. */
+    boolean paused(PartitionKey key) {
+        return lasts(pause) || lasts(partitionPauses.get(key));
+    }
+
+    private static boolean lasts(@Nullable Deadline pause) {
+        return pause != null && !pause.passed();
+    }
+
+    /**
+     * Records that a cached partition could not be brought up to date in time. That counts as an outage at first, so
+     * that nobody waits for an unreachable store. Then another partition is read in the background. If that succeeds,
+     * only this one stays paused.
+     *
+     * @param cached the partitions that could be read before
+     */
+    void notRefreshed(PartitionKey key, Stream<PartitionKey> cached) {
+        if (Thread.currentThread().isInterrupted()) {
+            return;
+        }
+        pause = Deadline.in(PAUSE);
+        partitionPauses.values().removeIf(Deadline::passed);
+        partitionPauses.put(key, Deadline.in(PAUSE));
+        Optional<PartitionKey> other =
+                cached.filter(each -> !partitionPauses.containsKey(each)).findFirst();
+        if (other.isPresent()) {
+            inBackground(probing, () -> {
+                store.read(other.get(), new Selection.HeadOnly(), unused -> {});
+                pause = null;
+            });
+        }
+    }
+
+    /** Starts a read that nobody waits for, unless {@code running} says that the last one has not ended. */
+    void inBackground(AtomicBoolean running, Runnable read) {
+        if (!running.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            background.execute(() -> {
+                try {
+                    read.run();
+                } catch (StoreException | CatalogueException e) {
+                    // Whoever needs the partition reads it and gets the error.
+                } finally {
+                    running.set(false);
+                }
+            });
+        } catch (RuntimeException | Error e) {
+            // No thread, or the plugin is closing. The caller's answer does not depend on this read.
+            running.set(false);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package dev.shelfmark.plugin;
+
+import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.PartitionKey;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Answers a follower's poll with one read. Kafka asks for the highest offset of one leader epoch after the other, from
+ * the latest down to the first that has one. All these questions are answered as of the first. That is safe because
+ * highest offsets only rise, and a follower that knows a lower one only keeps more on its disk. Thread-safe.
+ */
+final class FollowerPolls {
+
+    private static final Duration LONGEST_POLL = Duration.ofSeconds(5);
+
+    private final Map<PartitionKey, Poll> unfinished = new ConcurrentHashMap<>();
+
+    private record Poll(Map<Integer, Long> offsets, int lastEpoch, Deadline end) {}
+
+    /** Returns the highest offset of an epoch. Asks the catalogue unless the call continues a poll. */
+    Optional<Long> highestOffset(SegmentCatalogue catalogue, PartitionKey key, int epoch) {
+        Poll poll = unfinished.remove(key);
+        if (poll == null || epoch >= poll.lastEpoch() || poll.end().passed()) {
+            poll = new Poll(catalogue.highestOffsets(key), epoch, Deadline.in(LONGEST_POLL));
+        }
+        Long highest = poll.offsets().get(epoch);
+        if (highest == null) {
+            unfinished.put(key, new Poll(poll.offsets(), epoch, poll.end()));
+        }
+        return Optional.ofNullable(highest);
+    }
+
+    void forget(Set<PartitionKey> partitions) {
+        partitions.forEach(unfinished::remove);
+    }
+}

@@ -1,0 +1,44 @@
+package dev.shelfmark.retry;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongConsumer;
+
+/** Limits the log messages about a failure that repeats to one of each kind per interval. Thread-safe. */
+public final class QuietLog {
+
+    private static final int MAX_KINDS = 1_000;
+
+    private final Duration interval;
+    private final Map<Object, Kind> kinds = new HashMap<>();
+
+    private record Kind(Deadline quiet, long omitted) {}
+
+    public QuietLog(Duration interval) {
+        this.interval = interval;
+    }
+
+    /**
+     * Logs a failure if a message of its kind is due, and otherwise counts it.
+     *
+     * @param message writes the message, given how many of this kind were omitted since the last one
+     */
+    public synchronized void log(Object kind, LongConsumer message) {
+        Kind last = kinds.get(kind);
+        if (last != null && !last.quiet().passed()) {
+            kinds.put(kind, new Kind(last.quiet(), last.omitted() + 1));
+            return;
+        }
+        if (kinds.size() >= MAX_KINDS) {
+            reset();
+        }
+        kinds.put(kind, new Kind(Deadline.in(interval), 0));
+        message.accept(last == null ? 0 : last.omitted());
+    }
+
+    /** Makes every kind due again, for example because the outage is over. */
+    public synchronized void reset() {
+        kinds.clear();
+    }
+}
