@@ -115,18 +115,18 @@ public final class Bench implements Callable<Integer> {
         }
     }
 
-    /** Runs {@code shelfmark import}, which also fills the catalogue for what follows. */
+    /** Runs {@code shelfmark migrate --import-only}, which also fills the catalogue for what follows. */
     private void importInto(JdbcCatalogue database, TestCluster kafka, Path directory) throws IOException {
         step("import them");
         Path collections = directory.resolve("import.gc");
         ShelfmarkCommand command = ShelfmarkCommand.in(directory, database.ownerSettings(), kafka.bootstrapServers())
                 .withJavaOptions("-Xlog:gc:file=" + collections + ":none:filecount=0");
         long begin = System.nanoTime();
-        command.start("import").await(LIMIT).exits(0);
-        results.shelfmark("import, s", (System.nanoTime() - begin) / 1e9);
+        command.start("migrate", "--import-only").await(LIMIT).exits(0);
+        results.shelfmark("import and comparison, s", (System.nanoTime() - begin) / 1e9);
         Matcher collection = COLLECTION.matcher(Files.readString(collections));
         results.shelfmark(
-                "heap of the import, MiB",
+                "heap of import and comparison, MiB",
                 collection
                         .results()
                         .mapToDouble(found -> Double.parseDouble(found.group(1)))

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The heap in which a short history is brought in and verified is enough for a long one, most of whose segments were deleted. {@code
- * -Dcompat.import.deleted=3000000} makes it longer; the heaps stay the same.
+ * -Dcompat.import.deleted=3000000} makes it longer; the heap stays the same.
  */
 @Tag("long")
 @Timeout(900)
@@ -24,10 +24,8 @@ final class ImportHeapTest {
 
     private static final int LIVE = 20_000;
     private static final int DELETED = Integer.getInteger("compat.import.deleted", 300_000);
-    /** The short history fits into 56 MB; 300,000 segments that were kept would not fit beside it. */
-    private static final String IMPORT_HEAP = System.getProperty("compat.import.heap", "-Xmx80m");
-
-    private static final String VERIFY_HEAP = System.getProperty("compat.verify.heap", "-Xmx96m");
+    /** 300,000 segments that were kept would not fit beside the short history. */
+    private static final String HEAP = System.getProperty("compat.import.heap", "-Xmx96m");
 
     @TempDir
     private Path directory = Path.of("");
@@ -64,23 +62,9 @@ final class ImportHeapTest {
     }
 
     private static void bringIn(ShelfmarkCommand command, int live) {
-        String imported = run(IMPORT_HEAP, "import", command);
-        assertThat(imported).contains("read everything that was in the topic at the start");
-        String verified = run(VERIFY_HEAP, "verify", command);
-        // Of each segment its fields and four lookups at least.
-        assertThat(verified)
-                .containsPattern(
-                        "OK: " + String.format(java.util.Locale.ROOT, "%,d", live / LIVE) + " partitions match");
-    }
-
-    private static String run(String heap, String subcommand, ShelfmarkCommand command) {
-        long began = System.nanoTime();
-        ShelfmarkCommand.Result result = command.withJavaOptions(heap + " -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError")
-                .start(subcommand)
+        ShelfmarkCommand.Result result = command.withJavaOptions(HEAP + " -XX:+ExitOnOutOfMemoryError")
+                .start("migrate", "--import-only")
                 .await(Duration.ofMinutes(8));
-        System.err.printf(
-                "%s of %s in %s took %.1f s%n",
-                subcommand, command.directory().getFileName(), heap, (System.nanoTime() - began) / 1e9);
-        return result.exits(0).output();
+        assertThat(result.exits(0).output()).contains("verified: " + live / LIVE + " partitions match");
     }
 }

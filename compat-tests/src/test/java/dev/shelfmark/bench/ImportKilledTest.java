@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.TestCluster;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
-import dev.shelfmark.compat.harness.FaultProxy;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.servers.PostgresServer;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
-import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -17,13 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An import that is killed while it loads, again and again, ends with the rows and the counts of one that was not. */
+/** An import that is killed between a load and its checkpoint ends with the rows of one that was not. */
 @Tag("long")
 @Timeout(600)
 final class ImportKilledTest {
 
-    private static final Layout LAYOUT = new Layout("history", 300, 50, 100);
-    private static final int[] KILLED_AFTER = {5, 20, 35};
+    private static final Layout LAYOUT = new Layout("history", 100, 2, 5);
 
     /** Every column of every row but the numbers that the database gives out itself. */
     private static final String ROWS = """
@@ -52,43 +53,28 @@ final class ImportKilledTest {
                 TestCluster cluster = TestCluster.builder()
                         // The broker itself keeps out of it.
                         .brokerConfig("remote.log.storage.system.enable", "false")
-                        .start();
-                FaultProxy way = new FaultProxy("127.0.0.1", catalogue.server().port())) {
+                        .start()) {
             TopicFiller.create(cluster.admin());
             try (TopicFiller topic = TopicFiller.inBatches(cluster.bootstrapServers())) {
                 topic.fill(LAYOUT);
             }
             catalogue.addEmpty("whole");
-            ShelfmarkCommand.Result whole = ShelfmarkCommand.in(
+            ShelfmarkCommand.in(
                             directory.resolve("whole"), catalogue.ownerSettings("whole"), cluster.bootstrapServers())
-                    .run("import")
+                    .run("migrate", "--import-only")
                     .exits(0);
             assertThat(catalogue.server().number("whole", "select count(*) from shelfmark.segment"))
                     .isEqualTo((double) LAYOUT.liveSegments());
 
             catalogue.addEmpty("parts");
-            Map<String, String> slow = catalogue.ownerSettings("parts");
-            slow.computeIfPresent(
-                    "jdbc.url",
-                    (key, url) -> url.replace(":" + catalogue.server().port() + "/", ":" + way.port() + "/"));
-            // So slow that each kill meets an import that has much left to do.
-            way.delay(Duration.ofMillis(50));
-            ShelfmarkCommand parts = ShelfmarkCommand.in(directory.resolve("parts"), slow, cluster.bootstrapServers());
-            for (int done : KILLED_AFTER) {
-                ShelfmarkCommand.Run run = parts.start("import");
-                awaitCheckpoints(catalogue, done, run);
-                run.kill();
-                assertThat(catalogue.server().number("parts", "select count(*) from shelfmark.import_checkpoint"))
-                        .as(
-                                "metadata partitions that were begun, of an import that was to be killed before it was through")
-                        .isLessThan(TopicFiller.PARTITIONS);
-                // As if its term were over.
-                catalogue.server().execute("parts", "delete from shelfmark.import_claim");
-            }
-            way.heal();
-            ShelfmarkCommand.Result last = parts.run("import").exits(0);
+            ShelfmarkCommand parts = ShelfmarkCommand.in(
+                    directory.resolve("parts"), catalogue.ownerSettings("parts"), cluster.bootstrapServers());
+            killBeforeACheckpoint(catalogue.server(), parts);
+            assertThat(catalogue.server().number("parts", "select count(*) from shelfmark.import_progress"))
+                    .isPositive();
 
-            assertThat(counts(last)).isEqualTo(counts(whole));
+            parts.run("migrate", "--import-only").exits(0);
+
             assertThat(catalogue.server().number("parts", ROWS))
                     .isEqualTo(catalogue.server().number("whole", ROWS));
             assertThat(catalogue.server().number("parts", "select count(*) from shelfmark.import_progress"))
@@ -96,22 +82,25 @@ final class ImportKilledTest {
         }
     }
 
-    private static void awaitCheckpoints(JdbcCatalogue catalogue, int done, ShelfmarkCommand.Run run) {
-        Awaitility.await()
-                .atMost(Duration.ofMinutes(2))
-                .pollInterval(Duration.ofMillis(5))
-                .untilAsserted(() -> assertThat(
-                                catalogue.server().number("parts", "select count(*) from shelfmark.import_checkpoint"))
-                        .as(run.output())
-                        .isGreaterThanOrEqualTo(done));
-    }
-
-    /** The report's line about the topic. */
-    private static String counts(ShelfmarkCommand.Result result) {
-        return result.output()
-                .lines()
-                .filter(line -> line.startsWith(LAYOUT.topic() + " "))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError(result.output()));
+    private static void killBeforeACheckpoint(PostgresServer server, ShelfmarkCommand command) throws SQLException {
+        String waiting = " from pg_locks where not granted";
+        try (Connection holder = server.connect("parts");
+                Statement statement = holder.createStatement()) {
+            holder.setAutoCommit(false);
+            statement.execute("lock table shelfmark.import_checkpoint in share mode");
+            ShelfmarkCommand.Run run = command.start("migrate", "--import-only");
+            try {
+                Awaitility.await()
+                        .atMost(Duration.ofMinutes(3))
+                        .untilAsserted(() -> assertThat(server.number("parts", "select count(*)" + waiting))
+                                .as(run.output())
+                                .isPositive());
+            } finally {
+                run.kill();
+            }
+            statement.execute("select pg_terminate_backend(pid)" + waiting);
+        }
+        // As if its term were over.
+        server.execute("parts", "delete from shelfmark.import_claim");
     }
 }

@@ -27,11 +27,10 @@ final class CommandGroups implements IHelpSectionRenderer {
         groups.put(
                 "Migrate",
                 lines(
-                        "import", "Import what Kafka's metadata topic holds.",
-                        "verify", "Compare the catalogue with Kafka's own cache.",
-                        "cutover", "Make the catalogue the source of truth.",
-                        "rollback", "Make Kafka's metadata topic the source of truth again.",
-                        "export", "Bring Kafka's metadata topic up to date with the catalogue."));
+                        "migrate",
+                        "Move a cluster from Kafka's metadata topic to the catalogue.",
+                        "rollback",
+                        "Move it back to Kafka's metadata topic."));
         groups.put(
                 "Audit",
                 lines(

@@ -18,11 +18,8 @@ import dev.shelfmark.tool.inspect.TopicsCommand;
 import dev.shelfmark.tool.kafka.KafkaBrokers;
 import dev.shelfmark.tool.mend.rebuild.RebuildCommand;
 import dev.shelfmark.tool.mend.repair.RepairCommand;
-import dev.shelfmark.tool.migrate.CutoverCommand;
-import dev.shelfmark.tool.migrate.ExportCommand;
-import dev.shelfmark.tool.migrate.ImportCommand;
+import dev.shelfmark.tool.migrate.MigrateCommand;
 import dev.shelfmark.tool.migrate.RollbackCommand;
-import dev.shelfmark.tool.migrate.VerifyCommand;
 import dev.shelfmark.tool.report.ReportCommand;
 import dev.shelfmark.tool.setup.AcceptRestoredCommand;
 import dev.shelfmark.tool.setup.DeleteClusterCommand;
@@ -70,7 +67,7 @@ public final class Shelfmark {
         if (!Arrays.asList(args).contains("--debug")) {
             LogManager.getLogManager().reset();
         }
-        // Kafka's cache logs every event that it drops. 'verify' counts and reports these.
+        // Kafka's cache logs every event that it drops. 'migrate' counts and reports these.
         System.setProperty(KAFKA_CACHE_LOG_LEVEL, "off");
         List<StoreProvider> providers = ServiceLoader.load(StoreProvider.class).stream()
                 .map(ServiceLoader.Provider::get)
@@ -125,10 +122,7 @@ public final class Shelfmark {
         CommandLine root = withExitCodes(new CommandLine(new RootCommand()));
         root.addSubcommand(command(new InitCommand(context)))
                 .addSubcommand(command(new UpgradeSchemaCommand(context)))
-                .addSubcommand(command(new ImportCommand(context)))
-                .addSubcommand(command(new VerifyCommand(context)))
-                .addSubcommand(command(new CutoverCommand(context)))
-                .addSubcommand(command(new ExportCommand(context)))
+                .addSubcommand(command(new MigrateCommand(context)))
                 .addSubcommand(command(new RollbackCommand(context)))
                 .addSubcommand(state);
         root.addSubcommand(command(new ExplainCommand(context)))

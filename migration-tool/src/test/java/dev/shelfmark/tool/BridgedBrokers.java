@@ -55,7 +55,9 @@ public final class BridgedBrokers implements AutoCloseable {
         while (beats(clusterId, id) == seen) {
             Thread.onSpinWait();
         }
-        modes.remove(id);
+        synchronized (this) {
+            modes.remove(id);
+        }
     }
 
     private long beats(String clusterId, int id) {
@@ -77,7 +79,7 @@ public final class BridgedBrokers implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    private void beat() {
+    private synchronized void beat() {
         try (InMemoryCatalogueStore store = new InMemoryCatalogueStore(database, Retention.NONE, StoreListener.NONE)) {
             for (ClusterRecord cluster : database.clusters()) {
                 modes.forEach((id, mode) -> {

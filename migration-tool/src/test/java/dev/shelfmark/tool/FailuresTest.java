@@ -152,14 +152,11 @@ class FailuresTest {
         assertThat(shell.runConfigured("orphans", "--listing", none).err()).contains("there is no " + none);
         assertOneLine(shell.runConfigured("report", "--file", inNone), 2, "--file", "there is no directory " + none);
         assertOneLine(shell.runConfigured("report", "--file", directory.toString()), 2, "is a directory");
-        for (String option : List.of("--report", "--skipped-events")) {
-            assertOneLine(
-                    shell.runConfigured("import --bootstrap-server b:1 " + option + " " + inNone),
-                    2,
-                    option,
-                    "directory");
-        }
-        assertOneLine(shell.runConfigured("export --bootstrap-server b:1 --file " + inNone), 2, "--file", "directory");
+        assertOneLine(
+                shell.runConfigured("migrate --bootstrap-server b:1 --skipped-events " + inNone),
+                2,
+                "--skipped-events",
+                "directory");
         assertThat(directory.resolve("none")).doesNotExist();
     }
 
@@ -184,7 +181,7 @@ class FailuresTest {
     void whatOnlyHelpsWithBrokersIsNotPassedOverWithoutThem() throws IOException {
         shell.provider.schemaVersion = 2;
         String client = file("security.protocol=SSL").toString();
-        for (String command : List.of("check", "report", "verify", "init")) {
+        for (String command : List.of("check", "report", "migrate", "init")) {
             assertOneLine(shell.runConfigured(command, "--command-config", client), 2, "--bootstrap-server");
         }
     }
@@ -223,10 +220,9 @@ class FailuresTest {
             assertOneLine(shell.runConfigured(command, "--small-segments", "0"), 2, "--small-segments");
             assertOneLine(shell.runConfigured(command, "--small-bytes", "-1"), 2, "--small-bytes");
         }
-        assertOneLine(withBrokers("verify", "--limit", "-1"), 2, "--limit");
-        assertOneLine(withBrokers("export", "--topic-partitions", "0"), 2, "--topic-partitions");
-        assertOneLine(withBrokers("export", "--topic-replication-factor", "0"), 2, "--topic-replication-factor");
-        for (String command : List.of("cutover", "rollback")) {
+        assertOneLine(withBrokers("migrate", "--skip-record", "7"), 2, "--skip-record");
+        assertOneLine(withBrokers("rollback", "--create-topic", "0"), 2, "--create-topic");
+        for (String command : List.of("migrate", "rollback")) {
             assertOneLine(withBrokers(command, "--absent", "1,-1"), 2, "--absent");
         }
     }

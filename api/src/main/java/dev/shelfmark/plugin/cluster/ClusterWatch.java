@@ -293,7 +293,7 @@ public final class ClusterWatch implements AutoCloseable {
                         null,
                         "cluster " + clusterId
                                 + " is not registered; run 'shelfmark init' for a"
-                                + " new cluster, 'shelfmark import' for one that has tiered data, or"
+                                + " new cluster, 'shelfmark migrate' for one that has tiered data, or"
                                 + " 'shelfmark rebuild' if its catalogue was lost",
                         0,
                         began)
@@ -378,7 +378,7 @@ public final class ClusterWatch implements AutoCloseable {
             lastAcknowledged = acknowledgement;
             beatFailed = false;
         } catch (RuntimeException | Error e) {
-            // The result of the poll is still valid. A missing heartbeat causes no wrong answer: 'shelfmark cutover'
+            // The result of the poll is still valid. A missing heartbeat causes no wrong answer: 'shelfmark migrate'
             // and 'shelfmark rollback' wait for it.
             if (!beatFailed) {
                 beatFailed = true;

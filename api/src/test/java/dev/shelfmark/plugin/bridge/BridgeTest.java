@@ -519,7 +519,7 @@ final class BridgeTest {
         broker.configure(settings());
         soon(() -> assertThatThrownBy(this::listed)
                 .isInstanceOf(ReplicaNotAvailableException.class)
-                .hasMessageContaining("shelfmark import"));
+                .hasMessageContaining("shelfmark migrate"));
         assertThat(beat().map(BrokerHeartbeat::acknowledgedRevision).orElse(0L)).isZero();
     }
 

@@ -37,11 +37,4 @@ class DynamoDbBrokerTest {
             super(DynamoDbCatalogue::start);
         }
     }
-
-    @Nested
-    class Migration extends MigrationScenarios {
-        Migration() {
-            super(DynamoDbCatalogue::start);
-        }
-    }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -96,8 +97,12 @@ final class KafkaVersionsBrokerTest {
     }
 
     /** Maven fetches the release's jars unless they are there. */
-    private static KafkaDistribution release(String version) {
+    static KafkaDistribution release(String version) {
         Path module = KafkaDistribution.module().resolve("kafka-broker");
+        Path release = module.resolve("target").resolve("kafka-" + version);
+        if (Files.isDirectory(release.resolve("libs"))) {
+            return new KafkaDistribution(release);
+        }
         Path log = module.resolve("target").resolve("fetching-" + version + ".log");
         List<String> command = List.of(
                 "mvn",
@@ -109,7 +114,7 @@ final class KafkaVersionsBrokerTest {
                 "generate-resources");
         int exit = ChildProcess.start("Maven", command, log, false).awaitExit(Duration.ofMinutes(5));
         assertThat(exit).as("Maven's exit code, see %s", log).isZero();
-        return new KafkaDistribution(module.resolve("target").resolve("kafka-" + version));
+        return new KafkaDistribution(release);
     }
 
     private static void tierMore(TieredTopic topic, Ledger ledger) {

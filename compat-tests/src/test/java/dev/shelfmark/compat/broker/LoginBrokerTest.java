@@ -11,9 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -49,18 +46,17 @@ class LoginBrokerTest {
             ShelfmarkCommand tool =
                     ShelfmarkCommand.in(directory, catalogue.ownerSettings(), cluster.securedBootstrapServers());
 
-            Result refused = tool.run("import", "--command-config", login("wrong-but-secret"))
+            Result refused = tool.run("migrate", "--import-only", "--command-config", login("wrong-but-secret"))
                     .exits(4);
             assertThat(refused.output())
                     .contains("refused the login", "--command-config")
                     .doesNotContain("wrong-but-secret");
 
-            assertThat(tool.run("import", "--command-config", login(PASSWORD))
+            assertThat(tool.run("migrate", "--import-only", "--command-config", login(PASSWORD))
                             .exits(0)
                             .output())
-                    .contains("secured")
+                    .contains("1 partitions match")
                     .doesNotContain(PASSWORD);
-            tool.run("verify", "--command-config", login(PASSWORD)).exits(0);
         }
     }
 
@@ -77,24 +73,26 @@ class LoginBrokerTest {
             ShelfmarkCommand tool =
                     ShelfmarkCommand.in(directory, catalogue.ownerSettings(), cluster.securedBootstrapServers());
 
-            Result untrusted = tool.run("import", "--command-config", tls(PASSWORD, another));
+            Result untrusted = tool.run("migrate", "--import-only", "--command-config", tls(PASSWORD, another));
             told(untrusted, 4, "no TLS connection", "certificat", "--command-config");
-            Result wrong = tool.run("import", "--command-config", tls("wrong-but-secret", certificate));
+            Result wrong =
+                    tool.run("migrate", "--import-only", "--command-config", tls("wrong-but-secret", certificate));
             told(wrong, 4, "refused the login", "--command-config");
             Result locked = tool.run(
-                    "import", "--command-config", tls(PASSWORD, new Keystore(certificate.file(), "wrong-but-secret")));
+                    "migrate",
+                    "--import-only",
+                    "--command-config",
+                    tls(PASSWORD, new Keystore(certificate.file(), "wrong-but-secret")));
             told(locked, 2, "Failed to load SSL keystore", "password was incorrect");
-            Result plain = tool.run("import", "--command-config", login(PASSWORD));
+            Result plain = tool.run("migrate", "--import-only", "--command-config", login(PASSWORD));
             told(plain, 4, "no answer from the brokers", "wants TLS");
             Result unasked = ShelfmarkCommand.in(
                             directory.resolve("plain"), catalogue.ownerSettings(), cluster.bootstrapServers())
-                    .run("import", "--command-config", tls(PASSWORD, certificate));
+                    .run("migrate", "--import-only", "--command-config", tls(PASSWORD, certificate));
             told(unasked, 4, "brokers", "--command-config");
 
-            Result imported = tool.run("import", "--command-config", tls(PASSWORD, certificate));
-            told(imported, 0, "secured");
-            Result verified = tool.run("verify", "--command-config", tls(PASSWORD, certificate));
-            told(verified, 0, "partitions match");
+            Result imported = tool.run("migrate", "--import-only", "--command-config", tls(PASSWORD, certificate));
+            told(imported, 0, "1 partitions match");
         }
     }
 
@@ -107,55 +105,50 @@ class LoginBrokerTest {
                                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
                         .brokerConfig("super.users", "User:ANONYMOUS")
                         .start()) {
-            TieredTopic topic = tiered(cluster);
+            tiered(cluster);
             ShelfmarkCommand tool =
                     ShelfmarkCommand.in(directory, catalogue.ownerSettings(), cluster.securedBootstrapServers());
             String login = login(PASSWORD);
 
-            told(tool.run("import", "--command-config", login), 4, "do not let this login", "grant the right");
+            told(
+                    tool.run("migrate", "--import-only", "--command-config", login),
+                    4,
+                    "do not let this login",
+                    "grant the right");
             grant(cluster, "__remote_log_metadata", AclOperation.DESCRIBE);
-            told(tool.run("import", "--command-config", login), 4, "do not let this login", "settings of topics");
+            told(
+                    tool.run("migrate", "--import-only", "--command-config", login),
+                    4,
+                    "do not let this login",
+                    "settings of topics");
             grant(cluster, "__remote_log_metadata", AclOperation.DESCRIBE_CONFIGS);
             grant(cluster, "__remote_log_metadata", AclOperation.READ);
-            told(tool.run("import", "--command-config", login), 0, "secured");
-            told(tool.run("verify", "--command-config", login), 0, "partitions match");
-            // Which topics are copied is not told to who may not see them.
-            assertThat(tool.run("cutover", "--offline", "--command-config", login)
-                            .exits(1)
-                            .output())
-                    .contains(
-                            "1 topics with segments in the catalogue are hidden from this login",
-                            "(secured)",
-                            "DescribeConfigs");
+            told(tool.run("migrate", "--import-only", "--command-config", login), 0, "1 partitions match");
+
+            cluster.broker(1).useCatalogue(MigrationBrokerTest.bridge(catalogue, TestCluster.KAFKAS_CATALOGUE));
+            cluster.restart(cluster.broker(1));
             grant(cluster, "*", AclOperation.DESCRIBE);
             grant(cluster, "*", AclOperation.DESCRIBE_CONFIGS);
-            assertThat(tool.run("cutover", "--offline", "--command-config", login)
-                            .exits(1)
-                            .output())
-                    .contains("1 tiered topics are still copied (secured)");
-            tool.run("cutover", "--offline", "--force", "--command-config", login)
-                    .exits(0);
-
-            told(tool.run("export", "--command-config", login), 0, "holds what the catalogue holds");
-            catalogue.write(
-                    cluster.clusterId(),
-                    new TopicIdPartition(topic.id(), new TopicPartition("secured", 0)),
-                    List.of(Events.added(UUID.randomUUID(), 1_000_000, 1_000_009)));
-            assertThat(tool.run("export", "--command-config", login).exits(4).output())
-                    .contains("do not let this login write", "grant the right");
+            assertThat(tool.run("migrate", "--command-config", login).exits(4).output())
+                    .contains("importing again", "do not let this login write");
             grant(cluster, "__remote_log_metadata", AclOperation.WRITE);
-            told(tool.run("export", "--command-config", login), 0, "holds what the catalogue holds");
+            told(tool.run("migrate", "--command-config", login), 0, "the topic is fenced");
+
+            assertThat(tool.run("rollback", "--command-config", login).exits(4).output())
+                    .contains("do not let this login delete")
+                    .doesNotContain("writes wait");
+            grant(cluster, "__remote_log_metadata", AclOperation.DELETE);
+            told(tool.run("rollback", "--command-config", login), 0, "is bridged");
         }
     }
 
     /** A topic of which something is tiered. */
-    private static TieredTopic tiered(TestCluster cluster) {
+    private static void tiered(TestCluster cluster) {
         TieredTopic topic = cluster.create(TopicSpec.named("secured", 1));
         try (Ledger ledger = new Ledger(topic, 0)) {
             ledger.write(200);
             topic.awaitTiered(0);
         }
-        return topic;
     }
 
     private static void grant(TestCluster cluster, String topic, AclOperation operation) throws Exception {

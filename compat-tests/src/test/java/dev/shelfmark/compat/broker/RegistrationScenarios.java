@@ -57,7 +57,7 @@ abstract class RegistrationScenarios {
                 "the broker to say what to do",
                 () -> assertThat(single.broker().logLines("the catalogue is not ready"))
                         .anySatisfy(line -> assertThat(line)
-                                .contains(single.cluster().clusterId(), "shelfmark init", "shelfmark import")));
+                                .contains(single.cluster().clusterId(), "shelfmark init", "shelfmark migrate")));
         SingleBroker.stays("nothing copied, nothing deleted", () -> {
             assertThat(topic.offsets(0)).isEqualTo(new TierOffsets(0, 0, -1, 600));
             assertThat(topic.remoteSegments(0)).isEmpty();

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 public final class ClusterRecords {
 
     private static final String HOW_TO_REGISTER =
-            "To register a cluster, run 'shelfmark init' if it is new, 'shelfmark import' if its history is in Kafka's "
+            "To register a cluster, run 'shelfmark init' if it is new, 'shelfmark migrate' if its history is in Kafka's "
                     + "topic, or 'shelfmark rebuild' if its catalogue was lost";
 
     /** The message for a catalogue without clusters. */
@@ -99,21 +99,6 @@ public final class ClusterRecords {
                 }
             }
             pause();
-        }
-    }
-
-    /**
-     * Checks that this login may change a cluster's record, without changing it. Rewriting the present revision is
-     * never applied, but the store still checks access.
-     *
-     * @param present the record as it was read
-     * @throws ToolFailure if access is denied
-     */
-    public void ensureMayPut(ClusterRecord present) {
-        try {
-            administration.putCluster(present);
-        } catch (StoreException.AccessDenied e) {
-            throw ToolFailure.as(e, e.getMessage() + ". Nothing was changed");
         }
     }
 

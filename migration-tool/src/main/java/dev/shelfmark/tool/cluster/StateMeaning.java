@@ -1,7 +1,6 @@
 package dev.shelfmark.tool.cluster;
 
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -36,17 +35,14 @@ public final class StateMeaning {
     /** The operator's next step; empty if there is none. */
     public static Optional<String> nextStep(ClusterState state, String clusterId) {
         return switch (state) {
-            case IMPORTING -> Optional.of("'shelfmark import', 'verify', then 'cutover'");
+            case IMPORTING -> Optional.of("run 'shelfmark migrate', unless it is running; it says what it waits for");
             case DRAINING_TO_READY ->
-                Optional.of("writes wait until 'shelfmark cutover' ends; if it is not running, run it again, or "
-                        + "return with 'shelfmark state set " + clusterId + " importing --note ...'");
+                Optional.of("writes wait until 'shelfmark migrate' ends; if it is not running, run it again");
             case DRAINING_TO_BRIDGED ->
-                Optional.of("writes wait until 'shelfmark rollback' ends; if it is not running, run it again, or "
-                        + "return with 'shelfmark state set " + clusterId + " ready --note ...'");
+                Optional.of("writes wait until 'shelfmark rollback' ends; if it is not running, run it again");
             case BRIDGED ->
                 Optional.of("configure Kafka's own metadata manager on the brokers, one by one; to migrate again, "
-                        + "'shelfmark state set "
-                        + clusterId + " importing --note ...'");
+                        + "run 'shelfmark migrate'");
             case RESTORING ->
                 Optional.of("bring the catalogue up to date with 'shelfmark rebuild', then run 'shelfmark state "
                         + "accept-restored " + clusterId + " --yes' and 'shelfmark state set " + clusterId
@@ -55,20 +51,19 @@ public final class StateMeaning {
         };
     }
 
+    /** Whether an operator may make this change by hand. All others belong to a migration, and go with the fence. */
+    public static boolean settable(ClusterState from, ClusterState to) {
+        return to == ClusterState.RESTORING
+                || (from == ClusterState.RESTORING && (to == ClusterState.READY || to == ClusterState.IMPORTING));
+    }
+
     /** The risk of changing from one state to another; empty if the change is safe. */
     public static Optional<String> risk(ClusterState from, ClusterState to) {
-        boolean givesUpTheWayThere = from == ClusterState.DRAINING_TO_READY && to == ClusterState.IMPORTING;
-        givesUpTheWayThere |= from == ClusterState.DRAINING_TO_BRIDGED && to == ClusterState.READY;
-        if (givesUpTheWayThere) {
-            return Optional.empty();
-        } else if (to.sourceOfTruth() == SourceOfTruth.CATALOGUE && from.sourceOfTruth() != SourceOfTruth.CATALOGUE) {
+        if (to == ClusterState.READY) {
             return Optional.of("brokers use the catalogue at once. What it lacks is lost: they raise log start offsets "
                     + "permanently and delete segments. Only do it when "
-                    + (from == ClusterState.RESTORING
-                            ? "the restored catalogue was reconciled with the remote storage"
-                            : "'shelfmark verify' found the import complete; 'shelfmark cutover' checks that, and"
-                                    + " loses nothing that brokers write meanwhile"));
-        } else if (to.sourceOfTruth() == SourceOfTruth.TOPIC && from.sourceOfTruth() != SourceOfTruth.TOPIC) {
+                    + "the catalogue has every segment");
+        } else if (to == ClusterState.IMPORTING) {
             return Optional.of(
                     "brokers in bridge mode return to Kafka's topic as it is, which lacks what was written since the "
                             + "cutover, and others stop copying and deleting; 'shelfmark rollback' loses nothing");
@@ -76,13 +71,6 @@ public final class StateMeaning {
             return Optional.of(
                     "within seconds brokers stop copying and deleting segments, and consumers that read tiered data"
                             + " wait, until the cluster is ready again");
-        } else if (to == ClusterState.BRIDGED) {
-            return Optional.of(
-                    "brokers in bridge mode use Kafka's topic as it is; 'shelfmark rollback' brings it up to date first");
-        } else if (to.draining()) {
-            return Optional.of(
-                    "brokers' writes wait, and then fail, until the state changes again; 'shelfmark cutover' and "
-                            + "'shelfmark rollback' set this state and end it");
         }
         return Optional.empty();
     }

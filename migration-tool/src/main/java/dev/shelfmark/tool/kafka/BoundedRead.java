@@ -11,6 +11,9 @@ import java.util.Map;
  */
 public final class BoundedRead {
 
+    /** The usual limit for brokers that send nothing. */
+    public static final Duration STALL = Duration.ofSeconds(60);
+
     private static final Duration POLL = Duration.ofMillis(500);
 
     private final MetadataReader reader;

@@ -5,6 +5,7 @@ import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -12,11 +13,17 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate
 import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
 
 /**
- * Decodes records of the metadata topic with Kafka's own serde. An unreadable record is an error; it is never skipped.
+ * Decodes records of the metadata topic with Kafka's own serde.
  */
 public final class EventDecoder {
 
     private final RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
+    private final Predicate<MetadataRecord> skip;
+
+    /** @param skip asked about each record that cannot be read, which is an error unless this returns true */
+    public EventDecoder(Predicate<MetadataRecord> skip) {
+        this.skip = skip;
+    }
 
     /**
      * Decodes records in order.
@@ -35,38 +42,45 @@ public final class EventDecoder {
      * @throws ToolFailure if the record cannot be read; the message names it
      */
     public TopicEvent decode(MetadataRecord record) {
-        Optional<RemoteLogMetadata> metadata = read(record);
-        if (metadata.isEmpty()) {
+        byte[] value = record.value();
+        if (value == null) {
             return new TopicEvent.Unusable(record, SkipReason.TOMBSTONE);
         }
         try {
-            return decode(record, metadata.get());
+            return decode(record, serde.deserialize(value));
         } catch (RuntimeException e) {
-            throw unreadable(record, e);
+            // Kafka's serde throws various unchecked exceptions for unknown types, versions and contents.
+            requireSkipped(record, e);
+            return new TopicEvent.Unusable(record, SkipReason.UNREADABLE);
         }
     }
 
     /**
-     * Deserializes a record into Kafka's own type; empty for a tombstone.
+     * Deserializes a record into Kafka's own type; empty if it is no {@link TopicEvent.Change}.
      *
      * @throws ToolFailure if the record cannot be read; the message names it
      */
     public Optional<RemoteLogMetadata> read(MetadataRecord record) {
         byte[] value = record.value();
         try {
-            return value == null ? Optional.empty() : Optional.of(serde.deserialize(value));
+            return Optional.ofNullable(value)
+                    .map(serde::deserialize)
+                    .filter(metadata -> decode(record, metadata) instanceof TopicEvent.Change);
         } catch (RuntimeException e) {
-            // Kafka's serde throws various unchecked exceptions for unknown types, versions and contents.
-            throw unreadable(record, e);
+            requireSkipped(record, e);
+            return Optional.empty();
         }
     }
 
-    private static ToolFailure unreadable(MetadataRecord record, RuntimeException e) {
-        return ToolFailure.kafka(
+    private void requireSkipped(MetadataRecord record, RuntimeException e) {
+        if (skip.test(record)) {
+            return;
+        }
+        throw ToolFailure.kafka(
                 "the record at partition " + record.partition() + ", offset " + record.offset() + " of "
                         + MetadataTopic.NAME + " can't be read (" + e.getMessage()
-                        + "); it was written by a newer Kafka or by something else. Nothing from there on was read;"
-                        + " use a build of this command for that Kafka",
+                        + "). If a newer Kafka wrote it, use a newer Shelfmark; if something else did, add --skip-record "
+                        + record.partition() + ":" + record.offset(),
                 e);
     }
 

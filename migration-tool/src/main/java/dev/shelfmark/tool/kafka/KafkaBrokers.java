@@ -295,7 +295,7 @@ public final class KafkaBrokers implements Brokers {
 
     @Override
     public MetadataWriter writer() {
-        return new KafkaMetadataWriter(connection, limit);
+        return new KafkaMetadataWriter(connection, admin, limit);
     }
 
     @Override

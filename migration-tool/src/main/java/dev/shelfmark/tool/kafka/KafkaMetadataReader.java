@@ -76,15 +76,6 @@ final class KafkaMetadataReader implements MetadataReader {
         });
     }
 
-    @Override
-    public Map<Integer, Long> ends() {
-        return call("list the offsets of " + MetadataTopic.NAME, () -> {
-            Map<Integer, Long> ends = new TreeMap<>();
-            consumer.endOffsets(assigned).forEach((partition, end) -> ends.put(partition.partition(), end));
-            return ends;
-        });
-    }
-
     private <T> T call(String action, Supplier<T> call) {
         try {
             return call.get();

@@ -5,9 +5,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,12 +21,14 @@ final class KafkaMetadataWriter implements MetadataWriter {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final KafkaConnection connection;
+    private final Admin admin;
     private final CallLimit limit;
     private final KafkaProducer<byte[], byte[]> producer;
     private final Map<Integer, Future<RecordMetadata>> last = new HashMap<>();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 
-    KafkaMetadataWriter(KafkaConnection connection, CallLimit limit) {
+    KafkaMetadataWriter(KafkaConnection connection, Admin admin, CallLimit limit) {
+        this.admin = admin;
         this.connection = connection;
         this.limit = limit;
         Map<String, Object> settings = connection.settingsOfWriter(limit);
@@ -61,6 +66,16 @@ final class KafkaMetadataWriter implements MetadataWriter {
         last.values().forEach(sent -> limit.get(ACTION, sent));
         last.clear();
         ensureGood();
+    }
+
+    @Override
+    public void deleteBefore(Map<Integer, Long> offsets) {
+        Map<TopicPartition, RecordsToDelete> request = new HashMap<>();
+        offsets.forEach((partition, offset) ->
+                request.put(new TopicPartition(MetadataTopic.NAME, partition), RecordsToDelete.beforeOffset(offset)));
+        limit.get(
+                "delete records of " + MetadataTopic.NAME,
+                admin.deleteRecords(request).all());
     }
 
     private void ensureGood() {

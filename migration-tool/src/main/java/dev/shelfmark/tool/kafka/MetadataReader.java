@@ -16,9 +16,6 @@ public interface MetadataReader extends AutoCloseable {
     /** The next offset to read in each assigned partition. It moves past offsets without records. */
     Map<Integer, Long> positions();
 
-    /** The current end offset of each assigned partition. */
-    Map<Integer, Long> ends();
-
     @Override
     void close();
 }

@@ -1,6 +1,8 @@
 package dev.shelfmark.tool.kafka;
 
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -32,6 +34,19 @@ public record MetadataTopic(
         return partitions.stream()
                 .mapToLong(offsets -> offsets.end() - offsets.start())
                 .sum();
+    }
+
+    /** The end offsets, by partition. */
+    public Map<Integer, Long> ends() {
+        return partitions.stream().collect(Collectors.toMap(Offsets::partition, Offsets::end));
+    }
+
+    /** The topic as it will be when the records before these offsets are deleted. */
+    public MetadataTopic from(Map<Integer, Long> starts) {
+        List<Offsets> rest = partitions.stream()
+                .map(all -> new Offsets(all.partition(), starts.getOrDefault(all.partition(), all.start()), all.end()))
+                .toList();
+        return new MetadataTopic(id, rest, retentionMs, retentionBytes, cleanupPolicy);
     }
 
     /** The number of offsets before the partitions' start offsets. */

@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.kafka;
 
+import java.util.Map;
+
 /** Writes to the metadata topic, each partition in the order of the calls. Not thread-safe. */
 public interface MetadataWriter extends AutoCloseable {
 
@@ -12,6 +14,9 @@ public interface MetadataWriter extends AutoCloseable {
      * @throws dev.shelfmark.tool.cli.failure.ToolFailure if a record could not be written
      */
     void flush();
+
+    /** Deletes the records before an offset of each of these partitions, on all live replicas. */
+    void deleteBefore(Map<Integer, Long> offsets);
 
     @Override
     void close();

@@ -1,53 +1,32 @@
 package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.tool.cli.BrokerOptions;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.Target;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.Brokers;
-import dev.shelfmark.tool.migrate.cutover.BrokerAcknowledgements;
-import dev.shelfmark.tool.migrate.cutover.ClusterStateChange;
-import dev.shelfmark.tool.migrate.cutover.Cutover;
-import dev.shelfmark.tool.migrate.cutover.RollbackToTopic;
-import dev.shelfmark.tool.migrate.exporting.CatalogueSnapshot;
+import dev.shelfmark.tool.kafka.MetadataTopic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
-/** {@code shelfmark rollback}: makes the metadata topic the source of truth again while the brokers run. */
+/** {@code shelfmark rollback}: takes a cluster from the catalogue to Kafka's metadata topic, from wherever it is. */
 @Command(
         name = "rollback",
         description = {
-            "Moves a cluster from the catalogue back to Kafka's metadata topic, while its brokers run in bridge mode"
-                    + " (rlmm.config.migration.mode=bridge): ready, draining_to_bridged, bridged. The topic is "
-                    + "brought up to date first, and again while writes wait, until Kafka's own cache of it gives every "
-                    + "answer that the catalogue gives.",
-            "It gives up after the deadline and returns to ready. If a run was killed, run the command again: it "
-                    + "finishes the work or undoes it."
+            "Moves a running cluster from the catalogue to Kafka's metadata topic: waits until every broker is in"
+                    + " bridge mode, writes the catalogue to __remote_log_metadata, compares Kafka's own cache of it"
+                    + " with the catalogue, and deletes the fence with the outdated records before it.",
+            "At the end, brokers' writes of metadata wait for seconds; producers and consumers do not. If a run was"
+                    + " stopped or killed, run it again."
         },
-        footer = {
-            "",
-            "Example:",
-            "  shelfmark rollback --config server.properties --user shelfmark_owner \\",
-            "      --bootstrap-server broker:9092 --command-config client.properties"
-        })
+        footer = {"", "Example:", "  shelfmark rollback --config owner.properties --bootstrap-server broker:9092"})
 public final class RollbackCommand extends ToolCommand {
-
     @Mixin
-    private final BrokerOptions brokers = new BrokerOptions();
-
-    @Mixin
-    private final PauseOptions pause = new PauseOptions();
-
-    @Option(
-            names = "--forget-unknown",
-            description =
-                    "As in 'shelfmark export': delete from the topic what only the topic has and was not imported.")
-    private boolean forgetUnknown;
+    private final MigrationOptions options = new MigrationOptions();
 
     public RollbackCommand(ToolContext context) {
         super(context);
@@ -55,35 +34,62 @@ public final class RollbackCommand extends ToolCommand {
 
     @Override
     public Integer call() {
-        Target where = target();
-        try (Brokers cluster = context.brokers().connect(brokers.required());
-                CatalogueListing listing = where.listing();
-                StoreAdministration administration = where.administration();
-                CatalogueStore store = where.store()) {
-            SchemaCheck.ensureCurrent(administration);
-            String id = cluster.clusterId();
-            RollbackToTopic work = new RollbackToTopic(
-                    cluster,
-                    store,
-                    id,
-                    () -> CatalogueSnapshot.of(listing, administration, cluster, id, forgetUnknown),
-                    progress(),
-                    context.stopped(),
-                    pause.deadline(),
-                    progress()::line);
-            new Cutover(
-                            Cutover.Route.BACK_TO_THE_TOPIC,
-                            new ClusterStateChange(administration, id, context.clock(), context.user()),
-                            new BrokerAcknowledgements(
-                                    cluster, administration, id, pause.absent(), progress()::line, context.stopped()),
-                            cluster,
-                            work,
-                            pause.deadline(),
-                            progress()::line)
-                    .run();
+        options.validate();
+        Target target = target();
+        try (Brokers kafka = context.brokers().connect(options.brokers.required());
+                StoreAdministration administration = target.administration();
+                CatalogueStore store = target.store()) {
+            Migration run = new Migration(kafka, store, administration, options, progress(), context);
+            run.requireSchema();
+            switch (run.record().state()) {
+                case READY -> rollBack(run);
+                case DRAINING_TO_BRIDGED -> {
+                    undo(run);
+                    rollBack(run);
+                }
+                case IMPORTING, BRIDGED -> confirmTopic(run);
+                default -> throw run.wrongState();
+            }
+            progress()
+                    .line("next     remove the plugin's settings from the brokers' files, and restart them one by one");
         } finally {
             progress().end();
         }
         return ExitCode.OK.code();
+    }
+
+    private void rollBack(Migration run) {
+        if (run.registeredByMistake()) {
+            throw ToolFailure.refused("cluster " + run.clusterId
+                    + " was never imported: its empty catalogue would replace the history in " + MetadataTopic.NAME
+                    + "; run 'shelfmark migrate'");
+        }
+        run.requireCoverage(() -> {});
+        run.requireTopic();
+        // The new revision ends an earlier rollback that still runs.
+        run.move(ClusterState.READY, "shelfmark rollback: preparing");
+        Handover handover = new Handover(run, Handover.Route.TO_THE_TOPIC);
+        handover.awaitBridgeMode();
+        ToTopic work = ToTopic.prepare(run);
+        handover.awaitBridgeMode();
+        handover.move(work);
+        handover.confirm();
+    }
+
+    /** Lets brokers write again after a run that was interrupted, and that may have lifted the fence. */
+    private void undo(Migration run) {
+        progress().line(Migration.describe(run.record()) + ": undoing that rollback, and starting again");
+        run.move(ClusterState.DRAINING_TO_BRIDGED, "shelfmark rollback: undoing an interrupted run");
+        Fence.put(run);
+        run.move(ClusterState.READY, "shelfmark rollback: an interrupted run was undone");
+    }
+
+    private void confirmTopic(Migration run) {
+        String state = Migration.describe(run.record());
+        if (Fence.count(run) > 0) {
+            throw ToolFailure.refused(
+                    state + ", but its topic is fenced: this database is an older copy. " + Migration.RECOVERY);
+        }
+        progress().line(state + ": the topic is the source of truth");
     }
 }

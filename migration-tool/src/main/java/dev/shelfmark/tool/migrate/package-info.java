@@ -1,6 +1,6 @@
 /**
- * The commands that move a cluster from Kafka's metadata topic to the catalogue and back. Each is a thin class over the
- * packages below.
+ * The commands that move a cluster from Kafka's metadata topic to the catalogue and back. Each command completes one side
+ * ({@code ToCatalogue}, {@code ToTopic}), and {@code Handover} moves the brokers to it.
  */
 @NullMarked
 package dev.shelfmark.tool.migrate;

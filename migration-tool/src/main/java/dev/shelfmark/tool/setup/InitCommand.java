@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         description = {
             "Prepares the store's schema and registers a NEW Kafka cluster as ready: brokers with this cluster "
                     + "id use the catalogue from then on. An empty catalogue means to them that nothing is tiered.",
-            "A cluster that has tiered before would lose its tiered data; use 'shelfmark import' for it. With "
+            "A cluster that has tiered before would lose its tiered data; use 'shelfmark migrate' for it. With "
                     + "--bootstrap-server the command asks the brokers for the cluster's id and checks that it has "
                     + "no such history. Name the remote storage, and the command refuses while segments are in it.",
             "Running it again is harmless."
@@ -117,7 +117,7 @@ public final class InitCommand extends ToolCommand {
         }
         found.ifPresent(segments -> {
             throw ToolFailure.refused("cluster " + cluster.clusterId() + " is not new: " + segments
-                    + ", which it would lose. Import them with 'shelfmark import' or 'shelfmark rebuild', or "
+                    + ", which it would lose. Import them with 'shelfmark migrate' or 'shelfmark rebuild', or "
                     + "empty the storage first. Nothing was changed");
         });
     }
@@ -132,7 +132,7 @@ public final class InitCommand extends ToolCommand {
         if (!cluster.clusterId().equals(loseHistoryOf)) {
             throw ToolFailure.refused(
                     "within seconds brokers would raise log start offsets permanently and delete segments. Import the "
-                            + "history with 'shelfmark import' or 'shelfmark rebuild' instead, or give it up with --yes-lose-history-of "
+                            + "history with 'shelfmark migrate' or 'shelfmark rebuild' instead, or give it up with --yes-lose-history-of "
                             + cluster.clusterId() + ". Nothing was changed");
         }
     }

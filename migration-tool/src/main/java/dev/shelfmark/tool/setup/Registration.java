@@ -33,7 +33,7 @@ final class Registration {
         if (cluster.objection().isPresent() && !although) {
             throw ToolFailure.refused(
                     "cluster " + id + " is not new: " + cluster.objection().get()
-                            + ". Brokers would lose what is tiered. Import it with 'shelfmark import', bring a lost catalogue back with "
+                            + ". Brokers would lose what is tiered. Import it with 'shelfmark migrate', bring a lost catalogue back with "
                             + "'shelfmark rebuild', or give it up "
                             + "with --new-although-metadata-exists. The schema is prepared; nothing was registered");
         }

@@ -28,12 +28,10 @@ import picocli.CommandLine.Parameters;
         name = "set",
         description = {
             "Changes a cluster's state. Brokers notice within seconds.",
-            "  importing  the history is being imported: brokers in bridge mode use Kafka's topic, others are closed",
-            "  ready      brokers use the catalogue",
-            "  bridged    brokers in bridge mode use Kafka's topic again, others are closed",
             "  restoring  brokers are closed: a backup is being restored",
-            "'shelfmark cutover' and 'shelfmark rollback' go through draining_to_ready and draining_to_bridged, "
-                    + "in which writes wait; setting the previous state (importing, ready) cancels that.",
+            "  ready      from restoring: brokers use the catalogue",
+            "  importing  from restoring, for a cluster that was not cut over yet",
+            "Only 'shelfmark migrate' and 'shelfmark rollback' make other changes.",
             "A change that can lose data or stop tiering is refused without --yes; the message names the risk."
         },
         footer = {
@@ -47,7 +45,7 @@ public final class StateSetCommand extends ToolCommand {
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "The cluster's id.")
     private String clusterId = "";
 
-    @Parameters(index = "1", paramLabel = "STATE", description = "One of ${COMPLETION-CANDIDATES}, in any case.")
+    @Parameters(index = "1", paramLabel = "STATE", description = "One of the states above, in any case.")
     private ClusterState next = ClusterState.IMPORTING;
 
     @Option(names = "--note", required = true, paramLabel = "TEXT", description = "Why; kept with the state.")
@@ -93,6 +91,11 @@ public final class StateSetCommand extends ToolCommand {
 
     private void change(StoreAdministration administration, ClusterRecord current) {
         String change = StateMeaning.name(current.state()) + " to " + StateMeaning.name(next);
+        if (!StateMeaning.settable(current.state(), next)) {
+            throw ToolFailure.refused("from " + change
+                    + " is not done by hand, because brokers would lose segments; run 'shelfmark migrate' or"
+                    + " 'shelfmark rollback', which also continue a run that was interrupted");
+        }
         Optional<String> risk = StateMeaning.risk(current.state(), next);
         if (risk.isPresent() && !yes) {
             throw ToolFailure.refused("from " + change + " is dangerous: " + risk.get() + "; add --yes to do it");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class ClusterRecordsTest {
 
     private static final ClusterRecord DRAINING =
-            new ClusterRecord("cluster", ClusterState.DRAINING_TO_READY, 4, Instant.EPOCH, "anna", "shelfmark cutover");
+            new ClusterRecord("cluster", ClusterState.DRAINING_TO_READY, 4, Instant.EPOCH, "anna", "shelfmark migrate");
 
     private ClusterRecord kept = DRAINING;
     private int puts;
@@ -51,7 +51,7 @@ final class ClusterRecordsTest {
 
     @Test
     void aChangeWhoseAnswerIsLostIsRecognisedAsItsOwn() {
-        Optional<ClusterRecord> moved = records.put("cluster", ClusterState.READY, 5, "shelfmark cutover");
+        Optional<ClusterRecord> moved = records.put("cluster", ClusterState.READY, 5, "shelfmark migrate");
 
         assertThat(moved).contains(kept);
         assertThat(kept.state()).isEqualTo(ClusterState.READY);
@@ -63,7 +63,7 @@ final class ClusterRecordsTest {
         ClusterRecord theirs = new ClusterRecord("cluster", ClusterState.READY, 5, Instant.EPOCH, "bob", "");
         kept = theirs;
 
-        assertThat(records.put("cluster", ClusterState.READY, 5, "shelfmark cutover"))
+        assertThat(records.put("cluster", ClusterState.READY, 5, "shelfmark migrate"))
                 .isEmpty();
         assertThat(kept).isEqualTo(theirs);
     }

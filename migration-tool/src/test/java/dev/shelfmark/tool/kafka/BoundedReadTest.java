@@ -44,11 +44,6 @@ class BoundedReadTest {
         }
 
         @Override
-        public Map<Integer, Long> ends() {
-            return Map.of();
-        }
-
-        @Override
         public void close() {}
     };
 

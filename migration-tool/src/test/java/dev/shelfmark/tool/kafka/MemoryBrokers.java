@@ -62,6 +62,9 @@ public final class MemoryBrokers implements Brokers {
     /** Done whenever somebody reads. */
     public Runnable onPoll = () -> {};
 
+    /** Done before each record that a writer sends, and before each partition from which it deletes. */
+    public Runnable onChange = () -> {};
+
     private boolean created;
     public long retentionMs = -1;
     public String cleanupPolicy = "delete";
@@ -109,9 +112,12 @@ public final class MemoryBrokers implements Brokers {
         return partitions.stream().mapToLong(List::size).sum();
     }
 
-    /** Every record, metadata partition after metadata partition. */
+    /** Every record that is not deleted, metadata partition after metadata partition. */
     public synchronized List<MetadataRecord> records() {
-        return partitions.stream().flatMap(List::stream).toList();
+        return partitions.stream()
+                .flatMap(List::stream)
+                .filter(record -> record.offset() >= starts.getOrDefault(record.partition(), 0L))
+                .toList();
     }
 
     @Override
@@ -219,7 +225,16 @@ public final class MemoryBrokers implements Brokers {
         return new MetadataWriter() {
             @Override
             public void send(int partition, byte[] value) {
+                onChange.run();
                 write(partition, value);
+            }
+
+            @Override
+            public void deleteBefore(Map<Integer, Long> offsets) {
+                offsets.forEach((partition, offset) -> {
+                    onChange.run();
+                    starts.merge(partition, offset, Math::max);
+                });
             }
 
             @Override
@@ -270,16 +285,6 @@ public final class MemoryBrokers implements Brokers {
         @Override
         public Map<Integer, Long> positions() {
             return Map.copyOf(positions);
-        }
-
-        @Override
-        public Map<Integer, Long> ends() {
-            Map<Integer, Long> ends = new HashMap<>();
-            positions
-                    .keySet()
-                    .forEach(partition ->
-                            ends.put(partition, (long) partitions.get(partition).size()));
-            return ends;
         }
 
         @Override

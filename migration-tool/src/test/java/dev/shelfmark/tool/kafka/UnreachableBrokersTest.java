@@ -97,7 +97,9 @@ class UnreachableBrokersTest {
 
         new KafkaBrokers(connection, line -> {}).close();
         new KafkaMetadataReader(connection).close();
-        new KafkaMetadataWriter(connection, new CallLimit(connection, line -> {})).close();
+        try (Brokers cluster = new KafkaBrokers(connection, line -> {})) {
+            cluster.writer().close();
+        }
         assertThat(connection.settings()).containsEntry(key, value);
     }
 

@@ -64,7 +64,7 @@ class InitCommandTest {
         assertThat(shell.runConfigured("init", "--bootstrap-server", "broker:9092")
                         .exits(1)
                         .err())
-                .contains("__remote_log_metadata holds 42 records in 2 partitions", "shelfmark import");
+                .contains("__remote_log_metadata holds 42 records in 2 partitions", "shelfmark migrate");
         assertThat(shell.provider.database.clusters()).isEmpty();
     }
 

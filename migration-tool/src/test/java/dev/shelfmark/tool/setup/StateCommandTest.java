@@ -104,13 +104,13 @@ class StateCommandTest {
     @Test
     void anEmptyStoreSaysWhatIsNext() {
         assertThat(shell.runConfigured("state").out())
-                .contains("the catalogue has no cluster", "shelfmark init", "shelfmark import");
+                .contains("the catalogue has no cluster", "shelfmark init", "shelfmark migrate");
         assertThat(shell.runConfigured("state", "--output", "json").out().strip())
                 .isEqualTo("[ ]");
     }
 
     @ParameterizedTest
-    @CsvSource({"IMPORTING,READY", "RESTORING,READY", "READY,IMPORTING", "READY,RESTORING"})
+    @CsvSource({"RESTORING,READY", "RESTORING,IMPORTING", "READY,RESTORING"})
     void dangerousChangesNeedAYes(ClusterState from, ClusterState to) {
         registered(from);
 
@@ -126,56 +126,24 @@ class StateCommandTest {
         assertThat(now()).isEqualTo(new ClusterRecord(Shell.CLUSTER, to, 2, Shell.NOW, "ada", "x"));
     }
 
-    /** From where the catalogue is the source of truth, or was, to where the topic is, and nothing was exported to it. */
     @ParameterizedTest
     @CsvSource({
+        "IMPORTING,READY",
+        "DRAINING_TO_READY,READY",
+        "DRAINING_TO_READY,IMPORTING",
         "READY,IMPORTING",
-        "READY,DRAINING_TO_READY",
-        "DRAINING_TO_BRIDGED,IMPORTING",
-        "DRAINING_TO_BRIDGED,DRAINING_TO_READY",
-        "DRAINING_TO_BRIDGED,BRIDGED",
-        "RESTORING,IMPORTING",
-        "RESTORING,DRAINING_TO_READY",
+        "DRAINING_TO_BRIDGED,READY",
+        "BRIDGED,READY",
         "RESTORING,BRIDGED"
     })
-    void aTopicThatLacksWhatTheCatalogueHasIsNotBelievedWithoutAYes(ClusterState from, ClusterState to) {
+    void noStepOfAMigrationIsTakenByHand(ClusterState from, ClusterState to) {
         registered(from);
 
-        Result refused = shell.runConfigured("state set " + Shell.CLUSTER + " " + to.name() + " --note x")
-                .exits(1);
+        Result refused =
+                shell.runConfigured("state set " + Shell.CLUSTER + " " + to + " --note x --yes --no-broker-check");
 
-        assertThat(refused.err()).contains("Kafka's topic as it is, which lacks", "--yes");
+        assertThat(refused.exits(1).err()).contains("not done by hand", "shelfmark migrate");
         assertThat(now().state()).isEqualTo(from);
-    }
-
-    /** Also to where it is read while writes wait, from which the next step needs no more words. */
-    @ParameterizedTest
-    @CsvSource({
-        "IMPORTING,DRAINING_TO_BRIDGED",
-        "DRAINING_TO_READY,DRAINING_TO_BRIDGED",
-        "BRIDGED,DRAINING_TO_BRIDGED",
-        "RESTORING,DRAINING_TO_BRIDGED",
-        "DRAINING_TO_READY,READY"
-    })
-    void aCatalogueThatNobodyVerifiedIsNotBelievedWithoutAYes(ClusterState from, ClusterState to) {
-        registered(from);
-
-        Result refused = shell.runConfigured("state set " + Shell.CLUSTER + " " + to.name() + " --note x")
-                .exits(1);
-
-        assertThat(refused.err()).contains("use the catalogue at once", "--yes");
-        assertThat(now().state()).isEqualTo(from);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"DRAINING_TO_READY,IMPORTING", "DRAINING_TO_BRIDGED,READY", "BRIDGED,IMPORTING"})
-    void theWayBackNeedsNone(ClusterState from, ClusterState to) {
-        registered(from);
-
-        shell.runConfigured("state set " + Shell.CLUSTER + " " + to.name() + " --note x")
-                .exits(0);
-
-        assertThat(now().state()).isEqualTo(to);
     }
 
     @Test
@@ -204,6 +172,6 @@ class StateCommandTest {
         Result result =
                 shell.runConfigured("state set nobody ready --note x --yes").exits(1);
 
-        assertThat(result.err()).contains("cluster nobody is not registered", "shelfmark init", "shelfmark import");
+        assertThat(result.err()).contains("cluster nobody is not registered", "shelfmark init", "shelfmark migrate");
     }
 }

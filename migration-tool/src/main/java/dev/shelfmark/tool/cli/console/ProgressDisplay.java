@@ -65,18 +65,6 @@ public final class ProgressDisplay implements ProgressListener {
     }
 
     @Override
-    public void caughtUp() {
-        line("read everything that was in the topic at the start");
-    }
-
-    @Override
-    public void behind(long records) {
-        if (due()) {
-            show("following: " + (records == 0 ? "up to date" : Human.count(records) + " records behind"));
-        }
-    }
-
-    @Override
     public void retries(String reason) {
         line("no answer (" + reason + "); trying again");
     }

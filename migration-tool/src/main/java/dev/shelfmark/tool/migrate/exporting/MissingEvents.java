@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.metadata.storage.KafkaCaches;
@@ -36,8 +35,7 @@ import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteState;
  *       the later one.
  *   <li>Segments that the catalogue has deleted are deleted.
  *   <li>A highest offset may be missing because its segment was added and deleted in the catalogue only. A marker
- *       raises it: a segment of one offset, without objects, that is added, finished and deleted at once. A marker that
- *       a killed export left unfinished is completed.
+ *       raises it: a segment of one offset, without objects, that is added, finished and deleted at once.
  * </ul>
  */
 final class MissingEvents {
@@ -53,10 +51,10 @@ final class MissingEvents {
     private final KafkaCaches kafka;
     private final boolean known;
 
-    private MissingEvents(TopicIdPartition partition, KafkaCaches kafka, boolean known) {
+    private MissingEvents(TopicIdPartition partition, KafkaCaches kafka) {
         this.partition = partition;
         this.kafka = kafka;
-        this.known = known;
+        this.known = kafka.partitions().contains(partition);
     }
 
     /**
@@ -64,26 +62,19 @@ final class MissingEvents {
      *
      * @param partition the partition, with the topic's name in Kafka
      * @param kafka Kafka's cache of the topic's current content
-     * @param known whether the topic has events of the partition
-     * @param vouched whether a segment that only the topic has may be deleted
      * @param head the partition's head in the catalogue
      * @param records all records that the catalogue has of the partition, including deleted segments
      * @throws ToolFailure if the topic has something that the catalogue lacks
      */
     static List<RemoteLogMetadata> events(
-            TopicIdPartition partition,
-            KafkaCaches kafka,
-            boolean known,
-            Predicate<RemoteLogSegmentMetadata> vouched,
-            PartitionHead head,
-            Collection<SegmentRecord> records) {
-        MissingEvents plan = new MissingEvents(partition, kafka, known);
-        plan.make(vouched, head, records);
+            TopicIdPartition partition, KafkaCaches kafka, PartitionHead head, Collection<SegmentRecord> records) {
+
+        MissingEvents plan = new MissingEvents(partition, kafka);
+        plan.make(head, records);
         return plan.events;
     }
 
-    private void make(
-            Predicate<RemoteLogSegmentMetadata> vouched, PartitionHead head, Collection<SegmentRecord> records) {
+    private void make(PartitionHead head, Collection<SegmentRecord> records) {
         boolean over = head.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;
         if (known && kafka.deleted(partition)) {
             if (!over) {
@@ -97,15 +88,7 @@ final class MissingEvents {
         }
         records.stream().sorted(AS_FINISHED).forEach(this::bring);
         for (RemoteLogSegmentMetadata rest : List.copyOf(theirs.values())) {
-            boolean marker = marker(rest);
-            if (!marker && !vouched.test(rest)) {
-                throw ahead("segment " + rest.remoteLogSegmentId().id()
-                        + ", which the catalogue does not know; if its record was purged after its deletion, "
-                        + "--forget-unknown deletes it from the topic, too");
-            }
-            if (marker && rest.state() == RemoteLogSegmentState.COPY_SEGMENT_STARTED) {
-                finish(rest);
-            }
+            // Deleted and purged since an earlier pass wrote it.
             delete(rest, rest.brokerId(), rest.eventTimestampMs());
         }
         head.highestOffsets().forEach(this::raise);
@@ -214,20 +197,6 @@ final class MissingEvents {
         }
     }
 
-    /**
-     * Whether a segment is a marker, which only raises a highest offset. No segment that a broker copies has a size of
-     * 0.
-     */
-    private static boolean marker(RemoteLogSegmentMetadata segment) {
-        return segment.segmentSizeInBytes() == 0
-                && segment.startOffset() == segment.endOffset()
-                && segment.segmentLeaderEpochs().size() == 1
-                && segment.maxTimestampMs() == 0
-                && segment.eventTimestampMs() == 0
-                && segment.isTxnIdxEmpty()
-                && segment.customMetadata().isEmpty();
-    }
-
     private static RemoteLogSegmentMetadata in(RemoteLogSegmentMetadata segment, RemoteLogSegmentState state) {
         return new RemoteLogSegmentMetadata(
                 segment.remoteLogSegmentId(),
@@ -269,7 +238,6 @@ final class MissingEvents {
 
     private ToolFailure ahead(String what) {
         return ToolFailure.refused("the topic has something for " + partition + " that the catalogue lacks: " + what
-                + ". Nothing was written for this partition. Run 'shelfmark verify', and 'shelfmark import' if the topic"
-                + " was written to since");
+                + ". Someone else writes to the topic; run this again");
     }
 }

@@ -1,9 +1,8 @@
 /**
  * Writes the catalogue to the metadata topic, as records that Kafka's default metadata manager reads.
  *
- * <p>{@link dev.shelfmark.tool.migrate.exporting.CatalogueExport} goes through the metadata partitions,
- * {@link dev.shelfmark.tool.migrate.exporting.MissingEvents} decides what is missing, and an
- * {@link dev.shelfmark.tool.migrate.exporting.EventSink} writes it.
+ * <p>{@link dev.shelfmark.tool.migrate.exporting.CatalogueExport} goes through the metadata partitions, and
+ * {@link dev.shelfmark.tool.migrate.exporting.MissingEvents} decides what is missing.
  */
 @NullMarked
 package dev.shelfmark.tool.migrate.exporting;

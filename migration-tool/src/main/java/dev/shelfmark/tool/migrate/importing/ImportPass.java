@@ -10,8 +10,6 @@ import dev.shelfmark.tool.migrate.importing.TopicImport.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /**
  * Reads the metadata partitions to their captured ends, one after the other, in windows. Each window is read while the
@@ -23,48 +21,47 @@ final class ImportPass {
     private final WindowLoader windows;
     private final BackgroundLoad load;
     private final ProgressListener listener;
-    private final BooleanSupplier stopped;
+    private final Runnable proceed;
     private final Limits limits;
-    private final EventDecoder decoder = new EventDecoder();
+    private final EventDecoder decoder;
     private List<TopicEvent> window = new ArrayList<>();
     private long windowBegins;
     private long recordsInFlight;
-    private Optional<ImportEnd> ending = Optional.empty();
 
     ImportPass(
             MetadataReader reader,
+            EventDecoder decoder,
             WindowLoader windows,
             BackgroundLoad load,
             ProgressListener listener,
-            BooleanSupplier stopped,
+            Runnable proceed,
             Limits limits) {
         this.reader = reader;
+        this.decoder = decoder;
         this.windows = windows;
         this.load = load;
         this.listener = listener;
-        this.stopped = stopped;
+        this.proceed = proceed;
         this.limits = limits;
     }
 
     /**
-     * Returns or throws only when no load is in flight. The result of a load takes precedence over a failure to read
+     * Returns or throws only when no load is in flight. The failure of a load takes precedence over a failure to read
      * what follows it.
      */
-    ImportEnd run(List<Offsets> partitions, Map<Integer, Long> from) {
+    void run(List<Offsets> partitions, Map<Integer, Long> from) {
         try {
-            for (Offsets offsets : partitions) {
-                if (ending.isEmpty()) {
-                    read(offsets, from.getOrDefault(offsets.partition(), offsets.start()));
-                }
+            partitions.forEach(offsets -> read(offsets, from.getOrDefault(offsets.partition(), offsets.start())));
+        } catch (RuntimeException later) {
+            try {
+                settle();
+            } catch (RuntimeException earlier) {
+                earlier.addSuppressed(later);
+                throw earlier;
             }
-        } catch (RuntimeException e) {
-            Optional<ImportEnd> earlier = settledBefore(e);
-            if (earlier.isEmpty()) {
-                throw e;
-            }
-            return earlier.get();
+            throw later;
         }
-        return settled().or(() -> ending).orElse(ImportEnd.COMPLETE);
+        settle();
     }
 
     private void read(Offsets offsets, long position) {
@@ -74,21 +71,15 @@ final class ImportPass {
         window = new ArrayList<>();
         windowBegins = position;
         new BoundedRead(reader, limits.stall()).read(offsets.partition(), position, offsets.end(), (records, now) -> {
-            boolean atEnd = now >= offsets.end();
-            boolean stop = stopped.getAsBoolean();
+            proceed.run();
             window.addAll(decoder.decode(records));
-            if (atEnd || stop || window.size() >= limits.recordsPerWindow()) {
-                ending = settled();
-                if (ending.isEmpty()) {
-                    begin(offsets.partition(), now);
-                }
+            if (now >= offsets.end() || window.size() >= limits.recordsPerWindow()) {
+                settle();
+                begin(offsets.partition(), now);
             } else if (load.ended()) {
-                ending = settled();
+                settle();
             }
-            if (stop && !atEnd && ending.isEmpty()) {
-                ending = Optional.of(ImportEnd.STOPPED);
-            }
-            return ending.isEmpty();
+            return true;
         });
     }
 
@@ -100,22 +91,11 @@ final class ImportPass {
         windowBegins = now;
     }
 
-    /** Waits for the load in flight, if any; empty if it succeeded. */
-    private Optional<ImportEnd> settled() {
-        Optional<ImportEnd> ended = ImportEnd.after(load.settle());
-        if (ended.isEmpty() && recordsInFlight > 0) {
-            listener.read(recordsInFlight);
-        }
+    /** Waits for the load in flight, if any, and fails unless it succeeded. */
+    private void settle() {
+        long records = recordsInFlight;
         recordsInFlight = 0;
-        return ended;
-    }
-
-    private Optional<ImportEnd> settledBefore(RuntimeException later) {
-        try {
-            return settled();
-        } catch (RuntimeException e) {
-            e.addSuppressed(later);
-            throw e;
-        }
+        TopicImport.require(load.settle());
+        listener.read(records);
     }
 }

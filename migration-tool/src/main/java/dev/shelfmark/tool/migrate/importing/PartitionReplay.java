@@ -9,13 +9,11 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
-import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.BulkLoader.Progress;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.SkipReason;
 import dev.shelfmark.tool.kafka.TopicEvent;
-import dev.shelfmark.tool.migrate.importing.ImportCounters.TopicCounters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,57 +29,30 @@ final class PartitionReplay {
     private final CatalogueStore store;
     private final SkippedEvents skipped;
     private final PartitionKey key;
-    private final boolean inItsPlace;
-    private final ImportCounters counters;
-    private final TopicCounters counts;
 
-    /**
-     * Creates the replay of one partition.
-     *
-     * @param inItsPlace whether the events are in the metadata partition that Kafka's partitioner chooses
-     * @param counters the partition's counters since the last checkpoint; they are updated
-     */
-    PartitionReplay(
-            CatalogueStore store,
-            SkippedEvents skipped,
-            PartitionKey key,
-            boolean inItsPlace,
-            ImportCounters counters) {
+    PartitionReplay(CatalogueStore store, SkippedEvents skipped, PartitionKey key) {
         this.store = store;
         this.skipped = skipped;
         this.key = key;
-        this.inItsPlace = inItsPlace;
-        this.counters = counters;
-        this.counts = counters.topic(TextualId.of(key.topicId()));
-    }
-
-    ImportCounters counters() {
-        return counters;
     }
 
     /** Applies the events in order. Returns the resulting load, or empty if they change nothing. */
     Optional<PartitionLoad> fold(int source, List<TopicEvent.Change> events) {
         Map<UUID, SegmentRecord> stored = new HashMap<>();
         PartitionHead base = read(segmentIds(events), stored);
-        ReplayState state = new ReplayState(base, stored, counts);
+        ReplayState state = new ReplayState(base, stored);
         for (TopicEvent.Change change : events) {
-            counts.event(change.partition().topic(), inItsPlace);
+
             WriteOutcome outcome = state.apply(change);
-            dropped(change, outcome).ifPresent(reason -> {
-                counts.dropped(reason);
-                if (reason != SkipReason.REPEATED) {
-                    skipped.add(change.record(), change.partition(), reason, detail(outcome));
-                }
-            });
+            dropped(change, outcome)
+                    .ifPresent(reason -> skipped.add(change.record(), change.partition(), reason, detail(outcome)));
         }
         if (!state.changed()) {
             return Optional.empty();
         }
-        if (base.version() == 0) {
-            counts.partition();
-        }
+
         long next = events.get(events.size() - 1).record().offset() + 1;
-        return Optional.of(state.load(key, source, new Progress(next, counters.toJson())));
+        return Optional.of(state.load(key, source, new Progress(next, "")));
     }
 
     private static Set<UUID> segmentIds(List<TopicEvent.Change> events) {
@@ -118,8 +89,8 @@ final class PartitionReplay {
     }
 
     private static Optional<SkipReason> dropped(TopicEvent.Change change, WriteOutcome outcome) {
-        if (outcome instanceof WriteOutcome.Done done) {
-            return done.changed() ? Optional.empty() : Optional.of(SkipReason.REPEATED);
+        if (outcome instanceof WriteOutcome.Done) {
+            return Optional.empty();
         } else if (outcome instanceof WriteOutcome.Ignored) {
             return Optional.of(SkipReason.DELETION_OF_UNKNOWN);
         }

@@ -10,7 +10,6 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.BulkLoader.Progress;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.tool.kafka.TopicEvent;
-import dev.shelfmark.tool.migrate.importing.ImportCounters.TopicCounters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,7 +31,7 @@ final class ReplayState {
     private final PartitionHead base;
     private final Map<UUID, SegmentRecord> stored;
     private final Map<UUID, SegmentRecord> current;
-    private final TopicCounters counts;
+
     /**
      * In the order of the events, which is nearly that of offsets and versions, so that inserts go to the right end of
      * the indexes.
@@ -46,13 +45,12 @@ final class ReplayState {
      * Starts from the partition's state in the store.
      *
      * @param stored the stored segments that the events name
-     * @param counts the topic's counters
      */
-    ReplayState(PartitionHead base, Map<UUID, SegmentRecord> stored, TopicCounters counts) {
+    ReplayState(PartitionHead base, Map<UUID, SegmentRecord> stored) {
         this.base = base;
         this.stored = stored;
         this.current = new HashMap<>(stored);
-        this.counts = counts;
+
         this.head = base;
         this.update = new PartitionUpdate(head, current::get);
     }
@@ -77,11 +75,11 @@ final class ReplayState {
 
     private void settle(SegmentRecord segment) {
         UUID id = segment.segmentId();
-        SegmentRecord before = segment.state().live() ? current.put(id, segment) : current.remove(id);
         touched.add(id);
-        counts.segments(segment.state(), 1);
-        if (before != null) {
-            counts.segments(before.state(), -1);
+        if (segment.state().live()) {
+            current.put(id, segment);
+        } else {
+            current.remove(id);
         }
     }
 

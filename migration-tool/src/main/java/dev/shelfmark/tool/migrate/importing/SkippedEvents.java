@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
@@ -22,11 +24,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SkippedEvents implements AutoCloseable {
 
-    private final @Nullable Path file;
+    private final Path file;
+    private final Map<SkipReason, Long> counts = new EnumMap<>(SkipReason.class);
     private @Nullable BufferedWriter writer;
-    private long count;
 
-    private SkippedEvents(@Nullable Path file) {
+    public SkippedEvents(Path file) {
         this.file = file;
     }
 
@@ -35,20 +37,8 @@ public final class SkippedEvents implements AutoCloseable {
         return Path.of("shelfmark-skipped-" + clusterId.replaceAll("[^A-Za-z0-9_-]", "_") + ".jsonl");
     }
 
-    /** Writes to a file. */
-    public static SkippedEvents in(Path file) {
-        return new SkippedEvents(file);
-    }
-
-    /** Writes nowhere. */
-    static SkippedEvents discarded() {
-        return new SkippedEvents(null);
-    }
-
     void add(MetadataRecord record, @Nullable TopicIdPartition partition, SkipReason reason, String detail) {
-        if (file == null) {
-            return;
-        }
+
         Map<String, @Nullable Object> line = new LinkedHashMap<>();
         line.put("metadataPartition", record.partition());
         line.put("offset", record.offset());
@@ -70,7 +60,7 @@ public final class SkippedEvents implements AutoCloseable {
             }
             open.write(Json.line(line));
             open.write('\n');
-            count++;
+            counts.merge(reason, 1L, Long::sum);
         } catch (IOException e) {
             throw failed(e);
         }
@@ -94,9 +84,12 @@ public final class SkippedEvents implements AutoCloseable {
                 cause);
     }
 
-    /** The number of events written by this run. */
-    public long count() {
-        return count;
+    /** Says what this run has skipped, one line per reason. */
+    public List<String> summary() {
+        return counts.entrySet().stream()
+                .map(count -> count.getValue() + " skipped events are in " + file + "; each "
+                        + count.getKey().meaning())
+                .toList();
     }
 
     @Override

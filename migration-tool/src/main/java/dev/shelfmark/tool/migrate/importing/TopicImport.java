@@ -6,30 +6,23 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.tool.cli.console.ProgressListener;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.kafka.BoundedRead;
 import dev.shelfmark.tool.kafka.EventDecoder;
 import dev.shelfmark.tool.kafka.MetadataReader;
-import dev.shelfmark.tool.kafka.MetadataRecord;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import dev.shelfmark.tool.kafka.MetadataTopic.Offsets;
-import dev.shelfmark.tool.kafka.TopicEvent;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.apache.kafka.common.errors.RetriableException;
 
 /**
- * Imports the metadata topic: first each metadata partition from its checkpoint to the end captured at the start, then,
- * on request, new records as they arrive. After a temporary failure it continues from the checkpoints. Only one thread
- * at a time uses the store.
+ * Imports each metadata partition from its checkpoint to a given end. After a temporary failure it continues from the
+ * checkpoints. Only one thread at a time uses the store.
  */
 public final class TopicImport {
 
@@ -44,9 +37,9 @@ public final class TopicImport {
     private final MetadataReader reader;
     private final SkippedEvents skipped;
     private final ProgressListener listener;
-    private final BooleanSupplier stopped;
+    private final Runnable proceed;
     private final Limits limits;
-    private final EventDecoder decoder = new EventDecoder();
+    private final EventDecoder decoder;
     private WindowLoader windows;
     private boolean stale;
 
@@ -58,14 +51,14 @@ public final class TopicImport {
      * @param firstPause the pause after the first failure; it doubles with each further one without progress
      */
     public record Limits(int recordsPerWindow, Duration stall, Duration firstPause) {
-        public static final Limits DEFAULT = new Limits(25_000, Duration.ofSeconds(60), Duration.ofMillis(200));
+        public static final Limits DEFAULT = new Limits(25_000, BoundedRead.STALL, Duration.ofMillis(200));
     }
 
     /**
      * Creates an import.
      *
-     * @param topic the topic's state at the start; {@link #history} reads to its end offsets
-     * @param stopped checked often; once true, the import ends after loading what was read
+     * @param topic the topic's state at the start; {@link #run} reads to its end offsets
+     * @param proceed called often; throws to end the import
      */
     public TopicImport(
             CatalogueStore store,
@@ -73,53 +66,51 @@ public final class TopicImport {
             String clusterId,
             MetadataTopic topic,
             MetadataReader reader,
+            EventDecoder decoder,
             SkippedEvents skipped,
             ProgressListener listener,
-            BooleanSupplier stopped,
+            Runnable proceed,
             Limits limits) {
         this.store = store;
         this.loader = loader;
         this.clusterId = clusterId;
         this.topic = topic;
         this.reader = reader;
+        this.decoder = decoder;
         this.skipped = skipped;
         this.listener = listener;
-        this.stopped = stopped;
+        this.proceed = proceed;
         this.limits = limits;
         this.windows = newWindows();
     }
 
     private WindowLoader newWindows() {
-        return new WindowLoader(
-                store,
-                loader,
-                clusterId,
-                topic.id().toString(),
-                topic.partitions().size(),
-                skipped);
+        return new WindowLoader(store, loader, clusterId, topic.id().toString(), skipped);
     }
 
     /** Imports the records up to the captured end offsets. */
-    public ImportEnd history() {
+    public void run() {
         Map<Integer, Long> from = positions();
         listener.begins(topic.partitions().stream()
                 .mapToLong(offsets -> Math.max(0, offsets.end() - from.getOrDefault(offsets.partition(), 0L)))
                 .sum());
-        ImportEnd ending = retried(this::historyOnce);
-        if (ending == ImportEnd.COMPLETE) {
-            listener.caughtUp();
+        retried();
+    }
+
+    /** Fails unless a change was applied. */
+    public static void require(LoadResult result) {
+        switch (result) {
+            case LOADED -> {}
+            case NOT_IMPORTING ->
+                throw ToolFailure.refused(
+                        "someone else changed the cluster's state during the import; 'shelfmark state' shows the next step");
+            case CLAIM_LOST ->
+                throw ToolFailure.refused("another import of this cluster took over, because this one was"
+                        + " silent for too long; let that one finish, or stop it and run this again");
+            case VERSION_CONFLICT ->
+                throw ToolFailure.refused("a partition was changed by someone else during the import; find out "
+                        + "who writes to this catalogue, then run the same command again");
         }
-        return ending;
-    }
-
-    /** Imports new records until it is stopped or the cluster is no longer importing. */
-    public ImportEnd follow() {
-        return retried(this::followOnce);
-    }
-
-    /** The counters, including those of earlier runs. */
-    public ImportCounters counters() {
-        return windows.counters();
     }
 
     /** Where to continue in each metadata partition. Do not call this during a load, which moves the checkpoints. */
@@ -127,7 +118,7 @@ public final class TopicImport {
         Map<Integer, Long> positions = new TreeMap<>();
         for (Offsets offsets : topic.partitions()) {
             Checkpoint checkpoint = windows.checkpoints().get(offsets.partition());
-            // The topic may begin after the checkpoint. The operator has accepted the missing records.
+            // The topic may begin after the checkpoint. What that leaves out shows as missing offsets.
             positions.put(
                     offsets.partition(),
                     checkpoint == null ? offsets.start() : Math.max(offsets.start(), checkpoint.nextOffset()));
@@ -135,49 +126,18 @@ public final class TopicImport {
         return positions;
     }
 
-    private ImportEnd historyOnce() {
+    private void attempt() {
         Map<Integer, Long> from = positions();
         try (BackgroundLoad load = new BackgroundLoad()) {
-            return new ImportPass(reader, windows, load, listener, stopped, limits).run(topic.partitions(), from);
+            new ImportPass(reader, decoder, windows, load, listener, proceed, limits).run(topic.partitions(), from);
         }
-    }
-
-    private ImportEnd followOnce() {
-        reader.seek(positions());
-        while (!stopped.getAsBoolean()) {
-            Map<Integer, List<MetadataRecord>> arrived = new HashMap<>();
-            for (MetadataRecord record : reader.poll(POLL)) {
-                arrived.computeIfAbsent(record.partition(), unused -> new ArrayList<>())
-                        .add(record);
-            }
-            Map<Integer, Long> now = reader.positions();
-            for (Map.Entry<Integer, List<MetadataRecord>> entry : arrived.entrySet()) {
-                int partition = entry.getKey();
-                List<TopicEvent> events = decoder.decode(entry.getValue());
-                Optional<ImportEnd> ending =
-                        ImportEnd.after(windows.load(partition, events, now.getOrDefault(partition, 0L)));
-                if (ending.isPresent()) {
-                    return ending.get();
-                }
-            }
-            Optional<ImportEnd> ending = arrived.isEmpty() ? ImportEnd.after(loader.renew()) : Optional.empty();
-            if (ending.isPresent()) {
-                return ending.get();
-            }
-            long behind = 0;
-            for (Map.Entry<Integer, Long> end : reader.ends().entrySet()) {
-                behind += Math.max(0, end.getValue() - now.getOrDefault(end.getKey(), 0L));
-            }
-            listener.behind(behind);
-        }
-        return ImportEnd.STOPPED;
     }
 
     /**
-     * Runs the work, and repeats it from the checkpoints after temporary failures. Gives up after several in a row
+     * Runs the import, and repeats it from the checkpoints after temporary failures. Gives up after several in a row
      * without progress.
      */
-    private ImportEnd retried(Supplier<ImportEnd> work) {
+    private void retried() {
         int attempts = 0;
         long before = sum();
         while (true) {
@@ -187,9 +147,10 @@ public final class TopicImport {
                     windows = newWindows();
                     stale = false;
                 }
-                return work.get();
+                attempt();
+                return;
             } catch (StoreException | ToolFailure e) {
-                if (!passing(e) || stopped.getAsBoolean()) {
+                if (!passing(e)) {
                     throw e;
                 }
                 attempts = sum() > before ? 1 : attempts + 1;
@@ -210,7 +171,8 @@ public final class TopicImport {
                 .sum();
     }
 
-    private static boolean passing(RuntimeException failure) {
+    /** Whether a failure of the store or of Kafka may pass by itself. */
+    public static boolean passing(RuntimeException failure) {
         return failure instanceof StoreException.Unavailable
                 || failure instanceof StoreException.OutcomeUnknown
                 || failure.getCause() instanceof RetriableException;
@@ -219,7 +181,8 @@ public final class TopicImport {
     private void pause(int attempt, RuntimeException failure) {
         try {
             Deadline over = Deadline.in(new Backoff(limits.firstPause(), LONGEST_PAUSE).pause(attempt));
-            while (!over.passed() && !stopped.getAsBoolean()) {
+            while (!over.passed()) {
+                proceed.run();
                 Thread.sleep(Math.min(POLL.toMillis(), Math.max(1, TimeUnit.NANOSECONDS.toMillis(over.nanosLeft()))));
             }
         } catch (InterruptedException e) {

@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import org.apache.kafka.server.log.remote.metadata.storage.RemoteLogMetadataTopicPartitioner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,23 +38,17 @@ final class WindowLoader {
     private final BulkLoader loader;
     private final String clusterId;
     private final String sourceId;
-    private final RemoteLogMetadataTopicPartitioner partitioner;
     private final SkippedEvents skipped;
     private final Map<Integer, Checkpoint> checkpoints = new TreeMap<>();
     private final Map<Integer, Map<PartitionKey, Progress>> interrupted = new HashMap<>();
 
-    WindowLoader(
-            CatalogueStore store,
-            BulkLoader loader,
-            String clusterId,
-            String sourceId,
-            int metadataPartitions,
-            SkippedEvents skipped) {
+    WindowLoader(CatalogueStore store, BulkLoader loader, String clusterId, String sourceId, SkippedEvents skipped) {
+
         this.store = store;
         this.loader = loader;
         this.clusterId = clusterId;
         this.sourceId = sourceId;
-        this.partitioner = new RemoteLogMetadataTopicPartitioner(metadataPartitions);
+
         this.skipped = skipped;
         checkpoints.putAll(loader.checkpoints());
     }
@@ -63,13 +56,6 @@ final class WindowLoader {
     /** Where to continue in each metadata partition that was begun. */
     Map<Integer, Checkpoint> checkpoints() {
         return checkpoints;
-    }
-
-    /** The sum of all counters, including those of earlier runs. */
-    ImportCounters counters() {
-        ImportCounters sum = new ImportCounters();
-        checkpoints.values().forEach(checkpoint -> sum.add(ImportCounters.fromJson(checkpoint.note())));
-        return sum;
     }
 
     /**
@@ -80,28 +66,24 @@ final class WindowLoader {
     LoadResult load(int source, List<TopicEvent> events, long nextOffset) {
         Map<PartitionKey, Progress> before =
                 interrupted.computeIfAbsent(source, unused -> new HashMap<>(loader.progress(source)));
-        ImportCounters window = new ImportCounters();
+
         Map<PartitionKey, List<TopicEvent.Change>> changes = new LinkedHashMap<>();
         for (TopicEvent event : events) {
             if (event instanceof TopicEvent.Change change) {
                 changes.computeIfAbsent(KafkaMapping.key(clusterId, change.partition()), unused -> new ArrayList<>())
                         .add(change);
-            } else {
-                SkipReason reason = ((TopicEvent.Unusable) event).reason();
-                window.unusable(reason);
-                skipped.add(event.record(), null, reason, "");
+            } else if (event instanceof TopicEvent.Unusable unusable && unusable.reason() != SkipReason.UNREADABLE) {
+
+                skipped.add(event.record(), null, unusable.reason(), "");
             }
         }
-        // An interrupted run may have loaded partitions whose events the topic no longer has. Their counters still
-        // belong to this window.
-        before.keySet().forEach(key -> changes.putIfAbsent(key, List.of()));
-        LoadResult result = load(source, changes, before, nextOffset, window);
+
+        LoadResult result = load(source, changes, before);
         if (result != LoadResult.LOADED) {
             return result;
         }
-        Checkpoint last = checkpoints.get(source);
-        window.add(ImportCounters.fromJson(last == null ? "" : last.note()));
-        Checkpoint next = new Checkpoint(sourceId, nextOffset, window.toJson());
+
+        Checkpoint next = new Checkpoint(sourceId, nextOffset, "");
         result = loader.checkpoint(source, next);
         if (result == LoadResult.LOADED) {
             checkpoints.put(source, next);
@@ -111,25 +93,17 @@ final class WindowLoader {
     }
 
     private LoadResult load(
-            int source,
-            Map<PartitionKey, List<TopicEvent.Change>> changes,
-            Map<PartitionKey, Progress> before,
-            long nextOffset,
-            ImportCounters window) {
+            int source, Map<PartitionKey, List<TopicEvent.Change>> changes, Map<PartitionKey, Progress> before) {
         List<PartitionLoad> step = new ArrayList<>();
         int segments = 0;
         for (Map.Entry<PartitionKey, List<TopicEvent.Change>> entry : changes.entrySet()) {
             PartitionKey key = entry.getKey();
             Progress done = before.getOrDefault(key, new Progress(0, ""));
-            if (done.nextOffset() > nextOffset) {
-                // An interrupted run loaded this partition beyond the window. A later window counts it.
-                continue;
-            }
+
             List<TopicEvent.Change> rest = entry.getValue().stream()
                     .filter(change -> change.record().offset() >= done.nextOffset())
                     .toList();
-            PartitionReplay fold = new PartitionReplay(
-                    store, skipped, key, inItsPlace(source, entry.getValue()), ImportCounters.fromJson(done.note()));
+            PartitionReplay fold = new PartitionReplay(store, skipped, key);
             List<List<TopicEvent.Change>> chunks = chunks(rest);
             for (int i = 0; i < chunks.size(); i++) {
                 if (i > 0) {
@@ -146,7 +120,7 @@ final class WindowLoader {
                     segments += load.size();
                 }
             }
-            window.add(fold.counters());
+
             if (segments >= SEGMENTS_PER_STEP) {
                 LoadResult result = load(step);
                 if (result != LoadResult.LOADED) {
@@ -163,10 +137,6 @@ final class WindowLoader {
         LoadResult result = step.isEmpty() ? loader.renew() : loader.load(step);
         step.clear();
         return result;
-    }
-
-    private boolean inItsPlace(int source, List<TopicEvent.Change> events) {
-        return events.isEmpty() || partitioner.metadataPartition(events.get(0).partition()) == source;
     }
 
     /**

@@ -1,21 +1,24 @@
 package dev.shelfmark.tool.migrate.verify;
 
+import org.apache.kafka.common.TopicPartition;
+
 /**
  * A difference between the catalogue and Kafka's cache.
  *
  * @param kind the kind of difference
- * @param topic the topic's name
- * @param topicId its id, in Kafka's textual form
- * @param partition the partition's number
+ * @param partition where it is
  * @param question what was compared
  * @param kafka the answer of Kafka's cache
  * @param catalogue the answer of the catalogue
  */
-public record Difference(
-        Kind kind, String topic, String topicId, int partition, String question, String kafka, String catalogue) {
+record Difference(Kind kind, TopicPartition partition, String question, String kafka, String catalogue) {
+    @Override
+    public String toString() {
+        return kind + " of " + partition + ", " + question + ": Kafka says " + kafka + ", the catalogue " + catalogue;
+    }
 
     /** The kinds of differences. */
-    public enum Kind {
+    enum Kind {
         /** Only one side has the segment. */
         SEGMENT(false),
         /** Both have the segment, with different values. */
@@ -28,10 +31,9 @@ public record Difference(
         HIGHEST_OFFSET(false),
         /** Only one side has the whole partition as deleted. */
         DELETION(false),
-        /** The catalogue has a partition that has no events in the topic. */
+        /** The catalogue has changes of a partition that do not come from the topic. */
         PARTITION(false),
-        /** The catalogue lacks events of the topic. */
-        BEHIND(false),
+
         /**
          * Expected: a read hole. Kafka's cache finds nothing although a finished segment holds the offset; the
          * catalogue finds it.
@@ -51,7 +53,7 @@ public record Difference(
         }
 
         /** Whether the difference is intended. docs/differences.md explains these. */
-        public boolean expected() {
+        boolean expected() {
             return expected;
         }
     }

@@ -183,14 +183,8 @@ final class PartitionComparison {
     }
 
     private void differ(Kind kind, String question, Object theirs, Object ours) {
-        differences.accept(new Difference(
-                kind,
-                partition.topic(),
-                partition.topicId().toString(),
-                partition.partition(),
-                question,
-                theirs.toString(),
-                ours.toString()));
+        differences.accept(
+                new Difference(kind, partition.topicPartition(), question, theirs.toString(), ours.toString()));
     }
 
     private static Uuid id(RemoteLogSegmentMetadata segment) {

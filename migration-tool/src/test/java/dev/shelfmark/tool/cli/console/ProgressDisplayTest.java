@@ -41,7 +41,7 @@ class ProgressDisplayTest {
         passes(60_000);
         display.read(1_000);
         display.soFar(() -> "partition 7");
-        display.behind(3);
+
         display.line("done");
         display.end();
         assertThat(shown.toString().lines()).containsExactly("reading 1,000 records", "done");

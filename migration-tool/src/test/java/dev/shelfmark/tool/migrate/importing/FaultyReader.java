@@ -41,11 +41,6 @@ class FaultyReader implements MetadataReader {
     }
 
     @Override
-    public Map<Integer, Long> ends() {
-        return reader.ends();
-    }
-
-    @Override
     public void close() {
         reader.close();
     }

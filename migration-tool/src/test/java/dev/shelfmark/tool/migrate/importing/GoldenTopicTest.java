@@ -2,23 +2,18 @@ package dev.shelfmark.tool.migrate.importing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
-import dev.shelfmark.tool.migrate.importing.ImportCounters.TopicCounters;
-import dev.shelfmark.tool.migrate.verify.Difference;
-import dev.shelfmark.tool.migrate.verify.Verification;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,41 +35,18 @@ class GoldenTopicTest {
         }
         ImportFixture catalogue = new ImportFixture(brokers, directory);
 
-        Map<String, TopicCounters> topics = catalogue.runAll(100).topics().values().stream()
-                .collect(Collectors.toMap(TopicCounters::name, topic -> topic));
+        assertThat(catalogue.runAll(100)).as("skipped").isEmpty();
 
-        assertThat(topics.keySet()).containsExactlyInAnyOrder("kept", "limited", "gone");
-        assertThat(topics.values().stream().mapToLong(TopicCounters::events).sum())
-                .as("events of all topics")
-                .isEqualTo(records.size());
-        topics.forEach((name, topic) -> {
-            assertThat(topic.dropped()).as("dropped of " + name).isEmpty();
-            assertThat(topic.misplaced()).as("misplaced of " + name).isZero();
-        });
-        assertThat(live(topics, "kept")).isGreaterThan(8);
-        assertThat(live(topics, "limited")).isBetween(2L, 6L);
-        assertThat(live(topics, "gone")).isZero();
-        assertKafkasCacheAgrees(brokers, catalogue);
-    }
-
-    private static long live(Map<String, TopicCounters> topics, String name) {
-        return Objects.requireNonNull(topics.get(name)).segments(SegmentState.COPY_SEGMENT_FINISHED);
-    }
-
-    private static void assertKafkasCacheAgrees(MemoryBrokers brokers, ImportFixture catalogue) {
-        List<Difference> differences = new ArrayList<>();
-        Verification verification = new Verification(
-                catalogue.store,
-                catalogue.listing(),
-                brokers,
-                brokers.upTo(Long.MAX_VALUE),
-                new ImportFixture.UntilCaughtUp(),
-                () -> false,
-                differences::add);
-        verification.run();
-        assertThat(differences).isEmpty();
-        assertThat(verification.same()).isEqualTo(4);
-        assertThat(verification.questions()).isGreaterThan(50);
+        Map<String, Long> live = new HashMap<>();
+        catalogue
+                .store
+                .listing()
+                .partitions(ImportFixture.CLUSTER)
+                .forEach(partition -> live.merge(partition.topicName(), partition.liveSegments(), Long::sum));
+        assertThat(live.get("kept")).isGreaterThan(8);
+        assertThat(live.get("limited")).isBetween(2L, 6L);
+        assertThat(live.get("gone")).isZero();
+        assertThat(catalogue.verify()).startsWith("4 partitions match");
     }
 
     /** In the order of the offsets of each metadata partition. */

@@ -9,17 +9,17 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.BulkLoader;
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.memory.InMemoryCatalogueListing;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
 import dev.shelfmark.tool.cli.console.ProgressListener;
+import dev.shelfmark.tool.kafka.EventDecoder;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
 import dev.shelfmark.tool.kafka.MetadataReader;
 import dev.shelfmark.tool.kafka.MetadataTopic;
+import dev.shelfmark.tool.migrate.verify.Verification;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -36,6 +36,7 @@ import org.apache.kafka.common.TopicIdPartition;
 public final class ImportFixture {
 
     public static final String CLUSTER = "cluster";
+    private static final EventDecoder STRICT = new EventDecoder(unreadable -> false);
     private static final Duration TERM = Duration.ofSeconds(60);
 
     final Database database = new Database(Clock.systemUTC());
@@ -49,10 +50,6 @@ public final class ImportFixture {
         database.putCluster(new ClusterRecord(CLUSTER, ClusterState.IMPORTING, 1, Instant.EPOCH, "test", ""));
     }
 
-    CatalogueListing listing() {
-        return new InMemoryCatalogueListing(database, StoreListener.NONE);
-    }
-
     /** All that is kept of a partition. */
     record Kept(PartitionHead head, List<SegmentRecord> segments) {}
 
@@ -60,41 +57,49 @@ public final class ImportFixture {
         return ((LoadClaim.Granted) database.claimLoad(CLUSTER, "test", TERM)).loader();
     }
 
-    /** Imports up to the end of what the topic is said to hold, and then follows if told so. */
-    ImportCounters run(MetadataTopic topic, boolean follow, int window, UnaryOperator<BulkLoader> wrapped) {
-        return run(topic, follow, window, wrapped, UnaryOperator.identity());
+    /** Imports up to the end of what the topic is said to hold. Returns what was skipped. */
+    List<String> run(MetadataTopic topic, int window, UnaryOperator<BulkLoader> wrapped) {
+        return run(topic, window, wrapped, UnaryOperator.identity());
     }
 
-    ImportCounters run(
+    List<String> run(
             MetadataTopic topic,
-            boolean follow,
             int window,
             UnaryOperator<BulkLoader> wrapped,
             UnaryOperator<MetadataReader> wrappedReader) {
         try (BulkLoader loader = claim();
                 MetadataReader reader = wrappedReader.apply(brokers.reader());
-                SkippedEvents skipped = SkippedEvents.in(directory.resolve("skipped.jsonl"))) {
-            UntilCaughtUp listener = new UntilCaughtUp();
+                SkippedEvents skipped = new SkippedEvents(directory.resolve("skipped.jsonl"))) {
+
             TopicImport history = new TopicImport(
                     store,
                     wrapped.apply(loader),
                     CLUSTER,
                     topic,
                     reader,
+                    STRICT,
                     skipped,
-                    listener,
-                    () -> listener.stop,
+                    ProgressListener.NONE,
+                    () -> {},
                     new TopicImport.Limits(window, Duration.ofSeconds(10), Duration.ofMillis(1)));
-            history.history();
-            if (follow) {
-                history.follow();
-            }
-            return history.counters();
+            history.run();
+            return skipped.summary();
         }
     }
 
-    public ImportCounters runAll(int window) {
-        return run(brokers.upTo(Long.MAX_VALUE), false, window, UnaryOperator.identity());
+    public List<String> runAll(int window) {
+        return run(brokers.upTo(Long.MAX_VALUE), window, UnaryOperator.identity());
+    }
+
+    public Verification verification() {
+        return new Verification(store, CLUSTER, STRICT, ProgressListener.NONE, () -> {});
+    }
+
+    /** Fails unless Kafka's cache of the topic answers as the catalogue does. */
+    String verify() {
+        Verification verification = verification();
+        verification.compareAll(brokers, brokers.upTo(Long.MAX_VALUE));
+        return verification.result("");
     }
 
     Map<PartitionKey, Kept> kept(List<TopicIdPartition> partitions) {
@@ -107,15 +112,5 @@ public final class ImportFixture {
             all.put(key, new Kept(head, segments));
         }
         return all;
-    }
-
-    /** Listens to nothing but to whether the topic's end was reached. */
-    public static final class UntilCaughtUp implements ProgressListener {
-        private volatile boolean stop;
-
-        @Override
-        public void behind(long records) {
-            stop = records == 0;
-        }
     }
 }

@@ -54,9 +54,8 @@ class ImportOverlapTest {
         return history;
     }
 
-    private ImportCounters run(
-            ImportFixture fixture, UnaryOperator<BulkLoader> loader, UnaryOperator<MetadataReader> reader) {
-        return fixture.run(brokers.upTo(Long.MAX_VALUE), false, WINDOW, loader, reader);
+    private void run(ImportFixture fixture, UnaryOperator<BulkLoader> loader, UnaryOperator<MetadataReader> reader) {
+        fixture.run(brokers.upTo(Long.MAX_VALUE), WINDOW, loader, reader);
     }
 
     /** Counts the records that were handed out. */
@@ -125,12 +124,12 @@ class ImportOverlapTest {
     void failuresOnBothSidesLoseAndRepeatNothing(long seed) {
         RandomHistory history = history(seed);
         ImportFixture whole = new ImportFixture(brokers, directory);
-        String counters = whole.runAll(EVENTS * 2).toJson();
+        whole.runAll(EVENTS * 2);
         Map<PartitionKey, Kept> kept = whole.kept(history.partitions());
         Random random = new Random(seed);
         ImportFixture parts = new ImportFixture(brokers, directory);
 
-        ImportCounters counted = run(
+        run(
                 parts,
                 loader -> new WatchedLoader(new FaultyLoader(
                         loader,
@@ -142,7 +141,6 @@ class ImportOverlapTest {
                 reader -> new FaultyReader(reader, new Random(seed + 1), 40));
 
         assertThat(parts.kept(history.partitions())).isEqualTo(kept);
-        assertThat(counted.toJson()).isEqualTo(counters);
     }
 
     /** A load that is under way when reading fails ends before anything is told, and tells first. */

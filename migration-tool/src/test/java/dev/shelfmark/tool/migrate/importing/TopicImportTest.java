@@ -6,19 +6,14 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.PartitionLoad;
-import dev.shelfmark.tool.cli.console.ProgressListener;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
 import dev.shelfmark.tool.kafka.SkipReason;
 import dev.shelfmark.tool.migrate.importing.ImportFixture.Kept;
-import dev.shelfmark.tool.migrate.verify.Difference;
-import dev.shelfmark.tool.migrate.verify.Verification;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,28 +41,27 @@ class TopicImportTest {
         final RandomHistory history;
         final ImportFixture fixture = new ImportFixture(brokers, directory);
         final Map<PartitionKey, Kept> kept;
-        final String counters;
+        final List<String> skipped;
 
         Whole(long seed) {
             history = new RandomHistory(seed, brokers, 3, 2);
             history.write(EVENTS);
-            counters = fixture.runAll(EVENTS * 2).toJson();
+            skipped = fixture.runAll(EVENTS * 2);
             kept = fixture.kept(history.partitions());
         }
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void aPrefixAndThenFollowingTheRestIsTheWhole(long seed) {
+    void aPrefixAndThenTheRestIsTheWhole(long seed) {
         Whole whole = new Whole(seed);
         Random random = new Random(seed);
         ImportFixture parts = new ImportFixture(whole.brokers, directory);
 
-        ImportCounters counters = parts.run(
-                whole.brokers.upTo(random.nextInt(EVENTS)), true, 1 + random.nextInt(50), UnaryOperator.identity());
+        parts.run(whole.brokers.upTo(random.nextInt(EVENTS)), 1 + random.nextInt(50), UnaryOperator.identity());
+        parts.runAll(1 + random.nextInt(50));
 
         assertThat(parts.kept(whole.history.partitions())).isEqualTo(whole.kept);
-        assertThat(counters.toJson()).isEqualTo(whole.counters);
     }
 
     @ParameterizedTest
@@ -77,16 +71,15 @@ class TopicImportTest {
         Random random = new Random(seed);
         ImportFixture parts = new ImportFixture(whole.brokers, directory);
         int kills = 0;
-        String counters = "";
-        while (counters.isEmpty()) {
+        boolean done = false;
+        while (!done) {
             try {
                 // Another window each time: what was loaded must not depend on where windows begin.
-                counters = parts.run(
-                                whole.brokers.upTo(Long.MAX_VALUE),
-                                false,
-                                1 + random.nextInt(120),
-                                loader -> new FaultyLoader(loader, random, 12, Killed::new, Killed::new))
-                        .toJson();
+                parts.run(
+                        whole.brokers.upTo(Long.MAX_VALUE),
+                        1 + random.nextInt(120),
+                        loader -> new FaultyLoader(loader, random, 12, Killed::new, Killed::new));
+                done = true;
             } catch (Killed e) {
                 kills++;
             }
@@ -94,7 +87,6 @@ class TopicImportTest {
 
         assertThat(kills).isPositive();
         assertThat(parts.kept(whole.history.partitions())).isEqualTo(whole.kept);
-        assertThat(counters).isEqualTo(whole.counters);
     }
 
     @ParameterizedTest
@@ -104,9 +96,8 @@ class TopicImportTest {
         Random random = new Random(seed);
         ImportFixture parts = new ImportFixture(whole.brokers, directory);
 
-        ImportCounters counters = parts.run(
+        parts.run(
                 whole.brokers.upTo(Long.MAX_VALUE),
-                false,
                 60,
                 loader -> new FaultyLoader(
                         loader,
@@ -116,7 +107,6 @@ class TopicImportTest {
                         () -> new StoreException.OutcomeUnknown("lost", null)));
 
         assertThat(parts.kept(whole.history.partitions())).isEqualTo(whole.kept);
-        assertThat(counters.toJson()).isEqualTo(whole.counters);
     }
 
     /** Of a store whose atomic changes are limited in size too. */
@@ -157,13 +147,13 @@ class TopicImportTest {
         ImportFixture parts = new ImportFixture(whole.brokers, directory);
         List<Narrow> loaders = new ArrayList<>();
 
-        ImportCounters counters = parts.run(whole.brokers.upTo(Long.MAX_VALUE), false, EVENTS * 2, loader -> {
+        parts.run(whole.brokers.upTo(Long.MAX_VALUE), EVENTS * 2, loader -> {
             loaders.add(new Narrow(loader));
             return loaders.get(0);
         });
 
         assertThat(parts.kept(whole.history.partitions())).isEqualTo(whole.kept);
-        assertThat(counters.toJson()).isEqualTo(whole.counters);
+
         assertThat(loaders.get(0).severalSegments).isPositive();
     }
 
@@ -171,41 +161,7 @@ class TopicImportTest {
     @MethodSource("seeds")
     void kafkasOwnCacheGivesTheSameAnswers(long seed) {
         Whole whole = new Whole(seed);
-        List<Difference> differences = new ArrayList<>();
-        Verification verification = verified(whole, Long.MAX_VALUE, differences);
-
-        assertThat(differences).filteredOn(found -> !found.kind().expected()).isEmpty();
-        assertThat(verification.same()).isEqualTo(whole.history.partitions().size());
-        assertThat(verification.movedOn()).isZero();
-        assertThat(verification.questions()).isGreaterThan(200);
-    }
-
-    /** As it is when an import goes on that is further than the ends that were asked for. */
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void whatCameAfterTheEndsIsNoDifference(long seed) {
-        Whole whole = new Whole(seed);
-        List<Difference> differences = new ArrayList<>();
-        Verification verification = verified(whole, new Random(seed).nextInt(5), differences);
-
-        assertThat(differences).filteredOn(found -> !found.kind().expected()).isEmpty();
-        assertThat(verification.newSince()).isZero();
-        assertThat(verification.same() + verification.movedOn())
-                .as("partitions of which there were events")
-                .isLessThan(whole.history.partitions().size());
-    }
-
-    private static Verification verified(Whole whole, long records, List<Difference> differences) {
-        Verification verification = new Verification(
-                whole.fixture.store,
-                whole.fixture.listing(),
-                whole.brokers,
-                whole.brokers.upTo(records),
-                new ProgressListener() {},
-                () -> false,
-                differences::add);
-        verification.run();
-        return verification;
+        assertThat(whole.fixture.verify()).matches("6 partitions match \\([\\d,]{3,} lookups compared\\)");
     }
 
     /** Otherwise the histories would be too tame to prove anything. */
@@ -213,18 +169,11 @@ class TopicImportTest {
     @MethodSource("seeds")
     void theHistoriesHoldEveryAccident(long seed) {
         Whole whole = new Whole(seed);
-        ImportCounters counters = ImportCounters.fromJson(whole.counters);
-        Set<SkipReason> reasons = EnumSet.noneOf(SkipReason.class);
-        reasons.addAll(counters.unusable().keySet());
-        counters.topics()
-                .values()
-                .forEach(topic -> reasons.addAll(topic.dropped().keySet()));
-
-        assertThat(reasons)
+        assertThat(whole.skipped.toString())
                 .contains(
-                        SkipReason.TOMBSTONE,
-                        SkipReason.FINISHED_WITHOUT_START,
-                        SkipReason.ILLEGAL_TRANSITION,
-                        SkipReason.DELETION_OF_UNKNOWN);
+                        SkipReason.TOMBSTONE.meaning(),
+                        SkipReason.FINISHED_WITHOUT_START.meaning(),
+                        SkipReason.ILLEGAL_TRANSITION.meaning(),
+                        SkipReason.DELETION_OF_UNKNOWN.meaning());
     }
 }

@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.migrate.cutover;
+package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreException;
@@ -28,9 +28,8 @@ import org.jspecify.annotations.Nullable;
  * which brokers are registered and active; each broker's heartbeat says which revision it acts on. No clocks are
  * compared: the end of a lease is measured on this process's own clock.
  */
-public final class BrokerAcknowledgements {
+final class BrokerAcknowledgements {
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
     /** A broker in bridge mode writes several heartbeats in this time. One that writes none has stopped. */
     private static final Duration NO_CHANCE = Duration.ofSeconds(5);
 
@@ -57,7 +56,7 @@ public final class BrokerAcknowledgements {
      * @param lines receives messages about what is waited for
      * @param stopped true once the command was asked to stop
      */
-    public BrokerAcknowledgements(
+    BrokerAcknowledgements(
             Brokers cluster,
             StoreAdministration administration,
             String clusterId,
@@ -73,7 +72,7 @@ public final class BrokerAcknowledgements {
     }
 
     /** Remembers the current heartbeats. {@link #objections} and {@link #awaitStill} require newer ones. */
-    public void poll() {
+    void poll() {
         administration.heartbeats(clusterId).forEach(beat -> seenBefore.put(beat.brokerId(), pulse(beat)));
     }
 
@@ -92,21 +91,21 @@ public final class BrokerAcknowledgements {
      * Returns the reasons against draining the cluster now, one line each. Call {@link #poll} a few seconds earlier, so
      * that every broker can write a heartbeat in between.
      */
-    public List<String> objections(ClusterRecord record) {
+    List<String> objections(ClusterRecord record) {
         Map<Integer, BrokerHeartbeat> beats = beats();
         List<String> objections = new ArrayList<>();
-        cluster.registeredBrokers().forEach((id, serves) -> {
+        // Kafka 3.9 does not list brokers that are down.
+        Map<Integer, Boolean> known = new TreeMap<>(cluster.registeredBrokers());
+        beats.keySet().forEach(id -> known.putIfAbsent(id, false));
+        known.forEach((id, serves) -> {
             BrokerHeartbeat beat = beats.get(id);
             if (!serves) {
                 // Only while the topic is the source of truth. A broker with the plugin reads the cluster's state
                 // before it uses the catalogue.
-                if (record.state().sourceOfTruth() == SourceOfTruth.TOPIC
-                        && !absent.contains(id)
-                        && (beat == null || beat.mode() != Mode.BRIDGE)) {
+                if (record.state().sourceOfTruth() == SourceOfTruth.TOPIC && !absent.contains(id)) {
                     objections.add("broker " + id
-                            + " is registered but down, and was never in bridge mode: if it came back as it was, "
-                            + "it would write to a topic that no broker reads. Start it in bridge mode, "
-                            + "unregister it, or confirm with --absent " + id);
+                            + " is down, so nobody knows with which settings it comes back. Start it in bridge mode,"
+                            + " or confirm with --absent " + id);
                 }
             } else {
                 boolean still = beat != null && pulse(beat).equals(seenBefore.get(id));
@@ -119,19 +118,6 @@ public final class BrokerAcknowledgements {
             }
         });
         return objections;
-    }
-
-    /** Returns the active brokers whose last heartbeat was written in bridge mode. */
-    public List<Integer> onTheBridge() {
-        Map<Integer, BrokerHeartbeat> beats = beats();
-        List<Integer> found = new ArrayList<>();
-        cluster.registeredBrokers().forEach((id, serves) -> {
-            BrokerHeartbeat beat = beats.get(id);
-            if (serves && beat != null && beat.mode() == Mode.BRIDGE) {
-                found.add(id);
-            }
-        });
-        return found;
     }
 
     private static String standsStill(BrokerHeartbeat beat) {
@@ -184,7 +170,7 @@ public final class BrokerAcknowledgements {
      *
      * @throws ToolFailure if the deadline passes; the message names the missing brokers and the reasons
      */
-    public void await(ClusterRecord record, Deadline deadline) {
+    void await(ClusterRecord record, Deadline deadline) {
         await(record, deadline, Question.ACKNOWLEDGED);
     }
 
@@ -192,7 +178,7 @@ public final class BrokerAcknowledgements {
      * Waits as {@link #await} does, and also for a heartbeat of each broker since {@link #poll}. A broker that was
      * restarted without bridge mode leaves its last acknowledgement behind, but writes no new heartbeats.
      */
-    public void awaitStill(ClusterRecord record, Deadline deadline) {
+    void awaitStill(ClusterRecord record, Deadline deadline) {
         await(record, deadline, Question.STILL_THERE);
     }
 
@@ -217,7 +203,7 @@ public final class BrokerAcknowledgements {
      * of truth, this includes brokers that use the plugin without bridge mode. Fails at once if the missing brokers
      * would have to be restarted.
      */
-    public void awaitServing(ClusterRecord record, Deadline deadline) {
+    void awaitServing(ClusterRecord record, Deadline deadline) {
         await(record, deadline, Question.OF_THOSE_THAT_SERVE);
     }
 
@@ -250,7 +236,7 @@ public final class BrokerAcknowledgements {
                 Exception unasked = found.get(0).unasked();
                 throw unasked == null ? ToolFailure.refused(passed) : ToolFailure.as(unasked, passed);
             }
-            Pause.of(LOOK_AGAIN);
+            Migration.pause();
         }
     }
 
@@ -262,7 +248,7 @@ public final class BrokerAcknowledgements {
     }
 
     private boolean hasStoodStill(int id, @Nullable BrokerHeartbeat beat) {
-        return beat != null && beat.mode() == Mode.BRIDGE && pulse(beat).equals(seenBefore.get(id));
+        return beat != null && pulse(beat).equals(seenBefore.get(id));
     }
 
     /**
@@ -283,10 +269,10 @@ public final class BrokerAcknowledgements {
                 && (beat.mode() == Mode.BRIDGE || record.state().sourceOfTruth() == SourceOfTruth.CATALOGUE);
     }
 
-    private Missing stoodStill(int id, ClusterRecord record, Question question) {
-        boolean mayCome = !standsStill(id);
+    private Missing stoodStill(int id, @Nullable BrokerHeartbeat beat, ClusterRecord record, Question question) {
+        boolean mayCome = actsWithoutTheBridge(beat, record) || !standsStill(id);
         String why = question == Question.OF_THOSE_THAT_SERVE && mayCome
-                ? "; its next heartbeat shows whether it is still running"
+                ? "; its next heartbeat shows whether it still runs the plugin"
                 : ", but has sent no heartbeat since: was it started again without bridge mode, or was there too little time?";
         return new Missing("broker " + id + " has acknowledged " + StateMeaning.name(record.state()) + why, mayCome);
     }
@@ -305,7 +291,7 @@ public final class BrokerAcknowledgements {
                 if (!objection.isEmpty()) {
                     missing.add(new Missing(objection, mayCome(beat, record)));
                 } else if (serves && question.asksForPulse(record) && hasStoodStill(id, beat)) {
-                    missing.add(stoodStill(id, record, question));
+                    missing.add(stoodStill(id, beat, record, question));
                 }
             });
             for (BrokerHeartbeat beat : beats.values()) {

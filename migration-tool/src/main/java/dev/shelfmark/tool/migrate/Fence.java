@@ -1,0 +1,72 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.tool.kafka.BoundedRead;
+import dev.shelfmark.tool.kafka.MetadataReader;
+import dev.shelfmark.tool.kafka.MetadataRecord;
+import dev.shelfmark.tool.kafka.MetadataTopic.Offsets;
+import dev.shelfmark.tool.kafka.MetadataWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Keeps Kafka's own manager from using the metadata topic while the catalogue is the source of truth. The fence is one
+ * record of plain text in each partition. Kafka's manager stops reading there and never becomes ready, so a broker that
+ * starts with its old settings neither answers from outdated metadata nor deletes by it.
+ */
+final class Fence {
+    /** Kafka takes the first letter for a version, and logs "unknown frame version 83". The pages quote that. */
+    private static final String MARK = "Shelfmark fence: ";
+
+    private static final String TEXT = MARK
+            + "the metadata of this cluster's tiered segments has moved to a Shelfmark catalogue, and this topic is out"
+            + " of date. This record stops Kafka's own metadata manager on purpose. Do not delete it or the topic:"
+            + " brokers would delete tiered data. Start the broker with the Shelfmark plugin. To return to Kafka's"
+            + " manager, run 'shelfmark rollback'.";
+
+    private Fence() {}
+
+    /** Whether a record is a fence. */
+    static boolean is(MetadataRecord record) {
+        byte[] value = record.value();
+        return value != null && new String(value, StandardCharsets.US_ASCII).startsWith(MARK);
+    }
+
+    /** Counts the partitions that end with a fence. */
+    static int count(Migration run) {
+        List<MetadataRecord> last = new ArrayList<>();
+        try (MetadataReader reader = run.kafka.reader()) {
+            for (Offsets offsets : run.topic().partitions()) {
+                long from = Math.max(offsets.start(), offsets.end() - 1);
+                new BoundedRead(reader, BoundedRead.STALL)
+                        .read(offsets.partition(), from, offsets.end(), (records, position) -> {
+                            last.addAll(records);
+                            return true;
+                        });
+            }
+        }
+        return (int) last.stream().filter(Fence::is).count();
+    }
+
+    /** Appends a fence to each partition, and returns the offset after it by partition. */
+    static Map<Integer, Long> put(Migration run) {
+        List<Offsets> partitions = run.topic().partitions();
+        try (MetadataWriter writer = run.kafka.writer()) {
+            for (Offsets offsets : partitions) {
+                run.ensureUnmoved();
+                writer.send(offsets.partition(), TEXT.getBytes(StandardCharsets.US_ASCII));
+            }
+            writer.flush();
+        }
+        return run.topic().ends();
+    }
+
+    /** Deletes the records before these offsets: the fence, and the outdated history before it. */
+    static void lift(Migration run, Map<Integer, Long> after) {
+        try (MetadataWriter writer = run.kafka.writer()) {
+            run.ensureUnmoved();
+            writer.deleteBefore(after);
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cluster.StateMeaning;
+import dev.shelfmark.tool.migrate.importing.TopicImport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Moves the brokers from one source of truth to the other. The cluster drains, the new side is completed while writes
+ * wait, the fence is put or lifted, and the state changes. A failure before the fence changes returns the cluster to
+ * its previous state. After that it stays draining until the command is run again, so brokers never write to one side
+ * while the fence stands for the other.
+ */
+final class Handover {
+    private static final Duration FOR_HEARTBEATS = Duration.ofSeconds(5);
+
+    private final Migration run;
+    private final Route route;
+    private final BrokerAcknowledgements brokers;
+
+    /** The states that the cluster passes through, and the command that takes it there. */
+    record Route(ClusterState from, ClusterState draining, ClusterState to, String command) {
+        static final Route TO_THE_CATALOGUE = new Route(
+                ClusterState.IMPORTING, ClusterState.DRAINING_TO_READY, ClusterState.READY, "shelfmark migrate");
+        static final Route TO_THE_TOPIC = new Route(
+                ClusterState.READY, ClusterState.DRAINING_TO_BRIDGED, ClusterState.BRIDGED, "shelfmark rollback");
+    }
+
+    /** What is done while writes wait. */
+    interface Work {
+        /** Adds the last changes of the old side to the new one, and checks it. */
+        void finish();
+
+        /** Puts or lifts the fence. */
+        void commit();
+
+        /** Whether the fence is certainly as the previous state needs it. */
+        boolean reversible();
+    }
+
+    Handover(Migration run, Route route) {
+        this.run = run;
+        this.route = route;
+        this.brokers = new BrokerAcknowledgements(
+                run.kafka, run.administration, run.clusterId, run.options.absent, run.progress::line, run::stopped);
+    }
+
+    /** Waits until every broker runs in bridge mode, and says which do not. Returns whether any had to be named. */
+    boolean awaitBridgeMode() {
+        Deadline patience = Deadline.in(Duration.ofMinutes(run.options.waitMinutes));
+        List<String> told = List.of();
+        for (List<String> objections = objections(); !objections.isEmpty(); objections = objections()) {
+            if (told.isEmpty()) {
+                run.progress.line("next     restart the brokers one by one with the plugin and"
+                        + " rlmm.config.migration.mode=bridge (docs/migration.md)");
+            }
+            if (!objections.equals(told)) {
+                objections.forEach(objection -> run.progress.line("waiting: " + objection));
+                told = objections;
+            }
+            if (patience.passed()) {
+                throw ToolFailure.refused("not every broker is in bridge mode, so the cluster is still "
+                        + StateMeaning.name(route.from()) + "; run '" + route.command() + "' again to continue");
+            }
+        }
+        return !told.isEmpty();
+    }
+
+    /** Gives the brokers a few seconds for a new heartbeat each. Outages are reasons to wait, as brokers restart. */
+    private List<String> objections() {
+        Deadline deadline = Deadline.in(FOR_HEARTBEATS);
+        try {
+            brokers.poll();
+            List<String> objections;
+            do {
+                run.proceed();
+                Migration.pause();
+                run.ensureUnmoved();
+                objections = brokers.objections(run.record());
+            } while (!objections.isEmpty() && !deadline.passed());
+            return objections;
+        } catch (StoreException | ToolFailure e) {
+            if (!TopicImport.passing(e)) {
+                throw e;
+            }
+            run.proceed();
+            Migration.pause();
+            return List.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Drains the cluster, or takes over from a run that has, and moves it. */
+    void move(Work work) {
+        run.move(route.draining(), route.command());
+        ClusterRecord drained = run.record();
+        run.progress.line(StateMeaning.name(route.draining()) + ": writes wait, for " + run.options.deadlineSeconds
+                + " s at most");
+        long began = System.nanoTime();
+        try {
+            Deadline deadline = run.endIn(run.options.deadline());
+            brokers.await(drained, deadline);
+            run.progress.line("every broker has acknowledged it; no broker writes");
+            work.finish();
+            // A broker may have joined meanwhile, or may have restarted without bridge mode. So each must write another
+            // heartbeat.
+            brokers.poll();
+            brokers.awaitStill(drained, deadline);
+            run.proceed();
+            // Giving up from here on would let writes wait even longer.
+            run.endIn(run.options.deadline());
+            work.commit();
+            run.move(route.to(), route.command());
+        } catch (RuntimeException e) {
+            throw givenUp(work, e);
+        }
+        run.progress.line(String.format(
+                Locale.ROOT,
+                "%s: writes waited for %.1f s",
+                StateMeaning.name(route.to()),
+                (System.nanoTime() - began) / 1e9));
+    }
+
+    /** Fails unless every running broker acts on the cluster's record. */
+    void confirm() {
+        String state = Migration.describe(run.record());
+        brokers.poll();
+        try {
+            // Without bridge mode a broker writes a heartbeat once a minute, which is the default deadline.
+            brokers.awaitServing(run.record(), run.endIn(run.options.deadline().multipliedBy(2)));
+        } catch (ToolFailure e) {
+            throw ToolFailure.as(
+                    e,
+                    state + ", but not every broker acts on it: " + e.getMessage()
+                            + ". Check its settings and its log (docs/migration.md#the-fence)");
+        }
+        run.progress.line(state + "; every broker acts on it");
+    }
+
+    private ToolFailure givenUp(Work work, RuntimeException failure) {
+        boolean fault = ExitCode.of(failure) == ExitCode.INTERNAL;
+        String reason = fault ? "internal error: " + failure : String.valueOf(failure.getMessage());
+        String previous = StateMeaning.name(route.from());
+        String nextStep = ". While 'shelfmark state' shows " + StateMeaning.name(route.draining())
+                + ", writes wait and then fail: run '" + route.command() + "' again";
+        try {
+            if (!work.reversible()) {
+                return ToolFailure.as(failure, reason + nextStep);
+            }
+            run.move(route.from(), "given up: " + reason);
+        } catch (RuntimeException e) {
+            return ToolFailure.as(
+                    e,
+                    "given up (" + reason + "), but returning to " + previous + " failed: " + e.getMessage()
+                            + nextStep);
+        }
+        return ToolFailure.as(failure, "given up; the cluster is " + previous + " again: " + reason);
+    }
+}

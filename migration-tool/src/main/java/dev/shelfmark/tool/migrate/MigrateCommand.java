@@ -1,0 +1,148 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.cli.Target;
+import dev.shelfmark.tool.cli.ToolCommand;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.failure.FileErrors;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.kafka.Brokers;
+import dev.shelfmark.tool.migrate.importing.SkippedEvents;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code shelfmark migrate}: takes a cluster from Kafka's metadata topic to the catalogue, from wherever it is. */
+@Command(
+        name = "migrate",
+        description = {
+            "Moves a running cluster from Kafka's metadata topic to the catalogue: imports __remote_log_metadata,"
+                    + " compares the result with Kafka's own cache, waits until you have restarted every broker in"
+                    + " bridge mode, cuts over, and fences the topic against Kafka's own manager.",
+            "During the cutover, brokers' writes of metadata wait for seconds; producers and consumers do not. If a run"
+                    + " was stopped or killed, run it again. On a migrated cluster it checks the brokers and the fence."
+        },
+        footer = {"", "Example:", "  shelfmark migrate --config owner.properties --bootstrap-server broker:9092"})
+public final class MigrateCommand extends ToolCommand {
+    @Mixin
+    private final MigrationOptions options = new MigrationOptions();
+
+    @Option(names = "--import-only", description = "Import and compare, but do not cut over. Writes nothing to Kafka.")
+    private boolean importOnly;
+
+    @Option(
+            names = "--skip-record",
+            paramLabel = "PARTITION:OFFSET",
+            split = ",",
+            description = "Skip this record of the topic if it cannot be read.")
+    private Set<String> garbage = new TreeSet<>();
+
+    @Option(
+            names = "--skipped-events",
+            paramLabel = "FILE",
+            description = "Append events that changed nothing to FILE, one line of JSON each; the default is"
+                    + " shelfmark-skipped-CLUSTER.jsonl in the working directory.")
+    private @Nullable Path skippedEvents;
+
+    public MigrateCommand(ToolContext context) {
+        super(context);
+    }
+
+    @Override
+    public Integer call() {
+        if (!garbage.stream().allMatch(record -> record.matches("\\d+:\\d+"))) {
+            throw ToolFailure.usage("--skip-record takes PARTITION:OFFSET, such as 7:1042");
+        }
+        if (skippedEvents != null) {
+            FileErrors.ensureWritable("--skipped-events", skippedEvents);
+        }
+        options.validate();
+        Target target = target();
+        try (Brokers kafka = context.brokers().connect(options.brokers.required());
+                StoreAdministration administration = target.administration();
+                CatalogueStore store = target.store()) {
+            Migration run = new Migration(kafka, store, administration, options, progress(), context);
+            try (SkippedEvents skipped = new SkippedEvents(
+                    skippedEvents != null ? skippedEvents : SkippedEvents.defaultFile(run.clusterId))) {
+                migrate(run, new ToCatalogue(run, skipped, garbage));
+            }
+        } finally {
+            progress().end();
+        }
+        return ExitCode.OK.code();
+    }
+
+    private void migrate(Migration run, ToCatalogue work) {
+        begin(run, work);
+        ClusterState state = run.record().state();
+        if (importOnly) {
+            if (state != ClusterState.IMPORTING) {
+                throw run.wrongState();
+            }
+            work.prepare();
+            progress().line("next     'shelfmark topics' shows what was imported; 'shelfmark migrate' continues");
+            return;
+        }
+        Handover handover = new Handover(run, Handover.Route.TO_THE_CATALOGUE);
+        switch (state) {
+            case IMPORTING -> {
+                // Restarting the brokers takes long, so what was checked before it is checked again.
+                do {
+                    work.prepare();
+                } while (handover.awaitBridgeMode());
+                handover.move(work);
+            }
+            case DRAINING_TO_READY -> {
+                progress().line(Migration.describe(run.record()) + ": continuing that cutover");
+                work.resume();
+                handover.move(work);
+            }
+            case READY -> {
+                // The brokers first: if they use the topic, the record is outdated, and a fence would stop them.
+                handover.confirm();
+                checkFence(run);
+                return;
+            }
+            default -> throw run.wrongState();
+        }
+        handover.confirm();
+        progress()
+                .line(
+                        "next     remove rlmm.config.migration.mode from the brokers' files, and restart them one by one");
+    }
+
+    /** Makes the cluster importing if its migration has not begun. */
+    private void begin(Migration run, ToCatalogue work) {
+        if (run.administration.schema().current() == 0) {
+            run.administration.migrate().forEach(step -> progress().line("done: " + step));
+        }
+        run.requireSchema();
+        if (run.administration.cluster(run.clusterId).isEmpty()) {
+            work.requireUnfenced();
+            run.register();
+        } else if (run.record().state() == ClusterState.BRIDGED || run.registeredByMistake()) {
+            work.requireUnfenced();
+            run.move(ClusterState.IMPORTING, "shelfmark migrate");
+        } else if (run.record().registeredAsNew()) {
+            throw ToolFailure.refused("cluster " + run.clusterId
+                    + " was registered as new and uses the catalogue, so nothing can be imported."
+                    + " If it had tiered before, " + Migration.RECOVERY);
+        }
+    }
+
+    private void checkFence(Migration run) {
+        run.requireTopic();
+        if (Fence.count(run) < run.topic().partitions().size()) {
+            run.move(ClusterState.READY, "shelfmark migrate: fencing the topic");
+            Fence.put(run);
+        }
+        progress().line("the topic is fenced");
+    }
+}

@@ -1,0 +1,257 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.admin.BulkLoader;
+import dev.shelfmark.store.admin.LoadClaim;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.console.ProgressDisplay;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cluster.ClusterRecords;
+import dev.shelfmark.tool.cluster.Coverage;
+import dev.shelfmark.tool.cluster.StateMeaning;
+import dev.shelfmark.tool.kafka.Brokers;
+import dev.shelfmark.tool.kafka.MetadataTopic;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicIdPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of {@code migrate} or {@code rollback}: both sides of the cluster, and the revision of its record on which
+ * the run acts. Whoever changes the record ends every other run, at that run's next write.
+ */
+final class Migration {
+    /** The way out wherever metadata is missing but the objects are not. */
+    static final String RECOVERY = "'shelfmark repair --bucket' brings back every segment whose objects exist"
+            + " (docs/migration.md#metadata-is-missing)";
+
+    /** Longer than any step of an import. A killed import blocks the next for this time. */
+    private static final Duration CLAIM_TERM = Duration.ofSeconds(60);
+
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration FOR_A_NEW_TOPIC = Duration.ofSeconds(30);
+    private static final int MOST_REPLICAS = 3;
+
+    final Brokers kafka;
+    final CatalogueStore store;
+    final StoreAdministration administration;
+    final MigrationOptions options;
+    final ProgressDisplay progress;
+    final String clusterId;
+    private final ToolContext context;
+    private final ClusterRecords records;
+    private @Nullable ClusterRecord record;
+    private @Nullable Deadline deadline;
+
+    Migration(
+            Brokers kafka,
+            CatalogueStore store,
+            StoreAdministration administration,
+            MigrationOptions options,
+            ProgressDisplay progress,
+            ToolContext context) {
+        this.kafka = kafka;
+        this.store = store;
+        this.administration = administration;
+        this.options = options;
+        this.progress = progress;
+        this.context = context;
+        this.clusterId = kafka.clusterId();
+        this.records = new ClusterRecords(administration, context.clock(), context.user());
+    }
+
+    /** Fails if the store's schema is older than this build needs. */
+    void requireSchema() {
+        SchemaStatus schema = administration.schema();
+        if (!schema.pending().isEmpty()) {
+            throw ToolFailure.store(
+                    "the store's schema is at version " + schema.current() + ", this build needs " + schema.supported()
+                            + "; run 'shelfmark upgrade-schema' first",
+                    null);
+        }
+    }
+
+    /** Registers the cluster as importing. */
+    void register() {
+        boolean unused = records.registerIfUnknown(clusterId, ClusterState.IMPORTING, "shelfmark migrate");
+    }
+
+    /** The cluster's record as this run first read it, or last wrote it. */
+    ClusterRecord record() {
+        if (record == null) {
+            record = current();
+        }
+        return record;
+    }
+
+    private ClusterRecord current() {
+        return records.find(clusterId)
+                .orElseThrow(() -> ClusterRecords.notRegistered(clusterId, administration.clusters()));
+    }
+
+    /** Writes the record's next revision, unless someone else has. */
+    void move(ClusterState to, String note) {
+        record = records.put(clusterId, to, record().revision() + 1, note).orElseThrow(this::movedMeanwhile);
+    }
+
+    /** Fails if someone else has changed the record. Call it before each write to the topic. */
+    void ensureUnmoved() {
+        if (current().revision() != record().revision()) {
+            throw movedMeanwhile();
+        }
+    }
+
+    private ToolFailure movedMeanwhile() {
+        return ToolFailure.refused("someone else changed the cluster's record meanwhile: " + describe(current())
+                + "; 'shelfmark state' shows the next step");
+    }
+
+    /** The failure for a state from which this command cannot begin. */
+    ToolFailure wrongState() {
+        return ToolFailure.refused(describe(record()) + "; 'shelfmark state' shows the next step");
+    }
+
+    static String describe(ClusterRecord record) {
+        return "cluster " + record.clusterId() + " is " + StateMeaning.name(record.state()) + " since "
+                + record.changedAt() + ", by " + record.changedBy();
+    }
+
+    /** Whether {@code init} was run in the place of {@code migrate}, and no broker has used the catalogue yet. */
+    boolean registeredByMistake() {
+        return record().registeredAsNew()
+                && kafka.metadataTopic().filter(topic -> topic.records() > 0).isPresent()
+                && !store.listing().partitions(clusterId).iterator().hasNext();
+    }
+
+    /** Limits what follows, calls to Kafka included. */
+    Deadline endIn(Duration limit) {
+        Deadline end = Deadline.in(limit);
+        deadline = end;
+        kafka.endBy(end);
+        return end;
+    }
+
+    boolean stopped() {
+        return context.stopped().getAsBoolean();
+    }
+
+    /** Fails if the command was asked to stop, or writes have waited for too long. */
+    void proceed() {
+        if (stopped() || (deadline != null && deadline.passed())) {
+            throw ToolFailure.refused(
+                    stopped()
+                            ? "stopped; run the same command again to continue"
+                            : "the deadline of " + options.deadlineSeconds + " s passed; give a longer --deadline");
+        }
+    }
+
+    /** Sleeps between two polls. */
+    static void pause() {
+        try {
+            Thread.sleep(LOOK_AGAIN.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw ToolFailure.refused("interrupted");
+        }
+    }
+
+    /** Describes the metadata topic. Fails if it does not keep all records, because the fence must stay too. */
+    MetadataTopic topic() {
+        MetadataTopic topic = kafka.metadataTopic()
+                .orElseThrow(() -> ToolFailure.refused("the cluster has no topic " + MetadataTopic.NAME
+                        + ": there is nothing to import; 'shelfmark init' registers a new cluster"));
+        if (topic.compacted()) {
+            throw ToolFailure.refused(
+                    "the topic " + MetadataTopic.NAME + " is compacted (cleanup.policy=" + topic.cleanupPolicy()
+                            + "). If somebody set the policy by hand, set it to delete; if this Kafka did, the topic has a"
+                            + " format (remote.log.metadata.version 1 or 2) that needs a newer Shelfmark");
+        }
+        if (topic.retentionMs() >= 0 || topic.retentionBytes() >= 0) {
+            throw ToolFailure.refused("the topic " + MetadataTopic.NAME + " deletes old records (retention.ms="
+                    + topic.retentionMs() + ", retention.bytes=" + topic.retentionBytes() + "); set both to -1 first");
+        }
+        return topic;
+    }
+
+    /** Creates the metadata topic of a ready cluster that has none, if the operator has said how. */
+    void requireTopic() {
+        if (kafka.metadataTopic().isPresent()) {
+            return;
+        }
+        Integer partitions = options.createTopic;
+        if (partitions == null) {
+            throw ToolFailure.refused(
+                    "the cluster has no topic " + MetadataTopic.NAME
+                            + "; --create-topic PARTITIONS creates it. Give the brokers'"
+                            + " remote.log.metadata.topic.num.partitions (50 unless you set it): with another number they stop");
+        }
+        kafka.createMetadataTopic(partitions, (short)
+                Math.min(MOST_REPLICAS, kafka.registeredBrokers().size()));
+        Deadline known = Deadline.in(FOR_A_NEW_TOPIC);
+        while (kafka.metadataTopic().isEmpty() && !known.passed()) {
+            pause();
+        }
+    }
+
+    /**
+     * Claims the right to import in the present state. Waits for another's claim to expire, because its holder may have
+     * been killed, and fails if it is renewed.
+     */
+    BulkLoader claim() {
+        Instant until = null;
+        while (true) {
+            LoadClaim claim = administration.claimLoad(clusterId, record().state(), context.user(), CLAIM_TERM);
+            if (claim instanceof LoadClaim.Granted granted) {
+                return granted.loader();
+            }
+            LoadClaim.Held held = (LoadClaim.Held) claim;
+            if (until == null) {
+                until = held.until();
+                progress.line(
+                        "waiting: the import by " + held.holder() + " runs or was killed; its claim ends at " + until);
+            } else if (!until.equals(held.until())) {
+                throw ToolFailure.refused("another import of cluster " + clusterId + " is running, by " + held.holder()
+                        + ": let it finish, or stop it and run this again");
+            }
+            proceed();
+            pause();
+        }
+    }
+
+    /**
+     * Fails if brokers have offsets in the remote storage only for which the catalogue has no segment, beyond what the
+     * operator accepts.
+     *
+     * @param catchUp brings in what brokers have tiered meanwhile; only what is missing before and after it counts
+     */
+    void requireCoverage(Runnable catchUp) {
+        Map<TopicIdPartition, Long> lastMissing = new HashMap<>();
+        Coverage.gaps(kafka, store).forEach(gap -> lastMissing.merge(gap.partition(), gap.end(), Math::max));
+        if (lastMissing.isEmpty()) {
+            return;
+        }
+        catchUp.run();
+        List<Coverage.Gap> gaps = Coverage.gaps(kafka, store).stream()
+                .filter(gap -> gap.start() <= lastMissing.getOrDefault(gap.partition(), -1L))
+                .toList();
+        if (gaps.isEmpty()) {
+            return;
+        }
+        long offsets =
+                gaps.stream().mapToLong(gap -> gap.end() - gap.start() + 1).sum();
+        String missing = "no segment is known for " + offsets + " tiered offsets: " + Coverage.describe(gaps);
+        if (offsets > options.acceptedMissing) {
+            throw ToolFailure.refused(missing + ". Restart no broker yet: " + RECOVERY
+                    + ". To continue without them, add --accept-missing-offsets " + offsets);
+        }
+        progress.line("warning  " + missing + " (accepted)");
+    }
+}

@@ -1,0 +1,74 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.tool.cli.BrokerOptions;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that {@code migrate} and {@code rollback} share. */
+final class MigrationOptions {
+    @Mixin
+    final BrokerOptions brokers = new BrokerOptions();
+
+    @Option(
+            names = "--deadline",
+            paramLabel = "SECONDS",
+            defaultValue = "60",
+            description = "Give up and return to the previous state when writes have waited for this long. Keep it"
+                    + " below the brokers' rlmm.config.migration.write.wait.ms. The default is ${DEFAULT-VALUE}.")
+    int deadlineSeconds;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "MINUTES",
+            defaultValue = "1440",
+            description = "How long to wait until every broker is in bridge mode. The default is a day.")
+    int waitMinutes;
+
+    @Option(
+            names = "--absent",
+            paramLabel = "ID",
+            split = ",",
+            description = "Brokers that are down: you confirm that their processes have ended, and that they come back "
+                    + "with the plugin or not at all.")
+    Set<Integer> absent = new TreeSet<>();
+
+    @Option(
+            names = "--accept-missing-offsets",
+            paramLabel = "N",
+            description = "Continue although no segment is known for up to N tiered offsets. Without it the command"
+                    + " says how many there are, and where.")
+    long acceptedMissing;
+
+    @Option(
+            names = "--create-topic",
+            paramLabel = "PARTITIONS",
+            description = "Create __remote_log_metadata if a ready cluster has none. PARTITIONS must be the brokers'"
+                    + " remote.log.metadata.topic.num.partitions (50 unless you set it).")
+    @Nullable
+    Integer createTopic;
+
+    void validate() {
+        if (deadlineSeconds < 1) {
+            throw ToolFailure.usage("--deadline must be 1 second at least");
+        }
+        if (waitMinutes < 0) {
+            throw ToolFailure.usage("--wait must be 0 or more");
+        }
+        if (absent.stream().anyMatch(id -> id < 0)) {
+            throw ToolFailure.usage("--absent names brokers, whose ids are 0 or more");
+        }
+        if (createTopic != null && createTopic < 1) {
+            throw ToolFailure.usage("--create-topic must be 1 or more");
+        }
+    }
+
+    /** How long writes may wait. */
+    Duration deadline() {
+        return Duration.ofSeconds(deadlineSeconds);
+    }
+}

@@ -1,0 +1,191 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.admin.BulkLoader;
+import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.cli.console.ProgressListener;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.kafka.EventDecoder;
+import dev.shelfmark.tool.kafka.MetadataReader;
+import dev.shelfmark.tool.kafka.MetadataRecord;
+import dev.shelfmark.tool.kafka.MetadataTopic;
+import dev.shelfmark.tool.migrate.importing.SkippedEvents;
+import dev.shelfmark.tool.migrate.importing.TopicImport;
+import dev.shelfmark.tool.migrate.verify.Verification;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.errors.AuthorizationException;
+
+/** Makes the catalogue complete: imports the metadata topic, compares the two, and fences the topic. */
+final class ToCatalogue implements Handover.Work {
+    private static final Duration RENEWAL = Duration.ofSeconds(10);
+    private static final String START_ANEW =
+            "The topic is still the source of truth; import it into an empty catalogue (docs/migration.md#start-again)";
+
+    private final Migration run;
+    private final SkippedEvents skipped;
+    private final Set<String> garbage;
+    private final EventDecoder decoder = new EventDecoder(this::skips);
+    private Duration verifying = Duration.ZERO;
+    private Deadline renewal = Deadline.in(RENEWAL);
+    private boolean resumed;
+    private boolean fenced;
+
+    /** @param garbage the unreadable records to skip, each as "partition:offset" */
+    ToCatalogue(Migration run, SkippedEvents skipped, Set<String> garbage) {
+        this.run = run;
+        this.skipped = skipped;
+        this.garbage = garbage;
+    }
+
+    private boolean skips(MetadataRecord unreadable) {
+        if (!Fence.is(unreadable)) {
+            return garbage.contains(unreadable.partition() + ":" + unreadable.offset());
+        }
+        if (run.record().state() != ClusterState.DRAINING_TO_READY) {
+            throw outdated();
+        }
+        fenced = true;
+        return true;
+    }
+
+    /** Fails if the topic is fenced. Without this, the import finds out only when it reaches the fence. */
+    void requireUnfenced() {
+        if (Fence.count(run) > 0) {
+            throw outdated();
+        }
+    }
+
+    private ToolFailure outdated() {
+        return ToolFailure.refused("the topic " + MetadataTopic.NAME + " is fenced: cluster " + run.clusterId
+                + " was migrated before, and the topic lacks what was tiered since. This database is another one or an"
+                + " older copy; check --config. If the catalogue is gone, " + Migration.RECOVERY);
+    }
+
+    /** Imports and checks everything, while brokers may write. Takes as long as it needs. */
+    void prepare() {
+        try (BulkLoader loader = run.claim()) {
+            MetadataTopic imported = catchUp(loader, run.progress);
+            skipped.summary().forEach(line -> run.progress.line("note     " + line));
+            verify(loader, imported);
+        }
+        run.requireCoverage(this::catchUp);
+        catchUp();
+    }
+
+    /** Continues a cutover that was interrupted while writes waited. */
+    void resume() {
+        resumed = true;
+    }
+
+    @Override
+    public void finish() {
+        if (resumed) {
+            run.requireCoverage(this::catchUp);
+        }
+        try (BulkLoader loader = run.claim()) {
+            MetadataTopic imported = catchUp(loader, ProgressListener.NONE);
+            if (verifying.multipliedBy(2).compareTo(run.options.deadline()) < 0) {
+                verify(loader, imported);
+            } else {
+                run.progress.line("note     the last records are imported, but not compared: that takes "
+                        + verifying.toSeconds() + " s, more than half of --deadline");
+            }
+        }
+    }
+
+    @Override
+    public void commit() {
+        boolean before = fenced;
+        fenced = true;
+        try {
+            Fence.put(run);
+        } catch (ToolFailure e) {
+            // After any other failure, some partitions may have the record.
+            fenced = before || !(e.getCause() instanceof AuthorizationException);
+            throw e;
+        }
+        run.progress.line("the topic is fenced: Kafka's own manager cannot use it any more");
+        // Kafka's manager acknowledges only what it has read back. So this finds all that anybody has acknowledged,
+        // even a broker that the controller did not list.
+        catchUp();
+    }
+
+    @Override
+    public boolean reversible() {
+        return !fenced && !(resumed && Fence.count(run) > 0);
+    }
+
+    private void catchUp() {
+        try (BulkLoader loader = run.claim()) {
+            catchUp(loader, ProgressListener.NONE);
+        }
+    }
+
+    /** Imports up to the topic's present end offsets, and returns the topic with those. */
+    private MetadataTopic catchUp(BulkLoader loader, ProgressListener listener) {
+        MetadataTopic topic = run.topic();
+        requireSameHistory(loader, topic);
+        try (MetadataReader reader = run.kafka.reader()) {
+            new TopicImport(
+                            run.store,
+                            loader,
+                            run.clusterId,
+                            topic,
+                            reader,
+                            decoder,
+                            skipped,
+                            listener,
+                            run::proceed,
+                            TopicImport.Limits.DEFAULT)
+                    .run();
+        }
+        return topic;
+    }
+
+    /** Fails unless what the catalogue has comes from this topic, and the topic still reaches that far. */
+    private void requireSameHistory(BulkLoader loader, MetadataTopic topic) {
+        Map<Integer, Checkpoint> checkpoints = loader.checkpoints();
+        Map<Integer, Long> ends = topic.ends();
+        if (checkpoints.isEmpty()
+                && !loader.empty()
+                && ends.keySet().stream()
+                        .allMatch(partition -> loader.progress(partition).isEmpty())) {
+            throw ToolFailure.refused(
+                    "the catalogue of this cluster is not empty, and no import wrote it. " + START_ANEW);
+        }
+        checkpoints.forEach((partition, checkpoint) -> {
+            if (!checkpoint.sourceId().equals(topic.id().toString())) {
+                throw ToolFailure.refused("an earlier import read another topic " + MetadataTopic.NAME + " (id "
+                        + checkpoint.sourceId() + "): it was deleted and created again. " + Migration.RECOVERY);
+            }
+            if (checkpoint.nextOffset() > ends.getOrDefault(partition, 0L)) {
+                throw ToolFailure.refused("partition " + partition + " of " + MetadataTopic.NAME + " ends at offset "
+                        + ends.get(partition) + ", but an earlier import read up to " + checkpoint.nextOffset() + ". "
+                        + Migration.RECOVERY);
+            }
+        });
+        if (checkpoints.isEmpty() && topic.removed() > 0) {
+            run.progress.line("warning  the first " + topic.removed()
+                    + " records of the topic were deleted. Missing segments are noticed"
+                    + " only in topics that this login may describe");
+        }
+    }
+
+    /** Compares under the claim, so that the catalogue stays at the offsets that were imported. */
+    private void verify(BulkLoader loader, MetadataTopic imported) {
+        long began = System.nanoTime();
+        Verification verification = new Verification(run.store, run.clusterId, decoder, run.progress, () -> {
+            run.proceed();
+            if (renewal.passed()) {
+                TopicImport.require(loader.renew());
+                renewal = Deadline.in(RENEWAL);
+            }
+        });
+        verification.compareAll(run.kafka, imported);
+        run.progress.line("verified: " + verification.result(START_ANEW));
+        verifying = Duration.ofNanos(System.nanoTime() - began);
+    }
+}

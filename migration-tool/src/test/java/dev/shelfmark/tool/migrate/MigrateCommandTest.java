@@ -1,0 +1,351 @@
+package dev.shelfmark.tool.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.LoadClaim;
+import dev.shelfmark.store.cluster.BrokerHeartbeat.Mode;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.Tampering;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The cutover of a cluster whose history is imported. */
+class MigrateCommandTest extends MigratingCluster {
+    MigrateCommandTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        migrate("--import-only").exits(0);
+        brokers.awaitAll(Shell.CLUSTER);
+    }
+
+    @Test
+    void waitsForTheLastBrokerThenCutsOverAndFences() {
+        brokers.modes.put(2, Mode.CATALOGUE);
+        shell.brokers.onRegistered = () -> {
+            shell.brokers.onRegistered = () -> {};
+            history.write(50);
+            brokers.modes.put(2, Mode.BRIDGE);
+            throw ToolFailure.kafka("the broker restarts", new TimeoutException("late"));
+        };
+
+        assertThat(migrate().exits(0).err())
+                .containsSubsequence(
+                        "verified",
+                        "migration.mode=bridge",
+                        "waiting: the broker restarts",
+                        "verified",
+                        "no broker writes",
+                        "verified",
+                        "fenced",
+                        "every broker acts on it");
+
+        assertThat(now().state()).isEqualTo(ClusterState.READY);
+        assertThat(fenced()).containsExactly(0, 1, 2);
+        long records = shell.brokers.size();
+        migrate().exits(0);
+        assertThat(shell.brokers.size()).isEqualTo(records);
+        assertThat(now().revision()).isEqualTo(3);
+    }
+
+    @Test
+    void whatIsWrittenJustBeforeTheFenceIsImported() {
+        atChange(ClusterState.DRAINING_TO_READY, 1, () -> history.write(20));
+
+        migrate().exits(0);
+
+        assertThat(shell.provider.administration().checkpoints(Shell.CLUSTER).values().stream()
+                        .mapToLong(Checkpoint::nextOffset)
+                        .sum())
+                .isEqualTo(shell.brokers.size());
+    }
+
+    @Test
+    void killedWithHalfAFenceItOnlyGoesForward() {
+        killAtChange(ClusterState.DRAINING_TO_READY, 2, this::migrate);
+        assertThat(shell.runConfigured("state").err()).contains("draining_to_ready", "shelfmark migrate");
+        rollback().exits(1);
+
+        brokers.deaf.add(2);
+        deadline = "1";
+        assertThat(migrate().exits(1).err()).contains("run 'shelfmark migrate' again");
+        assertThat(now().state()).isEqualTo(ClusterState.DRAINING_TO_READY);
+
+        brokers.deaf.clear();
+        deadline = "60";
+        migrate().exits(0);
+        assertThat(now().state()).isEqualTo(ClusterState.READY);
+        assertThat(fenced()).hasSize(3);
+    }
+
+    @Test
+    void aRunThatSleptThroughACutoverAndARollbackPutsNoFence() {
+        // The second description while draining is the one for the fence.
+        AtomicInteger described = new AtomicInteger();
+        shell.brokers.onDescribed = () -> {
+            if (now().state() == ClusterState.DRAINING_TO_READY && described.incrementAndGet() == 2) {
+                migrate().exits(0);
+                rollback().exits(0);
+            }
+        };
+
+        assertThat(migrate().exits(1).err()).contains("someone else changed", "is bridged");
+        assertThat(fenced()).isEmpty();
+    }
+
+    @Test
+    void aBrokerThatIsBackOnItsOldSettingsIsNamed() {
+        migrate().exits(0);
+        brokers.modes.put(2, Mode.CATALOGUE);
+        brokers.awaitAll(Shell.CLUSTER);
+        brokers.stopAfterNextBeat(Shell.CLUSTER, 2);
+        deadline = "1";
+
+        assertThat(migrate().exits(1).err()).contains("not every broker acts on it", "broker 2", "#the-fence");
+    }
+
+    @Test
+    void aReadyClusterWithoutAFenceGetsOneUnlessABrokerUsesTheTopic() {
+        move(ClusterState.READY);
+        shell.brokers.registered.put(4, true);
+        migrate().exits(1);
+        assertThat(fenced()).isEmpty();
+
+        shell.brokers.registered.remove(4);
+        migrate().exits(0);
+        assertThat(fenced()).hasSize(3);
+    }
+
+    @Test
+    void aDatabaseFromBeforeTheCutoverIsNotMigratedAgain() {
+        byte[] fence = "Shelfmark fence: ".getBytes(StandardCharsets.US_ASCII);
+        shell.brokers.write(1, fence);
+        String record =
+                "1:" + (shell.brokers.upTo(Long.MAX_VALUE).partitions().get(1).end() - 1);
+
+        assertThat(migrate("--skip-record", record).exits(1).err()).contains("older copy", "shelfmark repair --bucket");
+        assertThat(rollback().exits(1).err()).contains("older copy");
+        assertThat(now().revision()).isEqualTo(1);
+    }
+
+    /** Kafka 3.9 does not list a broker that is down. */
+    @Test
+    void theOldHeartbeatOfABrokerThatIsDownDoesNotCount() {
+        brokers.modes.keySet().removeAll(Set.of(2, 3));
+        shell.brokers.registered.put(2, false);
+        shell.brokers.registered.remove(3);
+        minutes = "0";
+
+        assertThat(migrate().exits(1).err()).contains("broker 2 is down", "broker 3 is down", "--absent 3");
+        assertUntouched();
+    }
+
+    @Test
+    void aBrokerThatDiesWhileWritesWaitIsWaitedForUntilItsLeaseIsOver() {
+        brokers.deaf.add(3);
+        shell.brokers.onRegistered = () -> shell.brokers.registered.put(3, now().state() == ClusterState.IMPORTING);
+
+        assertThat(migrate().exits(0).err()).contains("writes waited for").doesNotContainPattern("waited for [0-2]\\.");
+    }
+
+    @Test
+    void aCatalogueThatSomebodyWroteToSinceItWasComparedIsRefused() {
+        shell.brokers.onRegistered = this::tier;
+
+        assertThat(migrate().exits(1).err()).contains("importing again", "differs from Kafka's cache");
+        assertThat(fenced()).isEmpty();
+    }
+
+    @Test
+    void aBrokerThatNeverAcknowledgesIsNamedAndAllIsAsBefore() {
+        brokers.deaf.add(2);
+        deadline = "2";
+
+        Result result = migrate().exits(1);
+
+        String error = result.err().substring(result.err().indexOf("shelfmark: error:"));
+        assertThat(error)
+                .contains("given up; the cluster is importing again", "broker 2 has not acknowledged draining_to_ready")
+                .contains("waits for 2 writes that are under way");
+        assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
+        assertThat(now().note()).contains("given up");
+        brokers.deaf.clear();
+        deadline = "60";
+        migrate().exits(0);
+    }
+
+    @Test
+    void nothingIsChangedUntilEveryBrokerIsOnTheBridge() {
+        brokers.modes.put(2, Mode.CATALOGUE);
+        brokers.modes.remove(3);
+        minutes = "0";
+        shell.brokers.registered.put(4, true);
+        shell.brokers.registered.put(5, false);
+
+        assertThat(migrate().exits(1).err())
+                .contains("broker 2 runs the plugin without rlmm.config.migration.mode=bridge")
+                .contains("broker 3 was in bridge mode, but it has stopped sending heartbeats")
+                .contains("broker 4 has never written a heartbeat")
+                .contains("broker 5 is down", "--absent 5");
+        assertUntouched();
+    }
+
+    @Test
+    void anAcknowledgementThatABrokerLeftBehindDoesNotCount() {
+        move(ClusterState.DRAINING_TO_READY);
+        brokers.awaitAll(Shell.CLUSTER);
+        brokers.stopAfterNextBeat(Shell.CLUSTER, 2);
+        deadline = "1";
+
+        assertThat(migrate().exits(1).err()).contains("broker 2 has not acknowledged");
+        assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
+    }
+
+    @Test
+    void aBrokerThatLeavesBridgeModeWhileTheRestIsImportedIsNoticed() {
+        deadline = "8";
+        shell.brokers.onPoll = () -> {
+            if (now().state() == ClusterState.DRAINING_TO_READY && brokers.modes.containsKey(2)) {
+                brokers.stopAfterNextBeat(Shell.CLUSTER, 2);
+            }
+        };
+
+        assertThat(migrate().exits(1).err()).contains("broker 2 has acknowledged", "started again without bridge mode");
+        assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
+    }
+
+    @Test
+    void aBrokerWhoseEndIsConfirmedIsNotWaitedFor() {
+        brokers.deaf.add(3);
+        shell.brokers.registered.put(3, false);
+
+        assertThat(migrate("--absent", "3").exits(0).err()).doesNotContain("its lease may last");
+    }
+
+    @Test
+    void aPartitionThatOnlyTheCatalogueHasIsRefusedBeforeAnythingWaits() {
+        Tampering.withSegment(
+                shell.provider.database,
+                Shell.CLUSTER,
+                new TopicIdPartition(Uuid.randomUuid(), new TopicPartition("stranger", 4)));
+
+        assertThat(migrate().exits(1).err()).contains("PARTITION of stranger-4", "1 segments");
+        assertUntouched();
+    }
+
+    @Test
+    void stoppedItGoesBack() {
+        brokers.deaf.add(1);
+        shell.brokers.onRegistered = () -> shell.stopped = now().state() == ClusterState.DRAINING_TO_READY;
+
+        assertThat(migrate().exits(1).err()).contains("stopped while waiting", "importing again");
+        assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
+    }
+
+    @Test
+    void itSaysThatItWaitsForAnotherImport() {
+        history.write(20);
+        LoadClaim claim = shell.provider.database.claimLoad(Shell.CLUSTER, "bob", Duration.ofSeconds(60));
+        assertThat(claim).isInstanceOf(LoadClaim.Granted.class);
+        shell.stopped = true;
+
+        assertThat(migrate().exits(1).err()).contains("waiting: the import by bob", "error: stopped");
+        assertUntouched();
+    }
+
+    @Test
+    void ofTwoAtOnceTheSlowerSaysThatTheOtherWasFaster() {
+        // As soon as this one has compared everything, another is through; this one's objection is old.
+        shell.brokers.registered.put(4, true);
+        shell.brokers.onRegistered = () -> {
+            shell.brokers.onRegistered = () -> {};
+            move(ClusterState.DRAINING_TO_READY);
+            move(ClusterState.READY);
+            brokers.awaitAll(Shell.CLUSTER);
+        };
+
+        assertThat(migrate().exits(1).err()).contains("someone else changed", "is ready since");
+        assertThat(now().state()).isEqualTo(ClusterState.READY);
+    }
+
+    @Test
+    void aStoreThatFailsWhileWritesWaitIsToldAsSuch() {
+        shell.brokers.onRegistered = () -> {
+            // Nobody can look at the brokers' heartbeats any more, but the record can be moved.
+            if (now().state() == ClusterState.DRAINING_TO_READY) {
+                shell.provider.failureOfHeartbeats = new StoreException.AccessDenied("the right is gone", null);
+            }
+        };
+
+        assertThat(migrate().exits(3).err()).contains("given up; the cluster is importing again", "the right is gone");
+        assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
+    }
+
+    @Test
+    void aStoreThatStaysAwayWhileWritesWaitLeavesTheNextStep() {
+        shell.brokers.onRegistered = () -> {
+            if (now().state() == ClusterState.DRAINING_TO_READY) {
+                shell.fail(new StoreException.Unavailable("the database went away", null));
+            }
+        };
+        deadline = "1";
+
+        assertThat(migrate().exits(3).err())
+                .contains("given up", "the database went away", "run 'shelfmark migrate' again")
+                .contains("While 'shelfmark state' shows draining_to_ready");
+        assertThat(now().state()).isEqualTo(ClusterState.DRAINING_TO_READY);
+    }
+
+    @Test
+    void aStoreThatDoesNotAnswerUntilTheDeadlineIsNoRefusal() {
+        shell.brokers.onRegistered = () -> {
+            if (now().state() == ClusterState.DRAINING_TO_READY) {
+                shell.provider.failureOfHeartbeats = new StoreException.Unavailable("too busy", null);
+            }
+        };
+        brokers.deaf.add(2);
+        deadline = "4";
+
+        assertThat(migrate().exits(3).err()).contains("given up; the cluster is importing again", "too busy");
+        assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
+    }
+
+    @Test
+    void brokersThatFailWhileWritesWaitAreToldAsSuch() {
+        shell.brokers.onRegistered = () -> {
+            if (now().state() == ClusterState.DRAINING_TO_READY) {
+                throw ToolFailure.kafka("no answer from the brokers", new TimeoutException("late"));
+            }
+        };
+        deadline = "2";
+
+        assertThat(migrate().exits(4).err())
+                .contains("given up; the cluster is importing again", "no answer from the brokers");
+        assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
+    }
+
+    @Test
+    void aFaultOfTheCommandWhileWritesWaitIsNoRefusal() {
+        shell.brokers.onRegistered = () -> {
+            if (now().state() == ClusterState.DRAINING_TO_READY) {
+                throw new IllegalStateException("a fault");
+            }
+        };
+
+        assertThat(migrate().exits(5).err()).contains("given up; the cluster is importing again: internal error");
+        assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
+    }
+}

@@ -1,0 +1,166 @@
+package dev.shelfmark.tool.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.admin.LoadClaim;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.Tampering;
+import dev.shelfmark.tool.kafka.MemoryBrokers;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code migrate} does before any broker depends on it. */
+class MigrateImportTest extends MigratingCluster {
+    MigrateImportTest(@TempDir Path directory) throws IOException {
+        super(directory);
+    }
+
+    @Test
+    void createsTheSchemaImportsAndContinuesWhereItEnded() {
+        assertThat(migrate("--import-only").exits(0).err())
+                .contains("done: V1", "skipped events are in " + skipped, "4 partitions match");
+        assertThat(skipped).content().contains("FINISHED_WITHOUT_START");
+
+        long before = shell.brokers.size();
+        history.write(10);
+        assertThat(migrate("--import-only").exits(0).err())
+                .contains("reading " + (shell.brokers.size() - before) + " records");
+        assertUntouched();
+    }
+
+    @Test
+    void anOlderSchemaIsNotUpgradedUnderOtherClusters() {
+        shell.provider.schemaVersion = 1;
+        assertThat(migrate().exits(3).err()).contains("shelfmark upgrade-schema");
+    }
+
+    @Test
+    void aGarbageRecordIsNamedAndSkippedOnRequest() {
+        String record = "2:" + shell.brokers.upTo(Long.MAX_VALUE).ends().get(2);
+        shell.brokers.write(2, "hello".getBytes(StandardCharsets.UTF_8));
+        history.write(50);
+
+        assertThat(migrate("--skip-record", "2:0").exits(4).err()).contains("--skip-record " + record);
+        migrate("--skip-record", record).exits(0);
+        rollback().exits(0);
+        assertThat(fenced()).as("the record has gone with the fence").isEmpty();
+    }
+
+    @Test
+    void missingOffsetsAreCountedBeforeTheyCanBeAccepted() {
+        shell.brokers.truncate(1, 5);
+        shell.localStart(UUID.randomUUID(), "orders", 0, 104);
+
+        assertThat(migrate().exits(1).err())
+                .contains(
+                        "first 5 records",
+                        "orders-0 (offsets 0 to 103)",
+                        "shelfmark repair --bucket",
+                        "--accept-missing-offsets 104")
+                .doesNotContain("lost");
+        migrate("--accept-missing-offsets", "103").exits(1);
+        assertUntouched();
+        assertThat(migrate("--accept-missing-offsets", "104").exits(0).err()).contains("104 tiered offsets");
+    }
+
+    @Test
+    void whatBrokersTierMeanwhileIsNotMissing() {
+        TopicIdPartition busy = new TopicIdPartition(Uuid.randomUuid(), 0, "busy");
+        shell.brokers.onDescribed = () -> {
+            long start = shell.brokers.localStarts.getOrDefault(busy, 0L);
+            RemoteLogSegmentId id = RemoteLogSegmentId.generateNew(busy);
+            shell.brokers.write(new RemoteLogSegmentMetadata(id, start, start + 9, 5, 1, 6, 7, Map.of(0, start)));
+            shell.brokers.write(new RemoteLogSegmentMetadataUpdate(
+                    id, 8, Optional.empty(), RemoteLogSegmentState.COPY_SEGMENT_FINISHED, 1));
+            shell.brokers.localStarts.put(busy, start + 10);
+        };
+
+        migrate("--import-only").exits(0);
+    }
+
+    @Test
+    void aClusterThatWasRegisteredAsNewByMistakeIsImported() {
+        shell.registered();
+
+        assertThat(rollback().exits(1).err()).contains("never imported");
+        assertThat(migrate().exits(0).err()).contains("4 partitions match");
+    }
+
+    @Test
+    void twoHistoriesAreNotMixed() {
+        shell.registered();
+        tier();
+        assertThat(migrate().exits(1).err()).contains("registered as new", "shelfmark repair --bucket");
+
+        move(ClusterState.IMPORTING);
+        assertThat(migrate().exits(1).err()).contains("no import wrote it");
+    }
+
+    @Test
+    void highestOffsetsWithoutEventsMatterOnlyIfTheirTopicExists() {
+        migrate("--import-only").exits(0);
+        TopicIdPartition stranger = new TopicIdPartition(Uuid.randomUuid(), 0, "stranger");
+        Tampering.withDeletedSegment(shell.provider.database, Shell.CLUSTER, stranger);
+        migrate("--import-only").exits(0);
+
+        shell.topic(KafkaMapping.uuid(stranger.topicId()), "stranger", -1);
+        assertThat(migrate().exits(1).err()).contains("PARTITION of stranger-0");
+
+        Tampering.deleted(shell.provider.database, Shell.CLUSTER, stranger);
+        migrate("--import-only").exits(0);
+    }
+
+    @Test
+    void aSecondImportIsRefused() {
+        shell.registered(ClusterState.IMPORTING);
+        LoadClaim.Granted claim =
+                (LoadClaim.Granted) shell.provider.database.claimLoad(Shell.CLUSTER, "eve", Duration.ofSeconds(60));
+        ScheduledExecutorService eve = Executors.newSingleThreadScheduledExecutor();
+        try {
+            var unused = eve.scheduleWithFixedDelay(claim.loader()::renew, 0, 20, TimeUnit.MILLISECONDS);
+            assertThat(migrate().exits(1).err()).contains("is running, by eve");
+        } finally {
+            eve.shutdownNow();
+        }
+    }
+
+    @Test
+    void aTopicThatIsMissingOrForgetsRecordsIsRefused() {
+        shell.brokers.retentionMs = 1_000;
+        assertThat(migrate().exits(1).err()).contains("retention.ms=1000", "set both to -1");
+        shell.brokers.cleanupPolicy = "compact,delete";
+        assertThat(migrate().exits(1).err()).contains("cleanup.policy=compact,delete");
+        shell.brokers = new MemoryBrokers(Shell.CLUSTER, 3);
+        assertThat(migrate().exits(1).err()).contains("no topic", "shelfmark init");
+        assertThat(shell.provider.database.clusters()).isEmpty();
+    }
+
+    @Test
+    void aTopicThatWentBackOrWasCreatedAgainIsRefused() {
+        migrate("--import-only").exits(0);
+        shell.brokers.described = Optional.of(shell.brokers.upTo(5));
+        assertThat(migrate().exits(1).err()).contains("an earlier import read up to");
+
+        shell.brokers = new MemoryBrokers(Shell.CLUSTER, 2);
+        shell.brokers.createMetadataTopic(2, (short) 1);
+        assertThat(migrate().exits(1).err()).contains("read another topic");
+    }
+}

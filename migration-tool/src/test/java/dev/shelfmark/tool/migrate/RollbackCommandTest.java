@@ -1,0 +1,158 @@
+package dev.shelfmark.tool.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.kafka.MemoryBrokers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The way back of a migrated cluster that has tiered since. */
+class RollbackCommandTest extends MigratingCluster {
+    RollbackCommandTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        migrate().exits(0);
+        tier();
+    }
+
+    private void assertRolledBack() {
+        assertThat(now().state()).isEqualTo(ClusterState.BRIDGED);
+        assertThat(fenced()).isEmpty();
+        assertThat(shell.brokers.records().stream().map(record -> Arrays.toString(record.value())))
+                .doesNotHaveDuplicates();
+        // Compares the topic, as a broker reads it, with the catalogue.
+        assertThat(migrate("--import-only").exits(0).err()).contains("reading 0 records", "4 partitions match");
+    }
+
+    @Test
+    void writesTheTopicAnewAndCanBeMigratedAgain() {
+        shell.brokers.onRegistered = () -> {
+            if (now().state() == ClusterState.READY) {
+                tier();
+            }
+        };
+        rollback().exits(0);
+        rollback().exits(0);
+        assertRolledBack();
+
+        history.write(30);
+        migrate().exits(0);
+        assertThat(fenced()).hasSize(3);
+    }
+
+    /** While it puts its fence, while it writes, and before and while it lifts the fence. */
+    @ParameterizedTest
+    @CsvSource({"READY,3,3", "READY,20,3", "DRAINING_TO_BRIDGED,1,3", "DRAINING_TO_BRIDGED,3,1"})
+    void killedAnywhereItIsFinishedByTheNext(ClusterState state, int change, int stillFenced) {
+        killAtChange(state, change, this::rollback);
+        assertThat(fenced()).hasSize(stillFenced);
+        shell.brokers.onRegistered = () -> {
+            if (now().state() == ClusterState.READY) {
+                assertThat(fenced()).hasSize(3);
+            }
+        };
+
+        rollback().exits(0);
+
+        assertRolledBack();
+    }
+
+    @Test
+    void aFenceThatIsHalfLiftedKeepsWritesWaiting() {
+        atChange(ClusterState.DRAINING_TO_BRIDGED, 2, () -> {
+            throw ToolFailure.kafka("no leader", null);
+        });
+
+        assertThat(rollback().exits(4).err()).contains("run 'shelfmark rollback' again");
+        assertThat(now().state()).isEqualTo(ClusterState.DRAINING_TO_BRIDGED);
+    }
+
+    @Test
+    void aRunThatWasSuspendedWritesNothingAfterAnotherHasFinished() {
+        AtomicLong records = new AtomicLong();
+        atChange(
+                ClusterState.READY,
+                5,
+                () -> shell.brokers.onDescribed = () -> {
+                    shell.brokers.onDescribed = () -> {};
+                    tier();
+                    rollback().exits(0);
+                    records.set(shell.brokers.size());
+                });
+
+        assertThat(rollback().exits(1).err()).contains("someone else changed", "is bridged");
+
+        assertThat(shell.brokers.size()).isEqualTo(records.get());
+        assertRolledBack();
+    }
+
+    @Test
+    void brokersThatAreAllBackOnKafkasManagerStayFenced() {
+        brokers.modes.clear();
+        minutes = "0";
+        long records = shell.brokers.size();
+
+        assertThat(rollback().exits(1).err()).contains("migration.mode=bridge", "broker 1", "broker 3", "still ready");
+
+        assertThat(fenced()).hasSize(3);
+        assertThat(shell.brokers.size()).isEqualTo(records);
+    }
+
+    @Test
+    void aCatalogueWithAHoleDoesNotReplaceTheTopic() {
+        shell.localStart(UUID.randomUUID(), "orders", 0, 208);
+
+        assertThat(rollback().exits(1).err()).contains("208 tiered offsets", "shelfmark repair --bucket");
+        assertThat(now().revision()).isEqualTo(3);
+    }
+
+    @Test
+    void aLoginThatMayNotRollBackWritesNothingToTheTopic() {
+        long records = shell.brokers.size();
+        shell.provider.readOnly = true;
+
+        assertThat(rollback().exits(3).err()).contains("may not change a cluster's state");
+        assertThat(shell.brokers.size()).isEqualTo(records);
+    }
+
+    @Test
+    void pastTheDeadlineTheClusterIsReadyAndFencedAsBefore() {
+        deadline = "1";
+        AtomicInteger polls = new AtomicInteger();
+        shell.brokers.onPoll = () -> {
+            if (now().state() == ClusterState.DRAINING_TO_BRIDGED) {
+                polls.incrementAndGet();
+                LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+            }
+        };
+
+        assertThat(rollback().exits(1).err()).contains("given up; the cluster is ready again", "deadline");
+        assertThat(polls).hasValueLessThan(3);
+        assertThat(fenced()).hasSize(3);
+    }
+
+    @Test
+    void createsTheTopicOnlyWithItsNumberOfPartitions() {
+        MemoryBrokers before = shell.brokers;
+        shell.brokers = new MemoryBrokers(Shell.CLUSTER, 5);
+        shell.brokers.topics.putAll(before.topics);
+        shell.brokers.registered = before.registered;
+
+        assertThat(rollback().exits(1).err()).contains("--create-topic");
+        rollback("--create-topic", "5").exits(0);
+
+        assertRolledBack();
+    }
+}
