@@ -122,11 +122,12 @@ public final class Bench implements Callable<Integer> {
         ShelfmarkCommand command = ShelfmarkCommand.in(directory, database.ownerSettings(), kafka.bootstrapServers())
                 .withJavaOptions("-Xlog:gc:file=" + collections + ":none:filecount=0");
         long begin = System.nanoTime();
-        command.start("migrate", "--import-only").await(LIMIT).exits(0);
-        results.shelfmark("import and comparison, s", (System.nanoTime() - begin) / 1e9);
+        ShelfmarkCommand.Run run = command.start("migrate", "--import-only").awaitOutput("comparing the catalogue");
+        results.shelfmark("import, s", (System.nanoTime() - begin) / 1e9);
         Matcher collection = COLLECTION.matcher(Files.readString(collections));
+        run.await(LIMIT).exits(0);
         results.shelfmark(
-                "heap of import and comparison, MiB",
+                "heap of the import, MiB",
                 collection
                         .results()
                         .mapToDouble(found -> Double.parseDouble(found.group(1)))

@@ -176,6 +176,7 @@ final class ToCatalogue implements Handover.Work {
 
     /** Compares under the claim, so that the catalogue stays at the offsets that were imported. */
     private void verify(BulkLoader loader, MetadataTopic imported) {
+        run.progress.line("comparing the catalogue with Kafka's own cache");
         long began = System.nanoTime();
         Verification verification = new Verification(run.store, run.clusterId, decoder, run.progress, () -> {
             run.proceed();

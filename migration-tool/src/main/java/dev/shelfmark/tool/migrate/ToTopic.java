@@ -37,7 +37,7 @@ final class ToTopic implements Handover.Work {
         // The second pass writes what came during the first, and shows differences early.
         Verification verification = work.verification();
         work.pass(verification);
-        work.report(verification);
+        work.report("so far: ", verification);
         return work;
     }
 
@@ -46,7 +46,7 @@ final class ToTopic implements Handover.Work {
         for (int pass = 1; pass <= MOST_PASSES; pass++) {
             Verification verification = verification();
             if (pass(verification)) {
-                report(verification);
+                report("verified: ", verification);
                 skipInNextImport();
                 return;
             }
@@ -88,8 +88,8 @@ final class ToTopic implements Handover.Work {
         return new CatalogueExport(run.store, run.kafka, verification, mayWrite).pass(topic);
     }
 
-    private void report(Verification verification) {
-        run.progress.line("verified: " + verification.result("Stay with the catalogue and report this"));
+    private void report(String label, Verification verification) {
+        run.progress.line(label + verification.result("Stay with the catalogue and report this"));
         verification
                 .readHoles()
                 .ifPresent(holes -> run.progress.line(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The way back of a migrated cluster that has tiered since. */
+/** The rollback of a migrated cluster that has tiered since. */
 class RollbackCommandTest extends MigratingCluster {
     RollbackCommandTest(@TempDir Path directory) throws IOException {
         super(directory);
