@@ -38,7 +38,7 @@
       <artifactId>kafka-storage-api</artifactId>
     </dependency>
 
-    <!-- For 'orphans', which lists a bucket; no broker's directory has it. -->
+    <!-- For the commands that read a bucket; no broker's directory has it. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>apache5-client</artifactId>

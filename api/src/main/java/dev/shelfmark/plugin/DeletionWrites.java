@@ -63,7 +63,7 @@ public final class DeletionWrites {
                 partition.topicId(),
                 omitted -> LOG.warn(
                         "Topic {} ({}): its deletion could not be recorded, and Kafka does not try again; its remote segments stay."
-                                + " When the database answers, 'shelfmark repair --kind UNKNOWN_TOPIC' deletes what is left. Logged once per topic: {}",
+                                + " When the database answers, 'shelfmark repair' and 'shelfmark clean' delete what is left. Logged once per topic: {}",
                         partition.topic(),
                         partition.topicId(),
                         why));

@@ -13,7 +13,8 @@ import java.util.UUID;
  *     still at it
  * @param head the head after the change, but {@code highestOffsets} has only the epochs that changed. Its version is
  *     above {@code expectedVersion}
- * @param segments the records to write, at most one per segment id. Each replaces the record with the same id
+ * @param segments the records to write, at most one per segment id. Each replaces the record with the same id.
+ *     A repair may replace a deleted record by a live one, which must then not be purged
  * @param changes the changes for the history, ascending by version: at most one for each version that the commit raises
  */
 public record PartitionCommit(

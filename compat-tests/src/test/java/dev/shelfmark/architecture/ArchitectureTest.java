@@ -238,7 +238,7 @@ final class ArchitectureTest {
 
     @Test
     void theToolsTasksAreIndependentOfEachOther() {
-        for (String task : Set.of("setup", "migrate", "audit")) {
+        for (String task : Set.of("setup", "migrate", "repair")) {
             noClasses()
                     .that()
                     .resideInAPackage("dev.shelfmark.tool." + task + "..")
@@ -246,7 +246,7 @@ final class ArchitectureTest {
                     .dependOnClassesThat(resideInAnyPackage(
                                     "dev.shelfmark.tool.setup..",
                                     "dev.shelfmark.tool.migrate..",
-                                    "dev.shelfmark.tool.audit..")
+                                    "dev.shelfmark.tool.repair..")
                             .and(resideOutsideOfPackages("dev.shelfmark.tool." + task + "..")))
                     .check(PRODUCT);
         }
@@ -261,7 +261,7 @@ final class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
-                        "dev.shelfmark.tool.setup..", "dev.shelfmark.tool.migrate..", "dev.shelfmark.tool.audit..")
+                        "dev.shelfmark.tool.setup..", "dev.shelfmark.tool.migrate..", "dev.shelfmark.tool.repair..")
                 .check(PRODUCT);
     }
 }

@@ -21,21 +21,16 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.tool.audit.check.Anomaly;
-import dev.shelfmark.tool.audit.check.AnomalyKind;
-import dev.shelfmark.tool.audit.check.CatalogueCheck;
-import dev.shelfmark.tool.audit.check.CheckSettings;
-import dev.shelfmark.tool.inspect.CatalogueWalk;
-import dev.shelfmark.tool.inspect.PartitionFilter;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.tool.repair.Finding;
+import dev.shelfmark.tool.repair.Kind;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -54,17 +49,12 @@ abstract class AuditContract extends StoreContract {
     private static final int UPLOADS = 40;
     private static final int UPLOADS_A_CHECK = 10;
     private static final int KEPT = 8;
-    private static final int PAGE = 5;
 
-    private List<Anomaly> check(String clusterId) {
-        List<Anomaly> found = new ArrayList<>();
-        try (CatalogueListing listing = harness().listing(StoreListener.NONE)) {
-            CatalogueWalk walk = new CatalogueWalk(
-                    listing, new PartitionFilter(clusterId, null, Set.of()), PAGE, () -> false, unused -> {});
-            CheckSettings settings = CheckSettings.defaults(Instant.now());
-            new CatalogueCheck(walk, store(), settings, null, found::add).run();
+    private List<Finding> check(String clusterId) {
+        try (CatalogueListing listing = harness().listing(StoreListener.NONE);
+                StoreAdministration administration = harness().administration()) {
+            return Surveys.findings(clusterId, listing, administration);
         }
-        return found;
     }
 
     /**
@@ -130,27 +120,27 @@ abstract class AuditContract extends StoreContract {
     }
 
     /** What the planted partitions must be found to have. */
-    private Map<String, AnomalyKind> plant(String clusterId) {
-        Map<AnomalyKind, SegmentRecord[]> faults = Map.of(
-                AnomalyKind.GAP,
+    private Map<String, Kind> plant(String clusterId) {
+        Map<Kind, SegmentRecord[]> faults = Map.of(
+                Kind.GAP,
                 new SegmentRecord[] {Segments.finished(0, 9), Segments.finished(20, 29)},
-                AnomalyKind.OVERLAP,
+                Kind.OVERLAP,
                 new SegmentRecord[] {Segments.finished(0, 9), Segments.finished(5, 14)},
-                AnomalyKind.SUPERSEDED,
+                Kind.SUPERSEDED,
                 new SegmentRecord[] {Segments.finished(0, 9), Segments.finished(0, 19)},
-                AnomalyKind.DANGLING_COPY,
+                Kind.DANGLING_COPY,
                 new SegmentRecord[] {Segments.finished(0, 9), Segments.started(10, 19)},
-                AnomalyKind.DANGLING_DELETE,
+                Kind.DANGLING_DELETE,
                 new SegmentRecord[] {Segments.finished(0, 9), of(SegmentState.DELETE_SEGMENT_STARTED, 5, 9)},
-                AnomalyKind.EPOCHS_OUTSIDE_SEGMENT,
+                Kind.EPOCHS_OUTSIDE_SEGMENT,
                 new SegmentRecord[] {
                     Segments.in(
                             SegmentState.COPY_SEGMENT_FINISHED,
                             Segments.started(UUID.randomUUID(), 0, 9, LeaderEpochs.of(3, 2)))
                 },
-                AnomalyKind.PURGE_BACKLOG,
+                Kind.PURGE_BACKLOG,
                 new SegmentRecord[] {of(SegmentState.DELETE_SEGMENT_FINISHED, 0, 9), Segments.finished(10, 19)});
-        Map<String, AnomalyKind> expected = new HashMap<>();
+        Map<String, Kind> expected = new HashMap<>();
         faults.forEach((kind, segments) -> {
             TestPartition partition = TestPartition.of(store(), clusterId);
             for (SegmentRecord segment : segments) {
@@ -161,12 +151,12 @@ abstract class AuditContract extends StoreContract {
         });
         TestPartition tooLow = TestPartition.of(store(), clusterId);
         tooLow.commit(tooLow.next(Map.of(3, 8L), Segments.finished(0, 9)));
-        expected.put(TextualId.of(tooLow.key().topicId()), AnomalyKind.HIGHEST_OFFSET_TOO_LOW);
+        expected.put(TextualId.of(tooLow.key().topicId()), Kind.HIGHEST_OFFSET_TOO_LOW);
         if (harness() instanceof CorruptibleHarness spoilable) {
             TestPartition spoiled = TestPartition.of(store(), clusterId);
             SegmentRecord segment = spoiled.putOne(of(SegmentState.DELETE_SEGMENT_STARTED, 0, 9));
             spoilable.corruptSegmentState(spoiled.key(), segment.segmentId());
-            expected.put(TextualId.of(spoiled.key().topicId()), AnomalyKind.UNREADABLE_ROW);
+            expected.put(TextualId.of(spoiled.key().topicId()), Kind.UNREADABLE_ROW);
         }
         return expected;
     }
@@ -176,7 +166,7 @@ abstract class AuditContract extends StoreContract {
             "Each planted fault is found once, by its name, and work in flight is none, however often it is looked at")
     void plantedAndBusy() throws Exception {
         String clusterId = newCluster();
-        Map<String, AnomalyKind> expected = plant(clusterId);
+        Map<String, Kind> expected = plant(clusterId);
         AtomicInteger working = new AtomicInteger(BUSY_PARTITIONS);
         List<CountDownLatch> checks = Stream.generate(() -> new CountDownLatch(1))
                 .limit(UPLOADS / UPLOADS_A_CHECK)
@@ -199,10 +189,10 @@ abstract class AuditContract extends StoreContract {
         Concurrently.run(all);
     }
 
-    private void runCheck(String clusterId, Map<String, AnomalyKind> expected) {
-        Map<String, AnomalyKind> found = new HashMap<>();
-        for (Anomaly anomaly : check(clusterId)) {
-            assertThat(found.put(anomaly.topicId(), anomaly.finding().kind()))
+    private void runCheck(String clusterId, Map<String, Kind> expected) {
+        Map<String, Kind> found = new HashMap<>();
+        for (Finding anomaly : check(clusterId)) {
+            assertThat(found.put(anomaly.place().topicId(), anomaly.kind()))
                     .as("a second anomaly of one fault: %s", anomaly)
                     .isNull();
         }

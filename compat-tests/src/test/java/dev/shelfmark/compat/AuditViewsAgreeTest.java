@@ -18,13 +18,7 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.audit.check.Anomaly;
-import dev.shelfmark.tool.audit.check.AnomalyKind;
-import dev.shelfmark.tool.audit.check.CatalogueCheck;
-import dev.shelfmark.tool.audit.check.CheckSettings;
-import dev.shelfmark.tool.audit.check.Finding;
-import dev.shelfmark.tool.inspect.CatalogueWalk;
-import dev.shelfmark.tool.inspect.PartitionFilter;
+import dev.shelfmark.tool.repair.Kind;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -34,7 +28,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,15 +102,19 @@ final class AuditViewsAgreeTest {
             assertThat(without(view, check)).as("what only the view tells").isEmpty();
             assertThat(check.stream().map(row -> row.split(" ", 2)[0]).collect(Collectors.toSet()))
                     .as("kinds that were there to be found")
-                    .isEqualTo(EnumSet.complementOf(EnumSet.of(
-                                    AnomalyKind.UNKNOWN_TOPIC,
-                                    AnomalyKind.FOREIGN_BROKER,
-                                    AnomalyKind.COPY_LAG,
-                                    AnomalyKind.NOT_COVERED,
-                                    AnomalyKind.REFUSED_BY_BROKER))
-                            .stream()
-                            .map(AnomalyKind::name)
-                            .collect(Collectors.toSet()));
+                    .containsExactlyInAnyOrder(
+                            "GAP",
+                            "OVERLAP",
+                            "SUPERSEDED",
+                            "DANGLING_COPY",
+                            "DANGLING_DELETE",
+                            "LOG_START_NOT_READABLE",
+                            "EPOCHS_OUTSIDE_SEGMENT",
+                            "HIGHEST_OFFSET_TOO_LOW",
+                            "HEAD_MISMATCH",
+                            "UNREADABLE_ROW",
+                            "PURGE_BACKLOG",
+                            "SMALL_SEGMENTS");
         }
     }
 
@@ -195,26 +192,19 @@ final class AuditViewsAgreeTest {
     }
 
     private Set<String> check(PostgresDatabase database) {
-        List<Anomaly> found = new ArrayList<>();
         StoreContext auditor = context(database.settings(PostgresDatabase.AUDITOR));
         try (CatalogueListing listing = provider.listing(auditor);
-                CatalogueStore store = provider.open(auditor)) {
-            CatalogueWalk walk = new CatalogueWalk(
-                    listing, new PartitionFilter(CLUSTER, null, Set.of()), 100, () -> false, unused -> {});
-            new CatalogueCheck(walk, store, CheckSettings.defaults(Instant.now()), null, found::add).run();
-        }
-        return found.stream()
-                .map(anomaly -> {
-                    Finding finding = anomaly.finding();
-                    return row(
+                StoreAdministration administration = provider.administration(auditor)) {
+            return Surveys.findings(CLUSTER, listing, administration).stream()
+                    .map(finding -> row(
                             finding.kind(),
-                            anomaly.topicId(),
+                            finding.place().topicId(),
                             finding.segmentId(),
                             finding.startOffset(),
                             finding.endOffset(),
-                            finding.epoch());
-                })
-                .collect(Collectors.toSet());
+                            finding.epoch()))
+                    .collect(Collectors.toSet());
+        }
     }
 
     private static Set<String> view(PostgresDatabase database) {
@@ -241,7 +231,7 @@ final class AuditViewsAgreeTest {
 
     private static String row(Object kind, @Nullable Object... values) {
         // Of a damaged row the command tells what it can read, and the view what stands there.
-        boolean damaged = kind.toString().equals(AnomalyKind.UNREADABLE_ROW.name());
+        boolean damaged = kind.toString().equals(Kind.UNREADABLE_ROW.name());
         return kind + " "
                 + Stream.of(values)
                         .limit(damaged ? 2 : values.length)

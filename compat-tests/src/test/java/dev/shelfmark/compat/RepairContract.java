@@ -1,555 +1,279 @@
 package dev.shelfmark.compat;
 
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.catalogue.CatalogueListener;
+import dev.shelfmark.catalogue.CatalogueSettings;
+import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.compat.store.StoreContract;
+import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
-import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.Selection;
-import dev.shelfmark.store.StateChange;
+import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
-import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.CatalogueListing.Found;
+import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.audit.walk.SegmentGrouping;
-import dev.shelfmark.tool.bucket.AivenLayout;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.Shelfmark;
+import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cluster.Actor;
-import dev.shelfmark.tool.inspect.CatalogueWalk;
-import dev.shelfmark.tool.inspect.PartitionFilter;
-import dev.shelfmark.tool.mend.repair.find.HeadSearch;
-import dev.shelfmark.tool.mend.repair.find.RepairSearch;
-import dev.shelfmark.tool.mend.repair.plan.RepairKind;
-import dev.shelfmark.tool.mend.repair.plan.RepairPlan;
-import dev.shelfmark.tool.mend.repair.plan.RepairSettings;
-import dev.shelfmark.tool.mend.repair.run.Outcome;
-import dev.shelfmark.tool.mend.repair.run.RepairRun;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import org.apache.kafka.common.config.ConfigDef;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code shelfmark repair} on every store: each kind's end, cut short at every step, beside a broker that goes on. */
-@DisplayName("Repair: mends what has one right answer, and ends the same wherever it was cut short")
+/** {@code shelfmark repair} on every store: after lost heads and answers, beside a broker, and killed at each commit. */
+@DisplayName("Repair: mends rows and heads, and ends the same wherever it was cut short")
 abstract class RepairContract extends StoreContract {
 
-    private static final Set<RepairKind> ALL = EnumSet.allOf(RepairKind.class);
+    private static final String TOPIC = "orders";
 
-    @TempDir
     private Path directory;
+    private PartitionKey key;
+    private Runnable beforeCommit;
+    private Runnable afterCommit;
 
-    /** As if the process ended. */
-    private static final class Killed extends Error {
-        private static final long serialVersionUID = 1;
+    @BeforeEach
+    void newWorld(@TempDir Path temporary) throws IOException {
+        directory = Files.createTempDirectory(temporary, "world");
+        Files.writeString(directory.resolve("config"), "store=harness\n");
+        key = new PartitionKey(newCluster(), UUID.randomUUID(), 0);
+        beforeCommit = () -> {};
+        afterCommit = () -> {};
     }
 
-    private RepairWorld world() {
-        return new RepairWorld(store(), newCluster(), newCluster());
+    private static SegmentRecord segment(long start) {
+        return SegmentRecord.builder(UUID.randomUUID(), start, start + 99, LeaderEpochs.of(2, start))
+                .maxTimestampMs(5)
+                .sizeInBytes(1000)
+                .txnIndexEmpty(true)
+                .build();
     }
 
-    private RepairSettings settings(RepairWorld world, Set<RepairKind> kinds) {
-        return new RepairSettings(
-                world.cluster,
-                kinds,
-                Duration.ofDays(1),
-                Duration.ofDays(7),
-                false,
-                Set.of(),
-                RepairWorld.NOW,
-                Duration.ofMinutes(5),
-                "",
-                directory);
+    /** Reports a segment's upload as a broker does. */
+    private SegmentRecord row(SegmentRecord segment) {
+        report(new MetadataEvent.AddSegment(segment), update(segment, COPY_SEGMENT_FINISHED));
+        return segment;
     }
 
-    private Path plan(RepairWorld world, Set<RepairKind> kinds) {
-        Path file = directory.resolve("plan.jsonl");
-        try (RepairPlan plan = new RepairPlan(file);
-                CatalogueListing listing = harness().listing(StoreListener.NONE);
-                SegmentGrouping segments = new SegmentGrouping(directory)) {
-            RepairSettings settings = settings(world, kinds);
-            new RepairSearch(settings, new AivenLayout(), world.store, world.brokers, segments, plan::add)
-                    .run(world.storage, walk(listing, null), unused -> {});
-            HeadSearch heads = new HeadSearch(settings, listing, world.store, plan::add);
-            walk(listing, world.cluster).partitions(heads::examine, unused -> {});
+    private static MetadataEvent update(SegmentRecord segment, SegmentState state) {
+        return new MetadataEvent.UpdateSegment(segment.segmentId(), state, null, 1, segment.startOffset());
+    }
+
+    private void report(MetadataEvent... events) {
+        assertThat(catalogue().write(key, TOPIC, List.of(events), Deadline.in(Duration.ofSeconds(60))))
+                .allMatch(WriteOutcome.Done.class::isInstance);
+    }
+
+    private SegmentCatalogue catalogue() {
+        return new SegmentCatalogue(store(), CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run);
+    }
+
+    private SegmentRecord upload(SegmentRecord segment) throws IOException {
+        String topicId = TextualId.of(key.topicId());
+        String id = TextualId.of(segment.segmentId());
+        String manifest = """
+                {"version":"1","chunkIndex":{"originalFileSize":1000},"segmentIndexes":{"transaction":null},
+                 "remoteLogSegmentMetadata":{"remoteLogSegmentId":{"id":"%s",
+                   "topicIdPartition":{"topicId":"%s","topicPartition":{"topic":"orders","partition":0}}},
+                  "startOffset":%3$s,"endOffset":%4$s,"maxTimestampMs":5,"brokerId":7,"eventTimestampMs":6,
+                  "segmentLeaderEpochs":{"2":%3$s}}}""".formatted(id, topicId, segment.startOffset(), segment.endOffset());
+        Path folder = Files.createDirectories(directory.resolve("bucket/" + TOPIC + "-" + topicId + "/0"));
+        for (String file : List.of("log", "indexes", "rsm-manifest")) {
+            Files.writeString(
+                    folder.resolve(String.format(Locale.ROOT, "%020d-%s.%s", segment.startOffset(), id, file)),
+                    manifest);
         }
-        return file;
+        return segment;
     }
 
-    private static CatalogueWalk walk(CatalogueListing listing, @Nullable String cluster) {
-        return new CatalogueWalk(listing, new PartitionFilter(cluster, null, Set.of()), 5, () -> false, unused -> {});
+    /** The start offsets of the segments that a broker lists. It refuses a head that does not fit them. */
+    private List<Long> listed() {
+        List<Long> starts = new ArrayList<>();
+        catalogue().list(key, Function.identity()).forEachRemaining(row -> starts.add(row.startOffset()));
+        return starts;
     }
 
-    private List<Outcome> apply(RepairWorld world, CatalogueStore store, Path plan) {
-        List<Outcome> outcomes = new ArrayList<>();
-        try (CatalogueListing listing = harness().listing(StoreListener.NONE);
-                RepairRun run = new RepairRun(
-                        settings(world, ALL),
-                        listing,
-                        store,
-                        world.brokers,
-                        world.storage,
-                        new AivenLayout(),
-                        1,
-                        Clock.fixed(RepairWorld.NOW, ZoneOffset.UTC),
-                        () -> false,
-                        outcomes::add)) {
-            run.run(plan);
-        }
-        return outcomes;
-    }
-
-    private List<Outcome> repair(RepairWorld world, RepairKind... kinds) {
-        return apply(world, world.store, plan(world, Set.of(kinds)));
-    }
-
-    private static Map<String, String> mended() {
-        Map<String, String> end = new TreeMap<>();
-        end.put("first", "COPY_SEGMENT_FINISHED with objects");
-        end.put("lost", "DELETE_SEGMENT_FINISHED");
-        end.put("partly", "COPY_SEGMENT_FINISHED with objects");
-        end.put("upload", "DELETE_SEGMENT_FINISHED");
-        end.put("led", "COPY_SEGMENT_STARTED with objects");
-        end.put("deletion", "DELETE_SEGMENT_FINISHED");
-        end.put("deleted", "DELETE_SEGMENT_FINISHED");
-        end.put("leaked", "null");
-        end.put("unlisted", "COPY_SEGMENT_FINISHED with objects");
-        end.put("gone-finished", "DELETE_SEGMENT_FINISHED");
-        end.put("gone-started", "DELETE_SEGMENT_FINISHED");
-        end.put("gone-deleting", "DELETE_SEGMENT_FINISHED");
-        end.put("hidden", "COPY_SEGMENT_FINISHED with objects");
-        end.put("shared", "DELETE_SEGMENT_STARTED with objects");
-        return end;
-    }
-
-    @Test
-    void eachKindHasItsRightEnd() {
-        RepairWorld world = world().filled();
-        Path plan = plan(world, ALL);
-        Map<String, String> before = world.end();
-        assertThat(apply(world, world.store, plan).stream().filter(outcome -> outcome.result() == Outcome.Result.DONE))
-                .hasSize(9);
-        assertThat(before).isNotEqualTo(mended());
-        assertThat(world.end()).isEqualTo(mended());
-        assertThat(apply(world, world.store, plan))
-                .as("the same plan again")
-                .allMatch(outcome ->
-                        outcome.result() == Outcome.Result.DONE_BEFORE || outcome.result() == Outcome.Result.LEFT);
-        assertThat(repairAll(world)).as("another plan").allMatch(outcome -> outcome.result() == Outcome.Result.LEFT);
-        assertThat(world.end()).isEqualTo(mended());
-    }
-
-    private List<Outcome> repairAll(RepairWorld world) {
-        return repair(world, RepairKind.values());
-    }
-
-    @Test
-    void onlyTheKindsThatAreNamedAreMended() {
-        RepairWorld world = world().filled();
-        Map<String, String> expected = new TreeMap<>(world.end());
-        expected.put("lost", "DELETE_SEGMENT_FINISHED");
-        repair(world, RepairKind.ROW_WITHOUT_OBJECT);
-        assertThat(world.end()).isEqualTo(expected);
-        expected.put("upload", "DELETE_SEGMENT_FINISHED");
-        repair(world, RepairKind.DANGLING_COPY);
-        assertThat(world.end()).isEqualTo(expected);
-    }
-
-    @Test
-    void moreRowsThanFitIntoOneCommitAreAllMended() {
-        RepairWorld world = world().filled();
-        int rows = world.store.maxSegmentsPerCommit() + 3;
-        for (int i = 0; i < rows; i++) {
-            world.row(
-                    "many-" + i, world.goneId, 3000 + 100L * i, SegmentState.COPY_SEGMENT_FINISHED, RepairWorld.LEADER);
-        }
-        repair(world, RepairKind.UNKNOWN_TOPIC);
-        assertThat(world.end().entrySet())
-                .filteredOn(row -> row.getKey().startsWith("many-"))
-                .hasSize(rows)
-                .allSatisfy(row -> assertThat(row.getValue()).isEqualTo("DELETE_SEGMENT_FINISHED"));
-    }
-
-    @Test
-    void onlyLostRowsAreRetiredWhileTheClusterIsRestoring() {
-        RepairWorld world = world().filled();
-        Path everything = plan(world, ALL);
-        Map<String, String> expected = new TreeMap<>(world.end());
-        put(world.cluster, ClusterState.RESTORING, 2);
-        assertThatThrownBy(() -> apply(world, world.store, everything))
-                .isInstanceOf(ToolFailure.class)
-                .hasMessageContaining("only ROW_WITHOUT_OBJECT is repaired while it is restoring");
-        assertThat(world.end()).isEqualTo(expected);
-
-        world.row("begun", world.topicId, 1000, SegmentState.DELETE_SEGMENT_STARTED, Actor.REPAIR);
-        world.objects("begun", world.topicId, RepairWorld.TOPIC, 1000, "log");
-        expected.put("begun", "DELETE_SEGMENT_STARTED with objects");
-        expected.put("lost", "DELETE_SEGMENT_FINISHED");
-        repair(world, RepairKind.ROW_WITHOUT_OBJECT);
-        assertThat(world.end()).isEqualTo(expected);
-        // Objects without a row are deleted only while every cluster of the store is ready: other tests need that.
-        put(world.cluster, ClusterState.READY, 3);
-    }
-
-    @Test
-    void objectsAreDeletedOnlyIfOtherSegmentsHaveAllTheirRecords() {
-        RepairWorld world = world();
-        for (String name : List.of("first", "second")) {
-            long start = name.equals("first") ? 0 : 100;
-            world.row(name, world.topicId, start, SegmentState.COPY_SEGMENT_FINISHED, RepairWorld.LEADER);
-            world.objects(name, world.topicId, RepairWorld.TOPIC, start, "log", "indexes", "rsm-manifest");
-        }
-        world.objects("superseded", world.topicId, RepairWorld.TOPIC, 50, "log", "indexes", "rsm-manifest");
-        world.objects("needed", world.topicId, RepairWorld.TOPIC, 150, "log", "indexes", "rsm-manifest");
-
-        world.row("lost", world.topicId, 300, SegmentState.COPY_SEGMENT_FINISHED, RepairWorld.LEADER);
-        world.objects("only", world.topicId, RepairWorld.TOPIC, 300, "log", "indexes", "rsm-manifest");
-
-        repair(world, RepairKind.OBJECT_WITHOUT_ROW);
-        assertThat(world.withObjects()).containsExactlyInAnyOrder("first", "second", "needed", "only");
-    }
-
-    @Test
-    void aSegmentThatWasCompletedSinceThePlanKeepsItsObjects() {
-        RepairWorld world = world();
-        world.objects("completed", world.topicId, RepairWorld.TOPIC, 0, "log", "indexes");
-        Path plan = plan(world, Set.of(RepairKind.OBJECT_WITHOUT_ROW));
-        world.objects("completed", world.topicId, RepairWorld.TOPIC, 0, "rsm-manifest");
-
-        assertThat(apply(world, world.store, plan))
-                .singleElement()
-                .satisfies(outcome -> assertThat(outcome.result()).isEqualTo(Outcome.Result.CHANGED));
-        assertThat(world.withObjects()).containsExactly("completed");
-    }
-
-    private void put(String cluster, ClusterState state, long revision) {
-        try (StoreAdministration administration = harness().administration()) {
-            assertThat(administration.putCluster(
-                            new ClusterRecord(cluster, state, revision, Instant.EPOCH, "compatibility suite", "")))
-                    .isTrue();
-        }
-    }
-
-    @Test
-    @Timeout(600)
-    void cutShortAtAnyStepTheNextRunEndsTheSame() {
-        int steps = 0;
-        for (boolean samePlan : new boolean[] {true, false}) {
-            for (int kill = 1; ; kill++) {
-                RepairWorld world = world().filled();
-                Path plan = plan(world, ALL);
-                AtomicInteger left = new AtomicInteger(kill);
-                Runnable step = () -> {
-                    if (left.decrementAndGet() == 0) {
-                        throw new Killed();
-                    }
-                };
-                world.storage.beforeStep = step;
-                world.storage.afterStep = step;
-                boolean killed = false;
-                try {
-                    apply(world, stepping(world.store, step, step), plan);
-                } catch (Killed e) {
-                    killed = true;
-                }
-                world.storage.beforeStep = () -> {};
-                world.storage.afterStep = () -> {};
-                if (!killed) {
-                    break;
-                }
-                steps++;
-                apply(world, world.store, samePlan ? plan : plan(world, ALL));
-                assertThat(world.end()).as("killed at step %d", kill).isEqualTo(mended());
-            }
-        }
-        assertThat(steps).isGreaterThan(40);
-    }
-
-    /** A store that does something before and after each commit. */
-    private static CatalogueStore stepping(CatalogueStore store, Runnable before, Runnable after) {
-        return (CatalogueStore) Proxy.newProxyInstance(
-                CatalogueStore.class.getClassLoader(), new Class<?>[] {CatalogueStore.class}, (proxy, method, args) -> {
-                    boolean commit = method.getName().equals("commit");
-                    try {
-                        if (commit) {
-                            before.run();
-                        }
-                        Object result = method.invoke(store, args);
-                        if (commit) {
-                            after.run();
-                        }
-                        return result;
-                    } catch (InvocationTargetException e) {
-                        throw e.getCause();
-                    }
-                });
-    }
-
-    @Test
-    void lostAnswersAreReadBack() {
-        RepairWorld world = world().filled();
-        AtomicInteger commits = new AtomicInteger();
-        CatalogueStore losing = stepping(world.store, () -> {}, () -> {
-            if (commits.incrementAndGet() % 2 == 1) {
-                throw new StoreException.OutcomeUnknown("the answer was lost", null);
-            }
-        });
-        apply(world, losing, plan(world, ALL));
-        assertThat(world.end()).isEqualTo(mended());
-        assertThat(commits.get()).isGreaterThanOrEqualTo(5);
-    }
-
-    @Test
-    void aDeletionThatWasCutShortEndsOnlyIfNoOtherClusterNeedsTheSegment() {
-        RepairWorld world = world().filled();
-        Path plan = plan(world, Set.of(RepairKind.DANGLING_COPY));
-        CatalogueStore cut = stepping(world.store, () -> {}, () -> {
-            throw new Killed();
-        });
-        assertThatThrownBy(() -> apply(world, cut, plan)).isInstanceOf(Killed.class);
-        assertThat(world.state("upload")).isEqualTo(SegmentState.DELETE_SEGMENT_STARTED);
-        world.write(
-                world.otherCluster,
-                "upload",
-                world.topicId,
-                300,
-                SegmentState.COPY_SEGMENT_FINISHED,
-                RepairWorld.LEADER);
-
-        assertThat(apply(world, world.store, plan))
-                .filteredOn(outcome -> outcome.result() != Outcome.Result.LEFT)
-                .singleElement()
-                .satisfies(outcome -> assertThat(outcome.result()).isEqualTo(Outcome.Result.CHANGED))
-                .satisfies(outcome -> assertThat(outcome.detail()).contains(world.otherCluster));
-        assertThat(world.withObjects()).contains("upload");
-    }
-
-    @Test
-    void whatABrokerCommitsMeanwhileIsNotLost() {
-        RepairWorld world = world().filled();
-        Path plan = plan(world, ALL);
-        // After the plan: the upload ends after all.
-        world.update(world.topicId, "upload", SegmentState.COPY_SEGMENT_FINISHED, RepairWorld.GONE_BROKER);
-        // Between the reading of a row and the commit: the other deletion is ended by its broker, and a new segment
-        // comes.
-        AtomicInteger commits = new AtomicInteger();
-        CatalogueStore racing = stepping(
-                world.store,
-                () -> {
-                    if (commits.incrementAndGet() == 1) {
-                        world.row("new", world.topicId, 2000, SegmentState.COPY_SEGMENT_FINISHED, RepairWorld.LEADER);
-                        world.row("newer", world.goneId, 2000, SegmentState.COPY_SEGMENT_STARTED, RepairWorld.LEADER);
-                        world.update(
-                                world.topicId,
-                                "deletion",
-                                SegmentState.DELETE_SEGMENT_FINISHED,
-                                RepairWorld.GONE_BROKER);
-                        world.update(
-                                world.goneId, "gone-started", SegmentState.COPY_SEGMENT_FINISHED, RepairWorld.LEADER);
-                    }
+    private String run(int exit, String command) {
+        ToolContext context = new ToolContext(
+                List.of(new HarnessProvider()),
+                connection -> {
+                    throw new AssertionError("no broker is named");
                 },
-                () -> {});
-        List<Outcome> outcomes = apply(world, racing, plan);
-        assertThat(outcomes)
-                .filteredOn(outcome -> outcome.result() == Outcome.Result.CHANGED)
-                .map(outcome -> outcome.item().segmentId())
-                .contains(world.id("upload"), world.id("gone-started"));
-        assertThat(world.state("upload")).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
-        assertThat(world.state("gone-started")).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
-        assertThat(world.state("new")).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
-        assertThat(world.state("newer")).isEqualTo(SegmentState.COPY_SEGMENT_STARTED);
-        assertThat(world.withObjects()).contains("upload", "gone-started", "first", "shared");
+                Clock.systemUTC(),
+                Map.of(),
+                "ada",
+                false,
+                () -> false);
+        StringWriter output = new StringWriter();
+        PrintWriter printer = new PrintWriter(output);
+        int code = Shelfmark.commandLine(context, printer, printer)
+                .execute(command.replace("CONFIG", "--config " + directory.resolve("config"))
+                        .split(" ", -1));
+        assertThat(code).as(output.toString()).isEqualTo(exit);
+        return output.toString();
+    }
+
+    private String repair(int exit) {
+        return run(
+                exit,
+                "repair CONFIG --yes --unknown-topics --retire orders --cluster=" + key.clusterId() + " --bucket "
+                        + directory.resolve("bucket"));
+    }
+
+    private void close() {
+        run(0, "state set CONFIG --yes --note test -- " + key.clusterId() + " restoring");
+    }
+
+    /** A partition without its head, and with a segment that has no row. */
+    private void beheaded() throws IOException {
+        row(upload(segment(0)));
+        upload(segment(100));
+        row(upload(segment(200)));
+        harness().loseHead(key);
+        close();
     }
 
     @Test
-    void whatBrokersSayIsAskedAgainBeforeTheChange() {
-        RepairWorld world = world().filled();
-        Path plan = plan(world, ALL);
-        world.brokers.add(world.goneId, "gone", RepairWorld.LEADER);
-        world.brokers.add(world.topicId, RepairWorld.TOPIC, RepairWorld.GONE_BROKER);
-        Map<String, String> expected = mended();
-        Map<String, String> before = world.end();
-        // The deletion was given up all the same: its broker has begun a later one since.
-        for (String name : List.of("gone-finished", "gone-started", "gone-deleting", "upload")) {
-            expected.put(name, before.get(name));
-        }
-        apply(world, world.store, plan);
-        assertThat(world.end()).isEqualTo(expected);
-    }
+    void aLostHeadIsCountedAnewWhereverTheRunIsKilled() throws IOException {
+        beheaded();
+        AtomicInteger commits = new AtomicInteger();
+        afterCommit = commits::incrementAndGet;
+        repair(0);
+        assertThat(listed()).containsExactly(0L, 100L, 200L);
 
-    @Test
-    void aLeaderThatHasGoneOnHasGivenUpWhatItBeganBefore() {
-        RepairWorld world = world().filled();
-        world.row("later", world.topicId, 400, SegmentState.COPY_SEGMENT_FINISHED, RepairWorld.LEADER);
-        world.objects("later", world.topicId, RepairWorld.TOPIC, 400, "log", "indexes", "rsm-manifest");
-        repair(world, RepairKind.DANGLING_COPY);
-        assertThat(world.state("led")).isEqualTo(SegmentState.DELETE_SEGMENT_FINISHED);
-        assertThat(world.withObjects()).doesNotContain("led").contains("later");
-    }
-
-    @Test
-    void objectsThatCameBackKeepTheirRow() {
-        RepairWorld world = world().filled();
-        Path plan = plan(world, Set.of(RepairKind.ROW_WITHOUT_OBJECT));
-        world.objects("lost", world.topicId, RepairWorld.TOPIC, 100, "log", "indexes", "rsm-manifest");
-        apply(world, world.store, plan);
-        assertThat(world.state("lost")).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
-        assertThat(world.withObjects()).contains("lost");
-    }
-
-    /** How far a segment's version can be put above that of its head: a store may check that it is not. */
-    int versionsAhead() {
-        return 5;
-    }
-
-    /** Makes a head older than its segments, and returns what it was. */
-    private PartitionHead withOlderHead(RepairWorld world) {
-        PartitionHead head = world.store.read(world.key(world.topicId), new Selection.HeadOnly(), unused -> {});
-        // As after a restore of rows without their head: it counts fewer, knows a narrower span, and lower offsets.
-        SegmentRecord wide = new SegmentRecord(
-                world.id("wide"),
-                3000,
-                3999,
-                dev.shelfmark.store.LeaderEpochs.of(2, 3000),
-                SegmentState.COPY_SEGMENT_FINISHED,
-                1,
-                1000,
-                true,
-                null,
-                1,
-                RepairWorld.MONTH_AGO.toEpochMilli(),
-                head.version() + versionsAhead(),
-                head.version() + versionsAhead());
-        PartitionHead older = new PartitionHead(
-                head.version() + 1,
-                head.topicName(),
-                head.liveSegments(),
-                head.maxOffsetSpan(),
-                head.deletion(),
-                new TreeMap<>());
-        assertThat(world.store.commit(
-                        world.key(world.topicId), new PartitionCommit(head.version(), older, List.of(wide), List.of())))
-                .isInstanceOf(CommitResult.Committed.class);
-        return head;
-    }
-
-    @Test
-    void headsCutShortAtAnyStepEndTheSame() {
-        RepairKind[] kinds = {RepairKind.HEAD_MISMATCH, RepairKind.HIGHEST_OFFSET_TOO_LOW};
-        RepairWorld uncut = world().filled();
-        withOlderHead(uncut);
-        repair(uncut, kinds);
-        PartitionHead expected = uncut.store.read(uncut.key(uncut.topicId), new Selection.HeadOnly(), unused -> {});
-        int steps = 0;
-        for (int kill = 1; ; kill++) {
-            RepairWorld world = world().filled();
-            withOlderHead(world);
-            Path plan = plan(world, Set.of(kinds));
+        for (int kill = commits.get(); kill > 0; kill--) {
+            newWorld(directory);
+            beheaded();
             AtomicInteger left = new AtomicInteger(kill);
-            Runnable step = () -> {
+            afterCommit = () -> {
                 if (left.decrementAndGet() == 0) {
-                    throw new Killed();
+                    throw new IllegalStateException("killed");
                 }
             };
-            try {
-                apply(world, stepping(world.store, step, step), plan);
-                break;
-            } catch (Killed e) {
-                steps++;
-            }
-            apply(world, world.store, plan);
-            assertThat(world.store.read(world.key(world.topicId), new Selection.HeadOnly(), unused -> {}))
-                    .as("killed at step %d", kill)
-                    .isEqualTo(expected);
+            repair(5);
+            repair(0);
+            row(segment(300));
+            assertThat(listed()).as("killed after commit %d", kill).containsExactly(0L, 100L, 200L, 300L);
         }
-        assertThat(steps).isGreaterThanOrEqualTo(2);
     }
 
     @Test
-    void aHeadWhoseCorrectionLostItsAnswerWasCorrectedByThisRun() {
-        RepairWorld world = world().filled();
-        withOlderHead(world);
-        CatalogueStore losing = stepping(world.store, () -> {}, () -> {
+    void lostAnswersAreReadBackAndLargePartitionsTakeSeveralCommits() throws IOException {
+        beheaded();
+        int segments = store().maxSegmentsPerCommit() + 3;
+        for (int i = 3; i < segments; i++) {
+            upload(segment(100L * i));
+        }
+        afterCommit = () -> {
             throw new StoreException.OutcomeUnknown("the answer was lost", null);
-        });
-        assertThat(apply(world, losing, plan(world, Set.of(RepairKind.HEAD_MISMATCH))))
-                .singleElement()
-                .satisfies(outcome -> assertThat(outcome.result()).isEqualTo(Outcome.Result.DONE));
+        };
+
+        repair(0);
+
+        assertThat(listed()).hasSize(segments);
     }
 
     @Test
-    void headsAreMadeTrueOfTheirSegments() {
-        RepairWorld world = world().filled();
-        PartitionHead head = withOlderHead(world);
+    void aRetiredRowComesBackAndIsNotPurged() throws IOException {
+        SegmentRecord lost = row(segment(0));
+        row(upload(segment(100)));
+        repair(0);
+        assertThat(listed()).containsExactly(100L);
+        assertThat(store().listing().history(key))
+                .filteredOn(entry -> entry.change().brokerId() == Actor.REPAIR)
+                .hasSize(2);
 
-        List<Outcome> outcomes = repair(world, RepairKind.HEAD_MISMATCH, RepairKind.HIGHEST_OFFSET_TOO_LOW);
-        assertThat(outcomes).hasSize(2).allMatch(outcome -> outcome.result() == Outcome.Result.DONE);
-        PartitionHead now = world.store.read(world.key(world.topicId), new Selection.HeadOnly(), unused -> {});
-        assertThat(now.liveSegments()).isEqualTo(head.liveSegments() + 1);
-        assertThat(now.maxOffsetSpan()).isEqualTo(999);
-        assertThat(now.highestOffsets()).containsEntry(2, 3999L);
-        assertThat(now.version()).isGreaterThan(head.version() + versionsAhead());
-        assertThat(repair(world, RepairKind.HEAD_MISMATCH, RepairKind.HIGHEST_OFFSET_TOO_LOW))
-                .isEmpty();
+        upload(lost);
+        close();
+        repair(0);
+
+        open(Retention.NONE, StoreListener.NONE).purgeDeleted(key.clusterId(), 100);
+        assertThat(listed()).containsExactly(0L, 100L);
+        assertThat(store().listing().segments(key, Kept.DELETED)).isEmpty();
     }
 
     @Test
-    void aHeadThatCountsMoreThanThereIsHasNoSingleAnswer() {
-        RepairWorld world = world().filled();
-        PartitionHead head = world.store.read(world.key(world.topicId), new Selection.HeadOnly(), unused -> {});
-        world.store.commit(
-                world.key(world.topicId),
-                new PartitionCommit(
-                        head.version(),
-                        new PartitionHead(
-                                head.version() + 1,
-                                head.topicName(),
-                                head.liveSegments() + 3,
-                                head.maxOffsetSpan(),
-                                head.deletion(),
-                                new TreeMap<>()),
-                        List.of(),
-                        List.of()));
-        assertThat(repair(world, RepairKind.HEAD_MISMATCH))
-                .singleElement()
-                .satisfies(outcome -> assertThat(outcome.result()).isEqualTo(Outcome.Result.LEFT))
-                .satisfies(outcome -> assertThat(outcome.detail()).contains("rows are missing"));
+    void whatABrokerCommitsMeanwhileIsNotOverwritten() throws IOException {
+        SegmentRecord contested = row(segment(0));
+        row(segment(100));
+        row(upload(segment(200)));
+        beforeCommit = () -> {
+            beforeCommit = () -> {};
+            report(update(contested, DELETE_SEGMENT_STARTED));
+            row(segment(300));
+        };
+
+        assertThat(repair(1)).contains("mended 1; 1 had changed");
+        assertThat(listed()).containsExactly(0L, 200L, 300L);
     }
 
-    @Test
-    void theHistoryNamesTheRepair() {
-        RepairWorld world = world().filled();
-        repair(world, RepairKind.UNKNOWN_TOPIC);
-        List<StateChange> changes = new ArrayList<>();
-        try (CatalogueListing listing = harness().listing(StoreListener.NONE)) {
-            listing.history(world.key(world.goneId), null, 100).items().forEach(item -> {
-                if (item instanceof Found<dev.shelfmark.store.admin.RecordedChange> change) {
-                    changes.add(change.value().change());
-                }
-            });
+    /** Gives the command the harness's database, and runs the test's steps around each commit. */
+    private final class HarnessProvider implements StoreProvider {
+
+        @Override
+        public String name() {
+            return "harness";
         }
-        assertThat(changes).filteredOn(change -> change.brokerId() == -2).hasSize(6);
+
+        @Override
+        public ConfigDef configDef() {
+            return new ConfigDef();
+        }
+
+        @Override
+        public StoreAdministration administration(StoreContext context) {
+            return harness().administration();
+        }
+
+        @Override
+        public CatalogueStore open(StoreContext context) {
+            CatalogueStore store = harness().open(context.retention(), StoreListener.NONE);
+            return (CatalogueStore) Proxy.newProxyInstance(
+                    CatalogueStore.class.getClassLoader(),
+                    new Class<?>[] {CatalogueStore.class},
+                    (proxy, method, arguments) -> {
+                        if (method.getName().equals("commit")) {
+                            beforeCommit.run();
+                        }
+                        try {
+                            Object result = method.invoke(store, arguments);
+                            if (result instanceof CommitResult.Committed) {
+                                afterCommit.run();
+                            }
+                            return result;
+                        } catch (InvocationTargetException e) {
+                            throw e.getCause();
+                        }
+                    });
+        }
     }
 }

@@ -4,8 +4,6 @@ import dev.shelfmark.compat.dynamodb.DynamoDbBackEnd;
 import dev.shelfmark.compat.memory.InMemoryBackEnd;
 import dev.shelfmark.compat.postgres.PostgresBackEnd;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Repairs on every store. */
@@ -17,29 +15,9 @@ final class RepairTest {
 
     @Nested
     @ExtendWith(PostgresBackEnd.class)
-    final class Postgres extends RepairContract {
-        @Override
-        @Test
-        @Tag("long")
-        void cutShortAtAnyStepTheNextRunEndsTheSame() {
-            super.cutShortAtAnyStepTheNextRunEndsTheSame();
-        }
-    }
+    final class Postgres extends RepairContract {}
 
     @Nested
     @ExtendWith(DynamoDbBackEnd.class)
-    final class DynamoDb extends RepairContract {
-        /** The store refuses to write a segment above its head's version. */
-        @Override
-        int versionsAhead() {
-            return 1;
-        }
-
-        @Override
-        @Test
-        @Tag("long")
-        void cutShortAtAnyStepTheNextRunEndsTheSame() {
-            super.cutShortAtAnyStepTheNextRunEndsTheSame();
-        }
-    }
+    final class DynamoDb extends RepairContract {}
 }

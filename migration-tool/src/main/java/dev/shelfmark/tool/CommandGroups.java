@@ -39,14 +39,16 @@ final class CommandGroups implements IHelpSectionRenderer {
                         "segments", "List the segments and their objects.",
                         "history", "Show who changed which segment, when, and why.",
                         "lookup", "Show which segment answers for an offset or a timestamp, and why.",
-                        "check", "Find anomalies in the catalogue.",
-                        "orphans", "Compare the catalogue with the objects of the remote storage.",
                         "report", "Write one HTML page about everything."));
         groups.put(
                 "Mend",
                 lines(
-                        "rebuild", "Bring a lost or outdated catalogue back from the remote storage.",
-                        "repair", "Mend what check and orphans find."));
+                        "check",
+                        "Find what is wrong, and name what mends it.",
+                        "repair",
+                        "Mend rows, or recover a lost catalogue from the bucket.",
+                        "clean",
+                        "Delete objects that nothing needs."));
         return groups;
     }
 

@@ -1,8 +1,6 @@
 package dev.shelfmark.tool;
 
 import dev.shelfmark.store.StoreProvider;
-import dev.shelfmark.tool.audit.CheckCommand;
-import dev.shelfmark.tool.audit.OrphansCommand;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Durations;
 import dev.shelfmark.tool.cli.console.EscapingWriter;
@@ -16,12 +14,12 @@ import dev.shelfmark.tool.inspect.LookupCommand;
 import dev.shelfmark.tool.inspect.SegmentsCommand;
 import dev.shelfmark.tool.inspect.TopicsCommand;
 import dev.shelfmark.tool.kafka.KafkaBrokers;
-import dev.shelfmark.tool.mend.rebuild.RebuildCommand;
-import dev.shelfmark.tool.mend.repair.RepairCommand;
 import dev.shelfmark.tool.migrate.MigrateCommand;
 import dev.shelfmark.tool.migrate.RollbackCommand;
+import dev.shelfmark.tool.repair.CheckCommand;
+import dev.shelfmark.tool.repair.CleanCommand;
+import dev.shelfmark.tool.repair.RepairCommand;
 import dev.shelfmark.tool.report.ReportCommand;
-import dev.shelfmark.tool.setup.AcceptRestoredCommand;
 import dev.shelfmark.tool.setup.DeleteClusterCommand;
 import dev.shelfmark.tool.setup.ForgetBrokerCommand;
 import dev.shelfmark.tool.setup.InitCommand;
@@ -114,9 +112,7 @@ public final class Shelfmark {
 
     /** The command with all its subcommands, for running it in this process. */
     public static CommandLine commandLine(ToolContext context, PrintWriter out, PrintWriter err) {
-        CommandLine state = command(new StateCommand(context))
-                .addSubcommand(command(new StateSetCommand(context)))
-                .addSubcommand(command(new AcceptRestoredCommand(context)));
+        CommandLine state = command(new StateCommand(context)).addSubcommand(command(new StateSetCommand(context)));
         state.addSubcommand(command(new ForgetBrokerCommand(context)))
                 .addSubcommand(command(new DeleteClusterCommand(context)));
         CommandLine root = withExitCodes(new CommandLine(new RootCommand()));
@@ -131,9 +127,9 @@ public final class Shelfmark {
                 .addSubcommand(command(new HistoryCommand(context)))
                 .addSubcommand(command(new LookupCommand(context)))
                 .addSubcommand(command(new CheckCommand(context)))
-                .addSubcommand(command(new OrphansCommand(context)))
+                .addSubcommand(command(new CleanCommand(context)))
                 .addSubcommand(command(new ReportCommand(context)));
-        root.addSubcommand(command(new RebuildCommand(context))).addSubcommand(command(new RepairCommand(context)));
+        root.addSubcommand(command(new RepairCommand(context)));
         root.registerConverter(Duration.class, new Durations.AgeConverter())
                 .registerConverter(Instant.class, new Durations.MomentConverter(context.clock()));
         CommandGroups.show(root);

@@ -149,7 +149,6 @@ class FailuresTest {
         shell.provider.schemaVersion = 2;
         assertOneLine(shell.runConfigured("state", "--password-file", text.toString()), 2, "not text in UTF-8");
         assertOneLine(shell.runConfigured("state", "--password-file", none), 2, "there is no " + none);
-        assertThat(shell.runConfigured("orphans", "--listing", none).err()).contains("there is no " + none);
         assertOneLine(shell.runConfigured("report", "--file", inNone), 2, "--file", "there is no directory " + none);
         assertOneLine(shell.runConfigured("report", "--file", directory.toString()), 2, "is a directory");
         assertOneLine(
@@ -233,10 +232,10 @@ class FailuresTest {
 
     @Test
     void anEndpointThatIsNoUrlIsRefused() {
-        shell.provider.schemaVersion = 2;
+        shell.registered();
         for (String endpoint : List.of("localhost:9000", "minio", "ftp://minio:9000")) {
             assertOneLine(
-                    shell.runConfigured("orphans --s3-bucket b --s3-region eu-central-1 --s3-endpoint " + endpoint),
+                    shell.runConfigured("check --bucket b --s3-region eu-central-1 --s3-endpoint " + endpoint),
                     2,
                     "--s3-endpoint",
                     endpoint);

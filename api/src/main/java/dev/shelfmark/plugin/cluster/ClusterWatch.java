@@ -294,7 +294,7 @@ public final class ClusterWatch implements AutoCloseable {
                         "cluster " + clusterId
                                 + " is not registered; run 'shelfmark init' for a"
                                 + " new cluster, 'shelfmark migrate' for one that has tiered data, or"
-                                + " 'shelfmark rebuild' if its catalogue was lost",
+                                + " 'shelfmark repair' if its catalogue was lost",
                         0,
                         began)
                 : new ClusterSnapshot(cluster.state(), "", cluster.revision(), began);

@@ -27,9 +27,7 @@ final class RegressionGuard {
 
     private static final Logger LOG = LoggerFactory.getLogger(RegressionGuard.class);
     private static final String NEXT_STEP =
-            "; nothing is answered until an operator has reconciled it: run 'shelfmark state"
-                    + " set CLUSTER restoring', 'shelfmark rebuild', 'shelfmark state accept-restored CLUSTER' and 'shelfmark state"
-                    + " set CLUSTER ready', see docs/restore.md";
+            "; nothing is answered until an operator has reconciled it: do not restart brokers, and follow docs/restore.md";
 
     private final String clusterId;
     private final int brokerId;

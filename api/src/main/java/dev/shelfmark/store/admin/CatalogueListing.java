@@ -65,7 +65,7 @@ public interface CatalogueListing extends AutoCloseable {
      * Lists the segments of a partition. Live segments are ordered by start offset, then by id as an unsigned number.
      * Deleted segments are in the store's own order.
      *
-     * <p>A deleted segment never becomes live again. So a caller that lists the live segments first and the deleted
+     * <p>No broker makes a deleted segment live. So a caller that lists the live segments first and the deleted
      * ones after them misses no segment that existed at the start. A segment that is deleted in between may be in both
      * lists.
      *

@@ -231,7 +231,9 @@ public final class InMemoryCatalogueStore implements CatalogueStore {
             partition.head = commit.head().after(partition.head);
             for (SegmentRecord segment : commit.segments()) {
                 partition.segments.put(segment.segmentId(), segment);
-                if (!segment.state().live()) {
+                if (segment.state().live()) {
+                    partition.deletedAt.remove(segment.segmentId());
+                } else {
                     partition.deletedAt.putIfAbsent(segment.segmentId(), database.clock.instant());
                 }
             }

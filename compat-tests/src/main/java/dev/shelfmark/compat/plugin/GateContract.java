@@ -124,7 +124,7 @@ public abstract class GateContract extends PluginContract {
         manager.close();
 
         CatalogueRemoteLogMetadataManager restarted = start(harness()::open, cluster, settings);
-        awaitClosed(restarted, "shelfmark state accept-restored");
+        awaitClosed(restarted, "docs/restore.md");
 
         accept(cluster);
         awaitReady(restarted);

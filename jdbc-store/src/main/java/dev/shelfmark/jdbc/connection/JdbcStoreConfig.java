@@ -104,8 +104,7 @@ public record JdbcStoreConfig(
 
     public static final String MIGRATION_TIMEOUT = "jdbc.migration.timeout.ms";
     private static final String MIGRATION_TIMEOUT_DOC =
-            "How long one statement of a migration (`shelfmark init`, `upgrade-schema`) or of an import (`migrate`,"
-                    + " `rebuild`) may run, and how long a migration waits for another one to end.";
+            "How long one statement of a migration (`shelfmark init`, `upgrade-schema`) or of an import (`migrate`) may run, and how long a migration waits for another one to end.";
 
     public static final String GRANT_BROKER = "jdbc.grant.broker";
     private static final String GRANT_BROKER_DOC =

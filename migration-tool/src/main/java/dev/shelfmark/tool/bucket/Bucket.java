@@ -209,6 +209,12 @@ public final class Bucket implements AutoCloseable {
         return found;
     }
 
+    /** Returns the objects that the segment of a key has now, which may be none. {@link #name} must accept the key. */
+    public StoredSegment segmentOf(String key) {
+        ObjectName name = name(key).orElseThrow();
+        return findBelow("", key.substring(0, key.length() - name.file().length()), name.segment());
+    }
+
     private StoredSegment findBelow(String below, String path, SegmentName name) {
         Map<String, StoredObject> files = new HashMap<>();
         storage.list(below + path).forEach(object -> {

@@ -20,7 +20,7 @@ public final class ClusterRecords {
 
     private static final String HOW_TO_REGISTER =
             "To register a cluster, run 'shelfmark init' if it is new, 'shelfmark migrate' if its history is in Kafka's "
-                    + "topic, or 'shelfmark rebuild' if its catalogue was lost";
+                    + "topic, or 'shelfmark repair' if its catalogue was lost";
 
     /** The message for a catalogue without clusters. */
     public static final String NO_CLUSTER = "the catalogue has no clusters. " + HOW_TO_REGISTER;

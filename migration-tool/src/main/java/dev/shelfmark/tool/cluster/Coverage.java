@@ -43,7 +43,7 @@ public final class Coverage {
 
     private Coverage() {}
 
-    /** Finds what the catalogue lacks. A partition that brokers refuse anyway, because its rows are damaged, is left out. */
+    /** Finds what the catalogue lacks. A partition whose rows are damaged lacks everything. */
     public static List<Gap> gaps(Brokers brokers, CatalogueStore store) {
         SegmentCatalogue catalogue =
                 new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, unused -> {});
@@ -71,7 +71,7 @@ public final class Coverage {
             try {
                 gaps.addAll(gaps(partition, localStart, segments.apply(KafkaMapping.key(clusterId, partition))));
             } catch (StoreException.Corrupt e) {
-                // 'check' reports the rows.
+                gaps.addAll(gaps(partition, localStart, Collections.emptyIterator()));
             }
         });
         Set<TopicPartition> partitions =
@@ -82,6 +82,14 @@ public final class Coverage {
                         gap -> Optional.ofNullable(logs.get(gap.partition().topicPartition()))
                                 .flatMap(log -> from(log.start(), gap))
                                 .stream())
+                .toList();
+    }
+
+    /** Finds what segments, ordered by start offset, lack between a partition's log start and its first local offset. */
+    public static List<Gap> gaps(
+            TopicIdPartition partition, long logStart, long localStart, List<SegmentRecord> segments) {
+        return gaps(partition, localStart, segments.iterator()).stream()
+                .flatMap(gap -> from(logStart, gap).stream())
                 .toList();
     }
 

@@ -7,6 +7,12 @@ import java.util.Optional;
 /** Describes the states of a cluster to operators. */
 public final class StateMeaning {
 
+    /** The note of a cluster whose recovery is under way, or has stopped half way. */
+    public static final String REPAIR_UNFINISHED = "'shelfmark repair' has not finished";
+
+    /** The note of a cluster whose recovery has come to its end. */
+    public static final String RECONCILED = "reconciled with the remote storage";
+
     private StateMeaning() {}
 
     /** The name as operators type it, in lower case. */
@@ -43,10 +49,7 @@ public final class StateMeaning {
             case BRIDGED ->
                 Optional.of("configure Kafka's own metadata manager on the brokers, one by one; to migrate again, "
                         + "run 'shelfmark migrate'");
-            case RESTORING ->
-                Optional.of("bring the catalogue up to date with 'shelfmark rebuild', then run 'shelfmark state "
-                        + "accept-restored " + clusterId + " --yes' and 'shelfmark state set " + clusterId
-                        + " ready --yes --note ... --bootstrap-server ...' (docs/restore.md)");
+            case RESTORING -> Optional.of("follow docs/restore.md (during a move: docs/lifecycle.md)");
             case READY -> Optional.empty();
         };
     }

@@ -4,10 +4,12 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
 import dev.shelfmark.store.admin.PacedListing;
+import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cluster.Refusals;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -63,6 +65,9 @@ public abstract class InspectCommand extends ToolCommand {
         }
         try (CatalogueListing listing = PacedListing.of(target().listing(), rowsPerSecond)) {
             listing.verify();
+            try (StoreAdministration administration = target().administration()) {
+                Refusals.warn(administration, err());
+            }
             return run(listing);
         } finally {
             progress().end();

@@ -53,14 +53,6 @@ public interface Brokers extends AutoCloseable {
     Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions);
 
     /**
-     * Finds the first record of each partition that is not older than a time, and returns its offset, or the end offset
-     * if all are older. Partitions that do not answer, such as those without a leader, are missing.
-     *
-     * @param times milliseconds since the epoch
-     */
-    Map<TopicPartition, Long> offsetsSince(Map<TopicPartition, Long> times);
-
-    /**
      * The registered brokers by id, each with whether it is active. Includes brokers that are down until they are
      * unregistered, if the cluster can list them.
      */

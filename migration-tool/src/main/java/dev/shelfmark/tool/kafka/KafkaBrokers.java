@@ -200,33 +200,6 @@ public final class KafkaBrokers implements Brokers {
         });
     }
 
-    @Override
-    public Map<TopicPartition, Long> offsetsSince(Map<TopicPartition, Long> times) {
-        Map<TopicPartition, OffsetSpec> request = new HashMap<>();
-        times.forEach((partition, time) -> request.put(partition, OffsetSpec.forTimestamp(time)));
-        Map<TopicPartition, Long> found = answers(request);
-        Map<TopicPartition, OffsetSpec> older = new HashMap<>();
-        found.forEach((partition, offset) -> {
-            if (offset < 0) {
-                older.put(partition, OffsetSpec.latest());
-            }
-        });
-        found.keySet().removeAll(older.keySet());
-        found.putAll(answers(older));
-        return found;
-    }
-
-    /** Leaves out what fails, unless everything does. */
-    private Map<TopicPartition, Long> answers(Map<TopicPartition, OffsetSpec> request) {
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        List<ToolFailure> failures = new ArrayList<>();
-        list(request, failures::add).forEach((partition, info) -> offsets.put(partition, info.offset()));
-        if (offsets.isEmpty() && !failures.isEmpty()) {
-            throw failures.get(0);
-        }
-        return offsets;
-    }
-
     /** Leaves out partitions that were deleted since the caller listed them. */
     private Map<TopicPartition, ListOffsetsResultInfo> list(
             Map<TopicPartition, OffsetSpec> request, Consumer<ToolFailure> failures) {

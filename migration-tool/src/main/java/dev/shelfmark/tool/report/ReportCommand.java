@@ -1,15 +1,8 @@
 package dev.shelfmark.tool.report;
 
-import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.tool.audit.CheckOptions;
-import dev.shelfmark.tool.audit.check.Anomaly;
-import dev.shelfmark.tool.audit.check.AnomalyKind;
-import dev.shelfmark.tool.audit.check.CatalogueCheck;
-import dev.shelfmark.tool.audit.check.CheckSettings;
-import dev.shelfmark.tool.audit.check.ClusterTopics;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.FileErrors;
@@ -17,11 +10,15 @@ import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.inspect.CatalogueWalk;
 import dev.shelfmark.tool.inspect.InspectCommand;
 import dev.shelfmark.tool.inspect.PartitionFilter;
+import dev.shelfmark.tool.kafka.Brokers;
+import dev.shelfmark.tool.repair.Finding;
+import dev.shelfmark.tool.repair.Kind;
+import dev.shelfmark.tool.repair.Survey;
+import dev.shelfmark.tool.repair.SurveyOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,7 +43,10 @@ public final class ReportCommand extends InspectCommand {
     private Path file = Path.of("shelfmark-report.html");
 
     @Mixin
-    private final CheckOptions options = new CheckOptions();
+    private final BrokerOptions brokerOptions = new BrokerOptions();
+
+    @Mixin
+    private final SurveyOptions options = new SurveyOptions();
 
     public ReportCommand(ToolContext context) {
         super(context);
@@ -75,23 +75,34 @@ public final class ReportCommand extends InspectCommand {
     }
 
     private void findings(CatalogueListing listing, ReportPage page) {
-        CheckSettings settings = options.settings(context);
-        Consumer<Anomaly> add = found -> {
-            AnomalyKind kind = found.finding().kind();
-            PartitionKey key = found.partition() == null
-                    ? null
-                    : new PartitionKey(found.clusterId(), TextualId.parse(found.topicId()), found.partition());
-            page.anomaly(
-                    kind.name(),
-                    kind.meaning() + " " + kind.advice(),
-                    key,
-                    found.topic(),
-                    found.finding().detail());
-        };
-        try (ClusterTopics topics = options.topics(context, listing, err()::println);
-                CatalogueStore store = target().store()) {
-            new CatalogueCheck(walk(listing), store, settings, topics, add).run();
+        try (StoreAdministration administration = target().administration();
+                Brokers brokers = brokerOptions
+                        .connection()
+                        .map(context.brokers()::connect)
+                        .orElse(null)) {
+            for (String cluster : filter().clusters(listing)) {
+                Brokers own = brokers != null && brokers.clusterId().equals(cluster) ? brokers : null;
+                Survey survey = new Survey(
+                        new Survey.Sources(cluster, filter(), listing, administration, own),
+                        options,
+                        context,
+                        progress());
+                survey.check(findings -> findings.forEach(finding -> add(finding, page)));
+                survey.doubts().forEach(doubt -> err().println("warning: " + doubt));
+            }
         }
+    }
+
+    private static void add(Finding finding, ReportPage page) {
+        Kind kind = finding.kind();
+        Finding.Place place = finding.place();
+        String command = kind.command().isEmpty() ? "" : kind.command() + ": ";
+        page.anomaly(
+                kind.name(),
+                kind.meaning() + " " + command + kind.advice(),
+                place.partition() == null ? null : place.key(),
+                place.topic(),
+                finding.detail());
     }
 
     private String scope() {

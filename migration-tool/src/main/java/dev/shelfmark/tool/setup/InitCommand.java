@@ -117,7 +117,7 @@ public final class InitCommand extends ToolCommand {
         }
         found.ifPresent(segments -> {
             throw ToolFailure.refused("cluster " + cluster.clusterId() + " is not new: " + segments
-                    + ", which it would lose. Import them with 'shelfmark migrate' or 'shelfmark rebuild', or "
+                    + ", which it would lose. Import them with 'shelfmark migrate' or 'shelfmark repair', or "
                     + "empty the storage first. Nothing was changed");
         });
     }
@@ -132,7 +132,7 @@ public final class InitCommand extends ToolCommand {
         if (!cluster.clusterId().equals(loseHistoryOf)) {
             throw ToolFailure.refused(
                     "within seconds brokers would raise log start offsets permanently and delete segments. Import the "
-                            + "history with 'shelfmark migrate' or 'shelfmark rebuild' instead, or give it up with --yes-lose-history-of "
+                            + "history with 'shelfmark migrate' or 'shelfmark repair' instead, or give it up with --yes-lose-history-of "
                             + cluster.clusterId() + ". Nothing was changed");
         }
     }

@@ -34,7 +34,7 @@ final class Registration {
             throw ToolFailure.refused(
                     "cluster " + id + " is not new: " + cluster.objection().get()
                             + ". Brokers would lose what is tiered. Import it with 'shelfmark migrate', bring a lost catalogue back with "
-                            + "'shelfmark rebuild', or give it up "
+                            + "'shelfmark repair', or give it up "
                             + "with --new-although-metadata-exists. The schema is prepared; nothing was registered");
         }
         String note = "registered as new; " + cluster.howChecked()

@@ -11,6 +11,7 @@ import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.console.Table;
 import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cluster.ClusterRecords;
+import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import java.util.List;
 import java.util.Locale;
@@ -72,6 +73,7 @@ public final class StateCommand extends ToolCommand {
         }
         Table table = new Table(CLUSTERS);
         try (StoreAdministration administration = target().administration()) {
+            Refusals.warn(administration, err());
             for (ClusterRecord record : administration.clusters()) {
                 table.row(
                         record.clusterId(),
@@ -100,6 +102,7 @@ public final class StateCommand extends ToolCommand {
     private void printBrokers() {
         Table table = new Table(BROKERS);
         try (StoreAdministration administration = target().administration()) {
+            Refusals.warn(administration, err());
             for (ClusterRecord record : administration.clusters()) {
                 for (BrokerHeartbeat beat : administration.heartbeats(record.clusterId())) {
                     ClusterState acknowledged = beat.acknowledged();

@@ -12,6 +12,7 @@ import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Coverage;
+import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.KafkaConnection;
@@ -84,6 +85,7 @@ public final class StateSetCommand extends ToolCommand {
                 return ExitCode.OK.code();
             }
             change(administration, current);
+            Refusals.warn(administration, err());
         }
         out().println("cluster " + clusterId + " is " + StateMeaning.name(next) + ": " + StateMeaning.forBrokers(next));
         return ExitCode.OK.code();
@@ -102,6 +104,10 @@ public final class StateSetCommand extends ToolCommand {
         }
         if (next.sourceOfTruth() == SourceOfTruth.CATALOGUE
                 && current.state().sourceOfTruth() != SourceOfTruth.CATALOGUE) {
+            if (current.note().equals(StateMeaning.REPAIR_UNFINISHED)) {
+                throw ToolFailure.refused(current.note()
+                        + ", so brokers would lose what the catalogue still lacks; run it again (docs/restore.md)");
+            }
             requireComplete();
         }
         if (new ClusterRecords(administration, context.clock(), context.user())
@@ -135,7 +141,7 @@ public final class StateSetCommand extends ToolCommand {
                         "the catalogue has no segment for records that brokers have in the remote storage"
                                 + " only: " + Coverage.describe(gaps)
                                 + ". They would be lost. Bring them in with 'shelfmark"
-                                + " rebuild' (docs/restore.md), or give them up with --yes-lose-history-of " + clusterId
+                                + " repair' (docs/restore.md), or give them up with --yes-lose-history-of " + clusterId
                                 + ". Nothing was changed");
             }
         }

@@ -197,19 +197,6 @@ public final class MemoryBrokers implements Brokers {
     }
 
     @Override
-    public Map<TopicPartition, Long> offsetsSince(Map<TopicPartition, Long> times) {
-        Map<TopicPartition, Long> found = new HashMap<>();
-        times.forEach((partition, time) -> {
-            NavigableMap<Long, Long> log = offsets.get(partition);
-            if (log != null) {
-                Map.Entry<Long, Long> first = log.ceilingEntry(time);
-                found.put(partition, first == null ? log.lastEntry().getValue() : first.getValue());
-            }
-        });
-        return found;
-    }
-
-    @Override
     public Map<Integer, Boolean> registeredBrokers() {
         onRegistered.run();
         return registered;

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
-import dev.shelfmark.tool.audit.AuditFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +86,7 @@ final class ReportCommandTest {
         String html = Files.readString(report);
         assertThat(html)
                 .contains("<dt>partitions</dt><dd>1,001</dd>", "<dt>segments</dt><dd>30,002</dd>", "1.8 TiB")
-                .contains("<b>GAP</b>", "<b>DANGLING_COPY</b>", "no readable segment holds offsets 21000 to 25999")
+                .contains("<b>GAP</b>", "<b>STALLED_UPLOAD</b>", "no readable segment holds offsets 21000 to 25999")
                 .contains("&lt;b&gt;odd &amp; &quot;named&quot;&lt;/b&gt;&lt;/script&gt;/*partitions*/<small>")
                 .doesNotContain("<b>odd", "src=", "@import", "url(", "https:", "{{");
     }

@@ -58,7 +58,7 @@ class StateCommandTest {
         String[] asked = Stream.concat(Stream.of(open), Stream.of("--bootstrap-server", "broker:9092"))
                 .toArray(String[]::new);
         assertThat(shell.runConfigured(asked).exits(1).err())
-                .contains("and 1 more", "shelfmark rebuild", "--yes-lose-history-of " + Shell.CLUSTER);
+                .contains("and 1 more", "shelfmark repair", "--yes-lose-history-of " + Shell.CLUSTER);
         assertThat(now().state()).isEqualTo(ClusterState.RESTORING);
 
         shell.brokers.localStarts.clear();
@@ -97,7 +97,7 @@ class StateCommandTest {
         registered(ClusterState.RESTORING);
 
         assertThat(shell.runConfigured("state").err())
-                .contains("shelfmark state accept-restored " + Shell.CLUSTER + " --yes", "shelfmark state set")
+                .contains("docs/restore.md")
                 .hasLineCount(1);
     }
 

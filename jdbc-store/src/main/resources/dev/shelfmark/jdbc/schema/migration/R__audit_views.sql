@@ -283,7 +283,7 @@ with finished as (
   select 'SMALL_SEGMENTS', s.partition_id, null, null, null, null, null,
          count(*) || ' segments of ' || sum(s.size_in_bytes::bigint) / count(*) || ' bytes on average'
   from segment s
-  where s.deleted_at is null
+  where s.deleted_at is null and s.state = 1
   group by s.partition_id
   having count(*) >= 1000 and sum(s.size_in_bytes::bigint) / count(*) < 1048576
 )

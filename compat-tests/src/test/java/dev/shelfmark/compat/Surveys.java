@@ -1,0 +1,40 @@
+package dev.shelfmark.compat;
+
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.console.ProgressDisplay;
+import dev.shelfmark.tool.inspect.PartitionFilter;
+import dev.shelfmark.tool.repair.Finding;
+import dev.shelfmark.tool.repair.Survey;
+import dev.shelfmark.tool.repair.SurveyOptions;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** What {@code shelfmark check} finds in a catalogue by itself, segment by segment. */
+final class Surveys {
+
+    private Surveys() {}
+
+    static List<Finding> findings(String clusterId, CatalogueListing listing, StoreAdministration administration) {
+        ToolContext context = new ToolContext(
+                List.of(),
+                connection -> {
+                    throw new AssertionError("no broker is named");
+                },
+                Clock.systemUTC(),
+                Map.of(),
+                "ada",
+                false,
+                () -> false);
+        ProgressDisplay silent = new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime);
+        Survey.Sources sources = new Survey.Sources(clusterId, PartitionFilter.ALL, listing, administration, null);
+        List<Finding> findings = new ArrayList<>();
+        new Survey(sources, new SurveyOptions(), context, silent).run(false, findings::addAll);
+        return findings;
+    }
+}

@@ -1,0 +1,51 @@
+package dev.shelfmark.tool.cluster;
+
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What brokers hold against a catalogue, which it cannot know itself: its cluster's record may say "ready". */
+public final class Refusals {
+
+    private Refusals() {}
+
+    /** Returns a sentence, without a full stop, for each broker that refuses the catalogue or some of its partitions. */
+    public static List<String> of(StoreAdministration administration, ClusterRecord cluster) {
+        List<String> refusals = ofCatalogue(administration, cluster.clusterId());
+        for (BrokerHeartbeat beat : administration.heartbeats(cluster.clusterId())) {
+            // Otherwise it waits for something else before it acts on the cluster's state.
+            if (beat.acknowledgedRevision() == cluster.revision()
+                    && !beat.waitingFor().isEmpty()) {
+                refusals.add("broker " + beat.brokerId() + " waits for " + beat.waitingFor());
+            }
+        }
+        return refusals;
+    }
+
+    /** Returns only the refusals of the whole catalogue. One of them closes all brokers. */
+    public static List<String> ofCatalogue(StoreAdministration administration, String clusterId) {
+        List<String> refusals = new ArrayList<>();
+        administration.progress(clusterId).ifPresent(progress -> {
+            for (BrokerProgress broker : progress.brokers()) {
+                if (broker.regression().catalogueId().equals(progress.catalogueId())) {
+                    refusals.add("no broker uses the catalogue, because broker " + broker.brokerId() + " reports: "
+                            + broker.regression().reason());
+                }
+            }
+        });
+        return refusals;
+    }
+
+    /** Prints a warning for each refusal of a whole catalogue, of any cluster. */
+    public static void warn(StoreAdministration administration, PrintWriter err) {
+        for (ClusterRecord cluster : administration.clusters()) {
+            for (String refusal : ofCatalogue(administration, cluster.clusterId())) {
+                err.println("warning  " + cluster.clusterId() + ": " + refusal + ". Follow docs/restore.md");
+            }
+        }
+    }
+}

@@ -1,0 +1,266 @@
+package dev.shelfmark.tool.repair;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.bucket.Bucket;
+import dev.shelfmark.tool.bucket.SegmentDescription;
+import dev.shelfmark.tool.bucket.SegmentName;
+import dev.shelfmark.tool.bucket.SpillFiles;
+import dev.shelfmark.tool.bucket.StoredObject;
+import dev.shelfmark.tool.bucket.StoredSegment;
+import dev.shelfmark.tool.bucket.UnreadableSegmentException;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One listing of a bucket, grouped by partition in temporary files. Memory holds the largest partition, or some
+ * thousand segments.
+ *
+ * <p>The bucket is listed before the catalogue is read. A segment has its row before its upload begins, so the row of
+ * every listed object is found, if it has one.
+ */
+final class BucketIndex implements AutoCloseable {
+
+    private static final long MIX = 0x9E3779B97F4A7C15L;
+
+    /**
+     * The objects of a segment.
+     *
+     * @param complete whether every required object exists
+     * @param description what they say; null if they were not read, or cannot be
+     * @param problem why they cannot be read; empty if nothing is known to be wrong
+     */
+    record Segment(
+            StoredSegment stored,
+            boolean complete,
+            @Nullable SegmentDescription description,
+            String problem) {
+
+        UUID id() {
+            return stored.name().segmentId();
+        }
+
+        String firstKey() {
+            return stored.files().values().stream()
+                    .map(StoredObject::key)
+                    .sorted()
+                    .findFirst()
+                    .orElseThrow();
+        }
+
+        /** When the newest object was written. An object without a time counts as new. */
+        long writtenMs() {
+            Instant modified = stored.lastModified();
+            return modified == null ? Long.MAX_VALUE : modified.toEpochMilli();
+        }
+
+        /** The finished row that the objects describe, dated no later than now; null without a description. */
+        @Nullable
+        SegmentRecord row(Instant now) {
+            return description == null
+                    ? null
+                    : description.started(id()).toBuilder()
+                            .state(COPY_SEGMENT_FINISHED)
+                            .customMetadata(description.customMetadata())
+                            .eventTimestampMs(Math.min(description.eventMs(), now.toEpochMilli()))
+                            .build();
+        }
+
+        private void write(DataOutputStream out) throws IOException {
+            stored.write(out);
+            out.writeBoolean(complete);
+            out.writeBoolean(description != null);
+            if (description != null) {
+                description.write(out);
+            }
+            out.writeUTF(problem);
+        }
+
+        private static Segment read(DataInputStream in) throws IOException {
+            return new Segment(
+                    StoredSegment.read(in),
+                    in.readBoolean(),
+                    in.readBoolean() ? SegmentDescription.read(in) : null,
+                    in.readUTF());
+        }
+    }
+
+    private final Bucket bucket;
+    private final String clusterId;
+    private final Requests requests;
+    private final boolean readAll;
+    private final SpillFiles files;
+    private final Set<PartitionKey> partitions = new HashSet<>();
+
+    /** @param readAll whether to read even the segments whose rows look right */
+    BucketIndex(Bucket bucket, String clusterId, Requests requests, boolean readAll, Path workDirectory) {
+        this.bucket = bucket;
+        this.clusterId = clusterId;
+        this.requests = requests;
+        this.readAll = readAll;
+        this.files = new SpillFiles(workDirectory, "segments");
+    }
+
+    Bucket bucket() {
+        return bucket;
+    }
+
+    /**
+     * Lists the bucket.
+     *
+     * @param only the names of the topics to list, by id; null for everything
+     * @param readNow selects the topics whose segments are read while the listing goes on
+     */
+    void list(@Nullable Map<UUID, String> only, Predicate<UUID> readNow, LongConsumer progress) {
+        AtomicLong count = new AtomicLong();
+        Consumer<StoredSegment> add = stored -> {
+            progress.accept(count.incrementAndGet());
+            partitions.add(key(stored.name()));
+            if (readNow.test(stored.name().topicId())) {
+                requests.start(() -> spill(read(listed(stored))));
+            } else {
+                spill(listed(stored));
+            }
+        };
+        if (only == null) {
+            bucket.list(add);
+        } else {
+            only.forEach((id, name) -> bucket.list(name, id, add));
+        }
+        requests.finish();
+    }
+
+    private PartitionKey key(SegmentName name) {
+        return new PartitionKey(clusterId, name.topicId(), name.partition());
+    }
+
+    private Segment listed(StoredSegment stored) {
+        List<String> missing = bucket.missing(stored);
+        return new Segment(
+                stored, missing.isEmpty(), null, missing.isEmpty() ? "" : "it lacks " + String.join(", ", missing));
+    }
+
+    private static boolean unread(Segment segment) {
+        return segment.description() == null && segment.problem().isEmpty();
+    }
+
+    private Segment read(Segment segment) {
+        try {
+            return unread(segment)
+                    ? new Segment(segment.stored(), true, bucket.describe(segment.stored()), "")
+                    : segment;
+        } catch (UnreadableSegmentException e) {
+            return new Segment(segment.stored(), true, null, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Combines topic and partition into one id, so that all segments of a partition are in one file. */
+    private synchronized void spill(Segment segment) {
+        SegmentName name = segment.stored().name();
+        long high = name.topicId().getMostSignificantBits() ^ (name.partition() + 1L) * MIX;
+        files.add(new UUID(high, name.topicId().getLeastSignificantBits()), segment::write);
+    }
+
+    /** The partitions that have objects. */
+    Set<PartitionKey> partitions() {
+        return partitions;
+    }
+
+    /** Passes on each of them with its segments by id. The same objects come in the same order. */
+    void forEach(BiConsumer<PartitionKey, Map<UUID, Segment>> each) {
+        files.forEachPiece(piece -> {
+            Map<PartitionKey, Map<UUID, Segment>> grouped = new TreeMap<>(Survey.ORDER);
+            piece.read(unused -> in -> {
+                Segment segment = Segment.read(in);
+                grouped.computeIfAbsent(key(segment.stored().name()), key -> new ConcurrentSkipListMap<>())
+                        .merge(segment.id(), segment, this::genuine);
+            });
+            grouped.forEach(each);
+        });
+    }
+
+    /** Of objects that have the same ids in different keys, chooses those that are where brokers look for them. */
+    private Segment genuine(Segment one, Segment other) {
+        return !other.complete() || read(one).description() != null ? one : other;
+    }
+
+    /** The name of a partition's topic, or null if its objects do not have it. */
+    @Nullable
+    String topicName(Map<UUID, Segment> segments) {
+        return segments.values().stream()
+                .flatMap(segment -> Stream.ofNullable(read(segment).description()))
+                .findFirst()
+                .map(SegmentDescription::topic)
+                .orElse(null);
+    }
+
+    /** Adds to the evidence what the objects say, wherever the rules need that. */
+    void describe(Evidence evidence) {
+        Map<UUID, Segment> segments = Objects.requireNonNull(evidence.objects());
+        boolean fill = lacksCustomMetadata(evidence);
+        for (Segment segment : segments.values()) {
+            SegmentRecord row = evidence.rows().byId().get(segment.id());
+            boolean needed = (row != null && row.state() == COPY_SEGMENT_FINISHED)
+                    ? !evidence.belowLogStart(row) && (readAll || (fill && row.customMetadata() == null))
+                    : SegmentRules.mayComeBack(row);
+            if (needed && unread(segment)) {
+                requests.start(() -> segments.put(segment.id(), read(segment)));
+            }
+        }
+        requests.finish();
+    }
+
+    /** Reads one segment whose row has no custom metadata, to see whether it should have some. */
+    private boolean lacksCustomMetadata(Evidence evidence) {
+        return bucket.customMetadataWarning().isEmpty()
+                && evidence.rows().in(COPY_SEGMENT_FINISHED).stream()
+                        .filter(row -> row.customMetadata() == null)
+                        .flatMap(row -> Stream.ofNullable(evidence.objectsOf(row)))
+                        .flatMap(segment -> Stream.ofNullable(read(segment).description()))
+                        .limit(1)
+                        .anyMatch(description -> description.customMetadata() != null);
+    }
+
+    /** Looks again for the objects of rows that seem lost. They may be newer than the listing, or below a former prefix. */
+    void lookForLost(Evidence evidence) {
+        Map<UUID, Segment> segments = Objects.requireNonNull(evidence.objects());
+        for (SegmentRecord row : evidence.rows().all()) {
+            if (evidence.lost(row)) {
+                SegmentName name =
+                        new SegmentName(evidence.key().topicId(), evidence.key().partition(), row.segmentId());
+                requests.start(() -> {
+                    StoredSegment found = bucket.find(name, evidence.topic().name(), row);
+                    if (!found.files().isEmpty()) {
+                        segments.put(row.segmentId(), listed(found));
+                    }
+                });
+            }
+        }
+        requests.finish();
+    }
+
+    @Override
+    public void close() {
+        files.close();
+    }
+}

@@ -1,0 +1,89 @@
+package dev.shelfmark.tool.repair;
+
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.bucket.Bucket;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.failure.ExitCode;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code shelfmark check}: finds what is wrong, and changes nothing. */
+@Command(
+        name = "check",
+        description = {
+            "Finds what is wrong with the catalogue: by itself, with --bootstrap-server against the brokers' logs, and"
+                    + " with --bucket against the objects. Prints each cause, how bad it is, and the command that mends"
+                    + " it. Work in progress is not reported. docs/repair.md explains each kind.",
+            "Changes nothing. Needs an auditor's rights, and the right to describe every topic. Exit code 1 if it finds"
+                    + " something."
+        },
+        footer = {
+            "",
+            "Example:",
+            "  shelfmark check --config auditor.properties \\",
+            "      --bootstrap-server broker:9092 --bucket s3://tiered"
+        })
+public final class CheckCommand extends SurveyCommand {
+
+    @Option(
+            names = "--only",
+            paramLabel = "KIND",
+            split = ",",
+            description = "Show only findings of these kinds: ${COMPLETION-CANDIDATES}.")
+    private Set<Kind> only = EnumSet.noneOf(Kind.class);
+
+    @Option(
+            names = "--metrics",
+            paramLabel = "FILE",
+            description =
+                    "Also write how many findings of each kind there are, and since when, to FILE for node exporter's"
+                            + " textfile collector. The name must end in .prom. FILE is replaced only by a check that ran to its end.")
+    private @Nullable Path metricsFile;
+
+    private @Nullable CheckMetrics metrics;
+
+    public CheckCommand(ToolContext context) {
+        super(context);
+    }
+
+    @Override
+    void validate() {
+        metrics = metricsFile == null ? null : new CheckMetrics(metricsFile);
+    }
+
+    @Override
+    int run(List<Survey> surveys, @Nullable Bucket bucket) {
+        FindingsTable table = table();
+        try (table) {
+            for (Survey survey : surveys) {
+                requireRightBucket(survey, bucket, survey.state() == ClusterState.RESTORING);
+                survey.check(findings -> show(findings, table));
+            }
+            table.complete();
+        }
+        surveys.forEach(this::warnOfDoubts);
+        if (metrics != null) {
+            metrics.write(context.clock().instant());
+        }
+        boolean well = table.counts().isEmpty();
+        err().println((well ? "no anomalies found: " : "checked ")
+                + surveys.stream().mapToLong(Survey::partitions).sum() + " partitions, "
+                + surveys.stream().mapToLong(Survey::segments).sum() + " segments");
+        return (well ? ExitCode.OK : ExitCode.REFUSED).code();
+    }
+
+    private void show(List<Finding> findings, FindingsTable table) {
+        List<Finding> shown = findings.stream()
+                .filter(finding -> only.isEmpty() || only.contains(finding.kind()))
+                .toList();
+        table.add(shown, finding -> "found");
+        if (metrics != null) {
+            shown.forEach(metrics::add);
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package dev.shelfmark.tool.repair;
+
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.tool.bucket.StoredSegment;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Something that is wrong with a cluster, a partition or a segment.
+ *
+ * @param segmentId in Kafka's textual form; null unless it is about one segment
+ * @param startOffset the first affected offset, or null
+ * @param endOffset the last affected offset, or null
+ * @param epoch the affected leader epoch, or null
+ * @param since when it began, by a broker's or the storage's clock, or null
+ * @param detail the facts, without a full stop
+ * @param action what mends it; null if the evidence permits nothing
+ */
+public record Finding(
+        Kind kind,
+        Place place,
+        @Nullable String segmentId,
+        @Nullable Long startOffset,
+        @Nullable Long endOffset,
+        @Nullable Integer epoch,
+        @Nullable Instant since,
+        String detail,
+        @Nullable Action action) {
+
+    /** Where a finding is. Topic and id are empty for a whole cluster; the partition is null for a whole topic. */
+    public record Place(
+            String clusterId,
+            String topic,
+            String topicId,
+            @Nullable Integer partition) {
+
+        public static Place of(PartitionKey key, String topic) {
+            return new Place(key.clusterId(), topic, TextualId.of(key.topicId()), key.partition());
+        }
+
+        static Place ofCluster(String clusterId) {
+            return new Place(clusterId, "", "", null);
+        }
+
+        /** The key of a place that is a partition. */
+        public PartitionKey key() {
+            return new PartitionKey(clusterId, TextualId.parse(topicId), Objects.requireNonNull(partition));
+        }
+    }
+
+    /** A change that mends a finding. */
+    public sealed interface Action {}
+
+    /**
+     * Brings a segment's row to another state, unless it has changed meanwhile.
+     *
+     * @param before the row as it was judged, or null if there was none
+     * @param after the row as it should be, but for its versions
+     */
+    record PutRow(@Nullable SegmentRecord before, SegmentRecord after) implements Action {}
+
+    /** Replaces a head that is still at the version at which its rows were counted. */
+    record PutHead(long expectedVersion, PartitionHead head) implements Action {}
+
+    record RaiseHighestOffset(int epoch, long offset) implements Action {}
+
+    record DeleteObjects(StoredSegment objects) implements Action {}
+
+    static Finding of(Kind kind, Place place, String detail) {
+        return new Finding(kind, place, null, null, null, null, null, detail, null);
+    }
+
+    static Finding of(Kind kind, Place place, SegmentRecord row, String detail) {
+        return of(kind, place, detail)
+                .segment(TextualId.of(row.segmentId()))
+                .offsets(row.startOffset(), row.endOffset(), null)
+                .since(Instant.ofEpochMilli(row.eventTimestampMs()));
+    }
+
+    Finding segment(String id) {
+        return new Finding(kind, place, id, startOffset, endOffset, epoch, since, detail, action);
+    }
+
+    Finding offsets(@Nullable Long start, long end, @Nullable Integer ofEpoch) {
+        return new Finding(kind, place, segmentId, start, end, ofEpoch, since, detail, action);
+    }
+
+    Finding since(@Nullable Instant began) {
+        return new Finding(kind, place, segmentId, startOffset, endOffset, epoch, began, detail, action);
+    }
+
+    Finding mendedBy(@Nullable Action mending) {
+        return new Finding(kind, place, segmentId, startOffset, endOffset, epoch, since, detail, mending);
+    }
+
+    /** A key that is equal for the same finding in another read of the partition. */
+    Object identity() {
+        return Arrays.asList(kind, segmentId, startOffset, endOffset, epoch);
+    }
+}

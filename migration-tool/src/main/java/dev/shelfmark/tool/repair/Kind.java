@@ -1,0 +1,229 @@
+package dev.shelfmark.tool.repair;
+
+/**
+ * The table of findings: how bad each kind is, what mends it, and what it means. The commands, the report and
+ * docs/repair.md take their texts from here. Findings are shown and mended in this order.
+ */
+public enum Kind {
+    REFUSED_BY_BROKER(
+            Severity.ERROR,
+            Remedy.RECOVER,
+            "A broker refuses the catalogue, or some partitions, because it has seen more than the catalogue has now.",
+            "Do not restart brokers: follow docs/restore.md."),
+    CLOSED(
+            Severity.ERROR,
+            Remedy.RECOVER,
+            "The catalogue is closed: brokers neither upload, delete nor read tiered data.",
+            "If nobody is working on it, follow docs/restore.md."),
+    FOREIGN_BROKER(
+            Severity.ERROR,
+            Remedy.BY_HAND,
+            "A broker uses the catalogue that this Kafka cluster does not have.",
+            "Another cluster has the same id, such as a copy made from snapshots: stop it, or give it a catalogue of"
+                    + " its own. If you have removed the broker, run 'shelfmark state forget-broker'."),
+    UNREADABLE_ROW(
+            Severity.LOSS,
+            Remedy.BY_HAND,
+            "A row cannot be read, so brokers do not answer for its partition.",
+            "If a newer build wrote it, use that build. Otherwise remove what is left of the row, and follow"
+                    + " docs/restore.md."),
+    HEAD_MISMATCH(
+            Severity.ERROR,
+            Remedy.RECOVER,
+            "A partition's head is missing or does not fit its rows. Brokers refuse the partition, or miss a segment.",
+            "The head is counted anew."),
+    HIGHEST_OFFSET_TOO_LOW(
+            Severity.WARNING,
+            Remedy.REPAIR,
+            "A segment ends above the highest offset that is kept for its leader epoch. Brokers upload it again.",
+            "The highest offset is raised."),
+    MISSING_ROW(
+            Severity.ERROR,
+            Remedy.RECOVER,
+            "The bucket has a complete segment of the log, but its row is missing, unfinished or retired.",
+            "The row is written from the objects."),
+    MISSING_CUSTOM_METADATA(
+            Severity.WARNING,
+            Remedy.REPAIR,
+            "A row lacks the custom metadata that the storage plugin keeps.",
+            "It is filled in from the objects."),
+    EXPIRED_ROW(
+            Severity.WARNING,
+            Remedy.RECOVER,
+            "A closed catalogue has a segment below the log start. Kafka would count it towards retention.bytes, and"
+                    + " delete others in its place.",
+            "The row is marked for deletion."),
+    ROW_WITHOUT_OBJECT(
+            Severity.LOSS,
+            Remedy.RETIRE,
+            "Objects of a finished segment are missing. Consumers get stuck at its first offset.",
+            "Restore the objects if you can. Retiring the row leaves a gap, or moves the log start for good."),
+    ROW_OUTSIDE_LOG(
+            Severity.LOSS,
+            Remedy.RETIRE,
+            "The brokers' log does not have the records of a row: their disks are older, or were lost.",
+            "Bring the newest disks back if you can. Retiring the row keeps brokers from reading or deleting its"
+                    + " objects."),
+    OUTSIDE_LOG(
+            Severity.LOSS,
+            Remedy.CLEAN_IF_NAMED,
+            "The brokers' log does not have the records of a segment in the bucket: their disks are older, or were"
+                    + " lost.",
+            "Bring the newest disks back if you can. Otherwise delete it before producers use its offsets again."),
+    NOT_COVERED(
+            Severity.LOSS,
+            Remedy.BY_HAND,
+            "No readable segment holds the first or the last offsets that brokers have in the remote storage only.",
+            "At the next leader change Kafka may give them up for good: follow docs/restore.md. If the bucket lacks"
+                    + " them too, move consumer groups past them."),
+    GAP(
+            Severity.LOSS,
+            Remedy.BY_HAND,
+            "No readable segment holds some offsets between two others. Consumers skip ahead there, or start over"
+                    + " again and again.",
+            "'shelfmark check --bucket' finds the objects if they exist. Otherwise move consumer groups past the gap."),
+    UNREADABLE_SEGMENT(
+            Severity.WARNING,
+            Remedy.CLEAN_IF_NAMED,
+            "Objects without a row are damaged, archived or incomplete, and may be the last copy of their records.",
+            "Restore them and run 'shelfmark repair', or give them up."),
+    CONTRADICTION(
+            Severity.ERROR,
+            Remedy.BY_HAND,
+            "A row and its objects describe different segments.",
+            "Restore the objects if they are wrong. Otherwise remove the row, and follow docs/restore.md."),
+    EPOCHS_OUTSIDE_SEGMENT(
+            Severity.ERROR,
+            Remedy.BY_HAND,
+            "The leader epochs of a row lie outside its offsets, or go back. Some lookups fail.",
+            "No broker writes this. Remove the row, and follow docs/restore.md."),
+    STALLED_UPLOAD(
+            Severity.ERROR,
+            Remedy.BY_HAND,
+            "A partition's uploads hang, fail or do not begin, so the brokers' disks fill up.",
+            "'shelfmark explain' shows the partition."),
+    EMPTY_CLEANUP_POLICY(
+            Severity.ERROR,
+            Remedy.BY_HAND,
+            "A tiered topic has an empty cleanup.policy, which promises unlimited retention. Kafka deletes its tiered"
+                    + " segments all the same.",
+            "Set retention.ms and retention.bytes to -1, or cleanup.policy to delete."),
+    UNKNOWN_TOPIC(
+            Severity.WARNING,
+            Remedy.RETIRE,
+            "A topic was deleted, but its segments were not. Kafka does not try again.",
+            "Once the rows are retired, 'shelfmark clean' deletes the objects."),
+    DANGLING_COPY(
+            Severity.WARNING,
+            Remedy.REPAIR,
+            "An upload began long ago and never ended.",
+            "If the brokers show that it was given up, its row is retired. Then 'shelfmark clean' deletes the objects."),
+    DANGLING_DELETE(
+            Severity.WARNING,
+            Remedy.REPAIR,
+            "A deletion began long ago and never ended. Look for failed deletions in the leader's log.",
+            "If the brokers show that it was given up, its row is retired. Then 'shelfmark clean' deletes the objects."),
+    LOG_START_NOT_READABLE(
+            Severity.WARNING,
+            Remedy.BY_HAND,
+            "The lowest segment, from which Kafka takes the log start, is not readable. Consumers that begin there"
+                    + " fail or wait.",
+            "Mend the DANGLING_COPY or DANGLING_DELETE of the same segment."),
+    ORPHAN(
+            Severity.WARNING,
+            Remedy.CLEAN,
+            "Objects have no live row, and nothing can read them again.",
+            "You pay for them until they are deleted."),
+    OBJECT_OF_UNKNOWN_TOPIC(
+            Severity.WARNING,
+            Remedy.CLEAN_IF_NAMED,
+            "Objects belong to a topic that neither the catalogue nor the brokers know.",
+            "Delete them only if no cluster of another catalogue uses this bucket and prefix."),
+    OVERLAP(
+            Severity.WARNING,
+            Remedy.BY_HAND,
+            "Two readable segments share some offsets of a leader epoch. Reads are correct.",
+            "Retention removes them. If it happens often, look for stale leaders."),
+    SUPERSEDED(
+            Severity.WARNING,
+            Remedy.BY_HAND,
+            "A later segment holds all offsets of another, whose retention is over.",
+            "Kafka should have deleted it. Look for failed deletions in the leader's log."),
+    PURGE_BACKLOG(
+            Severity.WARNING,
+            Remedy.BY_HAND,
+            "Rows of deleted segments should have been purged long ago.",
+            "On PostgreSQL brokers purge: look for failures in their logs. On DynamoDB run 'shelfmark upgrade-schema',"
+                    + " which enables time to live."),
+    SMALL_SEGMENTS(
+            Severity.WARNING,
+            Remedy.BY_HAND,
+            "A partition has very many small segments. Each costs several objects and requests.",
+            "Raise the topic's segment.bytes and segment.ms.");
+
+    /** How bad a finding is. */
+    public enum Severity {
+        /** Records cannot be read, and may be gone. A catalogue with such a finding opens only if an operator says so. */
+        LOSS,
+        /** Brokers do not work as they should. */
+        ERROR,
+        /** It can wait. */
+        WARNING
+    }
+
+    /** Which command mends a finding, and in which state of the cluster. */
+    public enum Remedy {
+        /** Rows are changed while brokers work. */
+        REPAIR("shelfmark repair"),
+        /** The catalogue has lost something. Rows are changed only while it is closed, and nothing is deleted. */
+        RECOVER("shelfmark repair --bootstrap-server ... --bucket ..."),
+        /** Finished rows are given up, but only those of topics that the operator names. */
+        RETIRE("shelfmark repair --retire TOPIC"),
+        /** Objects are deleted, while every cluster is ready. */
+        CLEAN("shelfmark clean"),
+        /** The same, but only if the operator names the kind. */
+        CLEAN_IF_NAMED("shelfmark clean --include KIND"),
+        /** The advice says what to do. */
+        BY_HAND("");
+
+        private final String command;
+
+        Remedy(String command) {
+            this.command = command;
+        }
+    }
+
+    private final Severity severity;
+    private final Remedy remedy;
+    private final String meaning;
+    private final String advice;
+
+    Kind(Severity severity, Remedy remedy, String meaning, String advice) {
+        this.severity = severity;
+        this.remedy = remedy;
+        this.meaning = meaning;
+        this.advice = advice;
+    }
+
+    public Severity severity() {
+        return severity;
+    }
+
+    public Remedy remedy() {
+        return remedy;
+    }
+
+    public String meaning() {
+        return meaning;
+    }
+
+    /** What the command does about it, or what the operator should do. */
+    public String advice() {
+        return advice;
+    }
+
+    /** The command that mends it; empty if there is none. */
+    public String command() {
+        return remedy.command.replace("KIND", name());
+    }
+}

@@ -1,0 +1,223 @@
+package dev.shelfmark.tool.repair;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.catalogue.rules.PartitionUpdate;
+import dev.shelfmark.catalogue.rules.WriteOutcome;
+import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.CommitResult;
+import dev.shelfmark.store.PartitionCommit;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.StateChange;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.tool.cluster.Actor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes rows as brokers do: it reads, decides, and commits on the version that it read. After a conflict or a lost
+ * answer it reads again, so a broker's change is never overwritten. All steps of a segment are in one commit, so a run
+ * that is killed leaves no segment half mended.
+ */
+final class Mender {
+
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final Backoff PAUSES = new Backoff(Duration.ofMillis(20), Duration.ofMillis(500));
+
+    private final CatalogueStore store;
+    private final Runnable permission;
+
+    /** @param permission called before each attempt to commit; throws to prevent it */
+    Mender(CatalogueStore store, Runnable permission) {
+        this.store = store;
+        this.permission = permission;
+    }
+
+    /** Carries out the actions of one partition's findings, heads first. Returns those that did not apply. */
+    Set<Finding> mend(Finding.Place place, List<Finding> findings) {
+        Set<Finding> failed = new HashSet<>();
+        List<Finding> rows = new ArrayList<>();
+        for (Finding finding : findings) {
+            if (finding.action() instanceof Finding.PutHead put) {
+                if (!putHead(place.key(), put)) {
+                    return Set.copyOf(findings);
+                }
+            } else if (finding.action() instanceof Finding.RaiseHighestOffset raise) {
+                retry(place.key(), () -> raise(place.key(), raise));
+            } else {
+                rows.add(finding);
+            }
+        }
+        int most = store.maxSegmentsPerCommit();
+        for (int from = 0; from < rows.size(); from += most) {
+            putRows(place, rows.subList(from, Math.min(rows.size(), from + most)), failed);
+        }
+        return failed;
+    }
+
+    /**
+     * Commits twice. A store may compare its last commit with all rows that are newer than the version before it, and
+     * rows that have outlived their head are. A conflict may be that of a repeated attempt, so the last read decides.
+     */
+    private boolean putHead(PartitionKey key, Finding.PutHead put) {
+        PartitionHead head = put.head();
+        retry(key, () -> {
+            commit(key, put.expectedVersion(), head);
+            commit(key, head.version(), next(head, Map.of()));
+            return true;
+        });
+        try {
+            return head(key).version() > head.version();
+        } catch (StoreException.Corrupt e) {
+            return false;
+        }
+    }
+
+    private boolean raise(PartitionKey key, Finding.RaiseHighestOffset raise) {
+        PartitionHead head = head(key);
+        return head.highestOffsets().getOrDefault(raise.epoch(), -1L) >= raise.offset()
+                || commit(key, head.version(), next(head, Map.of(raise.epoch(), raise.offset())));
+    }
+
+    private PartitionHead head(PartitionKey key) {
+        return store.read(key, new Selection.ById(Set.of()), unused -> {});
+    }
+
+    private static PartitionHead next(PartitionHead head, Map<Integer, Long> raised) {
+        return new PartitionHead(
+                head.version() + 1,
+                head.topicName(),
+                head.liveSegments(),
+                head.maxOffsetSpan(),
+                head.deletion(),
+                new TreeMap<>(raised));
+    }
+
+    private boolean commit(PartitionKey key, long expected, PartitionHead head) {
+        return store.commit(key, new PartitionCommit(expected, head, List.of(), List.of()))
+                instanceof CommitResult.Committed;
+    }
+
+    private void putRows(Finding.Place place, List<Finding> batch, Set<Finding> failed) {
+        try {
+            retry(place.key(), () -> tryRows(place, batch, failed));
+        } catch (StoreException.Unsupported e) {
+            // A segment that exceeds the store's limits must not cost the others.
+            if (batch.size() == 1) {
+                failed.addAll(batch);
+            } else {
+                batch.forEach(finding -> putRows(place, List.of(finding), failed));
+            }
+        }
+    }
+
+    private boolean tryRows(Finding.Place place, List<Finding> batch, Set<Finding> failed) {
+        Set<UUID> ids =
+                batch.stream().map(finding -> put(finding).after().segmentId()).collect(Collectors.toSet());
+        Map<UUID, SegmentRecord> rows = new HashMap<>();
+        PartitionHead head = store.read(place.key(), new Selection.ById(ids), row -> rows.put(row.segmentId(), row));
+        // Kafka's rules let no deleted segment come back, so they see a retired one as new.
+        PartitionUpdate update = new PartitionUpdate(head, id -> live(rows.get(id)) ? rows.get(id) : null);
+        for (Finding finding : batch) {
+            SegmentRecord after = put(finding).after();
+            SegmentRecord row = rows.get(after.segmentId());
+            boolean done;
+            if (Objects.equals(row, put(finding).before())) {
+                done = events(row, after).stream()
+                        .allMatch(event -> update.apply(place.topic(), event) instanceof WriteOutcome.Done);
+            } else {
+                done = row != null
+                        && row.state() == after.state()
+                        && Objects.equals(row.customMetadata(), after.customMetadata());
+            }
+            if (!done) {
+                failed.add(finding);
+            }
+        }
+        return update.commit()
+                .map(commit -> store.commit(place.key(), over(rows.keySet(), commit)) instanceof CommitResult.Committed)
+                .orElse(true);
+    }
+
+    private static Finding.PutRow put(Finding finding) {
+        return (Finding.PutRow) Objects.requireNonNull(finding.action());
+    }
+
+    private static boolean live(@Nullable SegmentRecord row) {
+        return row != null && row.state().live();
+    }
+
+    private static List<MetadataEvent> events(@Nullable SegmentRecord row, SegmentRecord after) {
+        Function<SegmentState, MetadataEvent> to = state -> new MetadataEvent.UpdateSegment(
+                after.segmentId(), state, after.customMetadata(), after.brokerId(), after.eventTimestampMs());
+        if (!live(row)) {
+            SegmentRecord started =
+                    after.toBuilder().state(COPY_SEGMENT_STARTED).build();
+            return List.of(new MetadataEvent.AddSegment(started), to.apply(after.state()));
+        }
+        return after.state().live()
+                ? List.of(to.apply(after.state()))
+                : List.of(to.apply(DELETE_SEGMENT_STARTED), to.apply(DELETE_SEGMENT_FINISHED));
+    }
+
+    /** Makes a commit replace retired rows, instead of declaring their segments new. */
+    private static PartitionCommit over(Set<UUID> existing, PartitionCommit commit) {
+        List<StateChange> changes = new ArrayList<>(commit.changes());
+        changes.replaceAll(change -> change instanceof StateChange.OfSegment added
+                        && added.from() == null
+                        && existing.contains(added.segmentId())
+                ? new StateChange.OfSegment(
+                        added.version(),
+                        added.segmentId(),
+                        DELETE_SEGMENT_FINISHED,
+                        added.to(),
+                        Actor.REPAIR,
+                        added.eventTimestampMs())
+                : change);
+        return new PartitionCommit(commit.expectedVersion(), commit.head(), commit.segments(), changes);
+    }
+
+    /** @param attempt returns false after a conflict */
+    private void retry(PartitionKey key, BooleanSupplier attempt) {
+        Deadline deadline = Deadline.in(LIMIT);
+        for (int attempts = 1; ; attempts++) {
+            StoreException failure;
+            try {
+                permission.run();
+                if (attempt.getAsBoolean()) {
+                    return;
+                }
+                failure = new StoreException.Unavailable(
+                        "partition " + key + " keeps changing; run the same command again", null);
+            } catch (StoreException.OutcomeUnknown | StoreException.Unavailable e) {
+                failure = e;
+            }
+            if (deadline.passed() || Thread.currentThread().isInterrupted()) {
+                throw failure;
+            }
+            LockSupport.parkNanos(PAUSES.pause(attempts).toNanos());
+        }
+    }
+}

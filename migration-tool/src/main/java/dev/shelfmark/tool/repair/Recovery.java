@@ -1,0 +1,165 @@
+package dev.shelfmark.tool.repair;
+
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.BulkLoader;
+import dev.shelfmark.store.admin.LoadClaim;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cluster.ClusterRecords;
+import dev.shelfmark.tool.cluster.Refusals;
+import dev.shelfmark.tool.cluster.StateMeaning;
+import dev.shelfmark.tool.kafka.Brokers;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Keeps a catalogue closed to brokers and to other recoveries, and opens it in the end. A recovery that ends any other
+ * way leaves it closed, with a note that says so.
+ */
+final class Recovery implements AutoCloseable {
+
+    private static final Duration TERM = Duration.ofSeconds(60);
+    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+
+    private final StoreAdministration administration;
+    private final ClusterRecords records;
+    private final BulkLoader claim;
+    private final ScheduledExecutorService renewals;
+    private ClusterRecord cluster;
+    private Deadline checkAgain = Deadline.in(Duration.ZERO);
+
+    private Recovery(
+            StoreAdministration administration, ClusterRecords records, ClusterRecord cluster, BulkLoader claim) {
+        this.administration = administration;
+        this.records = records;
+        this.cluster = cluster;
+        this.claim = claim;
+        this.renewals = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread thread = new Thread(task, "shelfmark-claim");
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
+
+    /** Closes a cluster's catalogue. Registers the cluster if it is unknown. */
+    static Recovery begin(StoreAdministration administration, String clusterId, ToolContext context) {
+        ClusterRecords records = new ClusterRecords(administration, context.clock(), context.user());
+        records.registerIfUnknown(clusterId, ClusterState.RESTORING, StateMeaning.REPAIR_UNFINISHED);
+        ClusterRecord cluster = records.find(clusterId).orElseThrow();
+        LoadClaim claim = administration.claimLoad(clusterId, ClusterState.RESTORING, context.user(), TERM);
+        if (claim instanceof LoadClaim.Held held) {
+            throw ToolFailure.refused("another migration or repair of cluster " + clusterId + " is running, by "
+                    + held.holder() + ", or was killed less than " + TERM.toSeconds() + " s ago; run this again after "
+                    + held.until());
+        }
+        Recovery recovery = new Recovery(administration, records, cluster, ((LoadClaim.Granted) claim).loader());
+        try {
+            recovery.set(ClusterState.RESTORING, StateMeaning.REPAIR_UNFINISHED);
+        } catch (RuntimeException e) {
+            recovery.close();
+            throw e;
+        }
+        // Nothing is written while a large partition is read from the bucket.
+        long seconds = TERM.toSeconds() / 6;
+        Future<?> unused =
+                recovery.renewals.scheduleWithFixedDelay(recovery::renew, seconds, seconds, TimeUnit.SECONDS);
+        return recovery;
+    }
+
+    private void set(ClusterState state, String note) {
+        cluster = records.put(cluster.clusterId(), state, cluster.revision() + 1, note)
+                .orElseThrow(this::overtaken);
+    }
+
+    private ToolFailure overtaken() {
+        return ToolFailure.refused("someone else changed the state of cluster " + cluster.clusterId()
+                + ", or took over its repair; check 'shelfmark state', and run this again");
+    }
+
+    /**
+     * Waits until all running brokers have stopped, or one has said which catalogue it misses, which stops them all.
+     * Brokers accept this catalogue only in the place of one that they have named.
+     *
+     * @return false if the time ran out
+     */
+    boolean awaitBrokers(Brokers brokers, Duration limit) {
+        Map<Integer, Boolean> awaited = new HashMap<>(brokers.registeredBrokers());
+        awaited.values().removeIf(active -> !active);
+        Deadline deadline = Deadline.in(limit);
+        while (true) {
+            administration.heartbeats(cluster.clusterId()).stream()
+                    .filter(beat -> beat.acknowledgedRevision() == cluster.revision())
+                    .forEach(beat -> awaited.remove(beat.brokerId()));
+            if (awaited.isEmpty()
+                    || !Refusals.ofCatalogue(administration, cluster.clusterId())
+                            .isEmpty()) {
+                return true;
+            } else if (deadline.passed()) {
+                return false;
+            }
+            LockSupport.parkNanos(LOOK_AGAIN.toNanos() / 4);
+        }
+    }
+
+    private synchronized void renew() {
+        try {
+            claim.renew();
+        } catch (StoreException e) {
+            // The next commit finds out whether someone else took the claim meanwhile.
+            checkAgain = Deadline.in(Duration.ZERO);
+        }
+    }
+
+    /** Fails if the catalogue is no longer closed, or someone else recovers it. Asks at most once a second. */
+    synchronized void check() {
+        if (checkAgain.passed()) {
+            if (claim.renew() != BulkLoader.LoadResult.LOADED) {
+                throw overtaken();
+            }
+            checkAgain = Deadline.in(LOOK_AGAIN);
+        }
+    }
+
+    /** Records that the catalogue agrees with the bucket, and leaves it closed. */
+    void endClosed() {
+        set(ClusterState.RESTORING, StateMeaning.RECONCILED);
+    }
+
+    /** Gives the catalogue a new id, by which brokers forget what they have seen of the old one, and lets them use it. */
+    void open() {
+        // Fails if anybody has touched the cluster's record since it was closed.
+        endClosed();
+        administration.progress(cluster.clusterId()).ifPresent(progress -> {
+            Set<String> replaced = new TreeSet<>(progress.replaces());
+            replaced.add(progress.catalogueId());
+            progress.brokers()
+                    .forEach(broker -> replaced.addAll(broker.regression().seenIds()));
+            String next = TextualId.of(UUID.randomUUID());
+            if (!administration.accept(cluster.clusterId(), Optional.of(progress.catalogueId()), next, replaced)) {
+                throw overtaken();
+            }
+        });
+        set(ClusterState.READY, StateMeaning.RECONCILED);
+    }
+
+    @Override
+    public synchronized void close() {
+        renewals.shutdown();
+        claim.close();
+    }
+}

@@ -1,0 +1,268 @@
+package dev.shelfmark.tool.repair;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.tool.cluster.Coverage;
+import dev.shelfmark.tool.kafka.TopicInfo;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Finds what is wrong among the rows of one partition: in its head, between its segments, and in their number. */
+final class RowRules {
+
+    /** A counted head skips so many versions, to be above whatever is left of commits whose rows are lost. */
+    private static final long VERSION_JUMP = 1_000_000;
+
+    /** How many segments are compared with each next one. More of them overlap only in a damaged catalogue. */
+    private static final int MAX_OVERLAPPING = 100;
+
+    private final Evidence evidence;
+    private final Rows rows;
+    private final List<SegmentRecord> live;
+    private final List<SegmentRecord> finished;
+    private final Finding.Place place;
+    private final List<Finding> findings = new ArrayList<>();
+
+    private RowRules(Evidence evidence) {
+        this.evidence = evidence;
+        this.rows = evidence.rows();
+        this.live = rows.live();
+        this.finished = rows.in(COPY_SEGMENT_FINISHED);
+        this.place = evidence.place();
+    }
+
+    static List<Finding> judge(Evidence evidence) {
+        RowRules rules = new RowRules(evidence);
+        rules.unreadable();
+        rules.head();
+        rules.live.forEach(rules::epochs);
+        rules.overlaps();
+        rules.logStart();
+        rules.purgeBacklog();
+        rules.smallSegments();
+        return rules.findings;
+    }
+
+    private void unreadable() {
+        rows.unreadable()
+                .forEach((id, why) ->
+                        findings.add(Finding.of(Kind.UNREADABLE_ROW, place, why).segment(id)));
+    }
+
+    /** The one definition of a correct head. A highest offset above all segments is normal: it survives them. */
+    private void head() {
+        PartitionHead head = rows.head();
+        long count = (long) live.size() + rows.unreadableLive();
+        long widest = live.stream()
+                .mapToLong(row -> row.endOffset() - row.startOffset())
+                .max()
+                .orElse(0);
+        long newest =
+                rows.all().stream().mapToLong(SegmentRecord::version).max().orElse(0);
+        NavigableMap<Integer, Long> raised = new TreeMap<>();
+        for (SegmentRecord row : finished) {
+            EpochRange.of(row).forEach(range -> raised.merge(range.epoch(), range.end(), Math::max));
+        }
+        raised.entrySet()
+                .removeIf(end -> end.getValue() <= head.highestOffsets().getOrDefault(end.getKey(), -1L));
+
+        String mismatch = mismatch(count, widest, newest);
+        if (mismatch != null) {
+            PartitionHead counted = new PartitionHead(
+                    Math.max(head.version(), newest) + VERSION_JUMP,
+                    place.topic(),
+                    count,
+                    Math.max(head.maxOffsetSpan(), widest),
+                    head.deletion(),
+                    raised);
+            findings.add(Finding.of(Kind.HEAD_MISMATCH, place, mismatch)
+                    .mendedBy(rows.unreadable().isEmpty() ? new Finding.PutHead(head.version(), counted) : null));
+        }
+        if (rows.torn() == null && head.version() > 0) {
+            raised.forEach((epoch, end) -> {
+                Long kept = head.highestOffsets().get(epoch);
+                String detail = (kept == null ? "none" : kept) + " is kept, but a segment holds " + end;
+                findings.add(Finding.of(Kind.HIGHEST_OFFSET_TOO_LOW, place, detail)
+                        .offsets(kept, end, epoch)
+                        .mendedBy(new Finding.RaiseHighestOffset(epoch, end)));
+            });
+        }
+    }
+
+    private @Nullable String mismatch(long count, long widest, long newest) {
+        PartitionHead head = rows.head();
+        if (rows.torn() != null) {
+            // An unreadable row explains it, and is a finding already.
+            return rows.unreadable().isEmpty() ? rows.torn() : null;
+        } else if (count != head.liveSegments()) {
+            return "the head counts " + head.liveSegments() + " live segments, there are " + count;
+        } else if (widest > head.maxOffsetSpan()) {
+            return "the head knows a span of " + head.maxOffsetSpan() + " offsets, one segment has " + widest;
+        }
+        return newest > head.version()
+                ? "the head is at version " + head.version() + ", one segment at " + newest
+                : null;
+    }
+
+    /** The first epoch begins inside the segment if records were deleted. An epoch right after the end is empty. */
+    private void epochs(SegmentRecord row) {
+        LeaderEpochs epochs = row.leaderEpochs();
+        for (int i = 0; i < epochs.size(); i++) {
+            long start = epochs.startOffset(i);
+            String wrong = null;
+            if (start < (i == 0 ? row.startOffset() : epochs.startOffset(i - 1))) {
+                wrong = i == 0 ? "but the segment at " + row.startOffset() : "before epoch " + epochs.epoch(i - 1);
+            } else if (start > row.endOffset() + 1) {
+                wrong = "after the segment's end " + row.endOffset();
+            }
+            if (wrong != null) {
+                String detail = "epoch " + epochs.epoch(i) + " begins at " + start + ", " + wrong;
+                findings.add(Finding.of(Kind.EPOCHS_OUTSIDE_SEGMENT, place, row, detail));
+                return;
+            }
+        }
+    }
+
+    private void overlaps() {
+        Set<UUID> superseded = new HashSet<>();
+        List<SegmentRecord> reaching = new ArrayList<>();
+        for (SegmentRecord next : finished) {
+            reaching.removeIf(before -> before.endOffset() < next.startOffset());
+            for (SegmentRecord before : reaching) {
+                boolean inOrder = before.finishedVersion() <= next.finishedVersion();
+                overlap(inOrder ? before : next, inOrder ? next : before, superseded);
+            }
+            if (reaching.size() < MAX_OVERLAPPING) {
+                reaching.add(next);
+            }
+        }
+    }
+
+    private void overlap(SegmentRecord earlier, SegmentRecord later, Set<UUID> superseded) {
+        List<EpochRange> old = EpochRange.of(earlier);
+        List<EpochRange> newer = EpochRange.of(later);
+        if (old.stream().noneMatch(range -> newer.stream().anyMatch(range::overlaps))) {
+            return;
+        }
+        if (!old.stream().allMatch(range -> newer.stream().anyMatch(range::within))) {
+            String detail = "overlaps segment " + TextualId.of(earlier.segmentId()) + ", which was finished before it";
+            long start = Math.max(earlier.startOffset(), later.startOffset());
+            long end = Math.min(earlier.endOffset(), later.endOffset());
+            findings.add(Finding.of(Kind.OVERLAP, place, later, detail).offsets(start, end, null));
+        } else if (expired(earlier) && superseded.add(earlier.segmentId())) {
+            String detail = "all its offsets are held by segment " + TextualId.of(later.segmentId());
+            findings.add(Finding.of(Kind.SUPERSEDED, place, earlier, detail));
+        }
+    }
+
+    /** Whether the retention ended long enough ago for a broker to have deleted the segment. */
+    private boolean expired(SegmentRecord row) {
+        TopicInfo topic = evidence.topic().info();
+        long retentionMs = topic == null ? evidence.options().retention.toMillis() : topic.retentionMs();
+        long dueMs = evidence.now().minus(evidence.options().age).toEpochMilli() - retentionMs;
+        return retentionMs >= 0 && !evidence.inFlight(row) && row.maxTimestampMs() < dueMs;
+    }
+
+    private void logStart() {
+        if (finished.isEmpty() || evidence.closed()) {
+            return;
+        }
+        SegmentRecord lowest = live.get(0);
+        long readable = finished.get(0).startOffset();
+        if (lowest.startOffset() < readable && !evidence.young(lowest.eventTimestampMs())) {
+            String detail = "it is " + lowest.state() + "; the first readable segment begins at " + readable;
+            findings.add(Finding.of(Kind.LOG_START_NOT_READABLE, place, lowest, detail));
+        }
+    }
+
+    private void purgeBacklog() {
+        long dueMs = evidence.now().minus(evidence.options().purgeAfter).toEpochMilli();
+        LongSummaryStatistics due = rows.in(DELETE_SEGMENT_FINISHED).stream()
+                .mapToLong(SegmentRecord::eventTimestampMs)
+                .filter(deletedMs -> deletedMs < dueMs)
+                .summaryStatistics();
+        if (due.getCount() > 0) {
+            findings.add(Finding.of(
+                            Kind.PURGE_BACKLOG, place, due.getCount() + " records of deleted segments are still there")
+                    .since(Instant.ofEpochMilli(due.getMin())));
+        }
+    }
+
+    private void smallSegments() {
+        // Uploads that fail again and again have a finding of their own.
+        if (finished.size() >= evidence.options().smallSegments) {
+            long average =
+                    finished.stream().mapToLong(SegmentRecord::sizeInBytes).sum() / finished.size();
+            if (average < evidence.options().smallBytes) {
+                String detail = finished.size() + " segments of " + average + " bytes on average";
+                findings.add(Finding.of(Kind.SMALL_SEGMENTS, place, detail));
+            }
+        }
+    }
+
+    /**
+     * Finds offsets that consumers cannot read. A leader epoch continues where its last segment ended; its first segment
+     * continues where a lower epoch ended. A gap that a broker is working on is none.
+     *
+     * @param readable the segments that can be read once the partition is mended, by start offset
+     */
+    static List<Finding> gaps(Evidence evidence, List<SegmentRecord> readable) {
+        List<SegmentRecord> inFlight = evidence.rows().all().stream()
+                .filter(row -> row.state() != COPY_SEGMENT_FINISHED && evidence.inFlight(row))
+                .toList();
+        List<Finding> gaps = new ArrayList<>();
+        NavigableMap<Integer, Long> ends = new TreeMap<>();
+        for (SegmentRecord segment : readable) {
+            for (EpochRange range : EpochRange.of(segment)) {
+                long start = Math.max(evidence.log().start(), continuation(ends, range));
+                // The first epoch begins inside its segment if records were deleted before the upload.
+                long end =
+                        (range.epoch() == segment.leaderEpochs().epoch(0) ? segment.startOffset() : range.start()) - 1;
+                if (start <= end
+                        && inFlight.stream().noneMatch(row -> row.startOffset() <= end && start <= row.endOffset())) {
+                    gaps.add(gap(Kind.GAP, evidence, start, end, range.epoch()));
+                }
+                ends.merge(range.epoch(), range.end(), Math::max);
+            }
+        }
+        if (evidence.log().start() >= 0) {
+            Set<Long> named = gaps.stream().map(Finding::startOffset).collect(Collectors.toSet());
+            Coverage.gaps(evidence.partition(), evidence.log().start(), evidence.localStart(), readable).stream()
+                    .filter(gap -> !named.contains(gap.start()))
+                    .forEach(gap -> gaps.add(
+                            gap(gap.atAnEnd() ? Kind.NOT_COVERED : Kind.GAP, evidence, gap.start(), gap.end(), null)));
+        }
+        return gaps;
+    }
+
+    /** The offset at which a range should begin, given where each epoch has ended so far. */
+    private static long continuation(NavigableMap<Integer, Long> ends, EpochRange range) {
+        Long own = ends.get(range.epoch());
+        if (own != null) {
+            return own + 1;
+        }
+        return ends.headMap(range.epoch()).values().stream()
+                .mapToLong(end -> end + 1)
+                .max()
+                .orElse(range.start());
+    }
+
+    private static Finding gap(Kind kind, Evidence evidence, long start, long end, @Nullable Integer epoch) {
+        return Finding.of(kind, evidence.place(), "no readable segment holds offsets " + start + " to " + end)
+                .offsets(start, end, epoch);
+    }
+}

@@ -1,0 +1,330 @@
+package dev.shelfmark.tool.repair;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.tool.cluster.Actor;
+import dev.shelfmark.tool.kafka.LogRange;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what becomes of each segment of one partition, from its row, its objects and the brokers' log. Contacts
+ * nobody. The steps build on each other: what is readable, what must come back, which gaps remain, and only then what
+ * is left over.
+ */
+final class SegmentRules {
+
+    /** The order in which uploads ended, as far as their objects show it. */
+    private static final Comparator<SegmentRecord> UPLOAD_ORDER = Comparator.comparingLong(
+                    SegmentRecord::eventTimestampMs)
+            .thenComparingLong(SegmentRecord::startOffset)
+            .thenComparingLong(SegmentRecord::endOffset)
+            .thenComparing(SegmentRecord::segmentId);
+
+    private final Evidence evidence;
+    private final Rows rows;
+    private final Topics.Standing standing;
+    private final Finding.Place place;
+    private final List<Finding> findings = new ArrayList<>();
+
+    /** The segments that can be read once the partition is mended, and their records. */
+    private final Map<UUID, SegmentRecord> readable = new LinkedHashMap<>();
+
+    private final RecordCover cover = new RecordCover();
+    private boolean hasGaps;
+
+    private SegmentRules(Evidence evidence) {
+        this.evidence = evidence;
+        this.rows = evidence.rows();
+        this.standing = evidence.topic().standing();
+        this.place = evidence.place();
+    }
+
+    static List<Finding> judge(Evidence evidence) {
+        return new SegmentRules(evidence).judge();
+    }
+
+    private List<Finding> judge() {
+        List<BucketIndex.Segment> objects = ownObjects();
+        if (standing == Topics.Standing.DELETED) {
+            for (SegmentRecord row : rows.live()) {
+                found(Kind.UNKNOWN_TOPIC, row, "the cluster has no topic of this id", evidence.retire(row));
+            }
+        } else {
+            rows.in(COPY_SEGMENT_FINISHED).forEach(this::finished);
+            if (standing != Topics.Standing.UNKNOWN) {
+                bringBack(objects);
+            }
+            List<SegmentRecord> byOffset = new ArrayList<>(readable.values());
+            byOffset.sort(Comparator.comparingLong(SegmentRecord::startOffset));
+            hasGaps = findings.addAll(RowRules.gaps(evidence, byOffset));
+            if (!evidence.closed()) {
+                dangling(Kind.DANGLING_COPY, COPY_SEGMENT_STARTED, Set.of(COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED));
+                dangling(
+                        Kind.DANGLING_DELETE,
+                        DELETE_SEGMENT_STARTED,
+                        Set.of(DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED));
+            }
+        }
+        objects.forEach(this::unowned);
+        return findings;
+    }
+
+    /** The objects that may be added or deleted at all: none if another cluster may own them, or facts are missing. */
+    private List<BucketIndex.Segment> ownObjects() {
+        Map<UUID, BucketIndex.Segment> objects = evidence.objects();
+        boolean leaderless =
+                standing == Topics.Standing.PRESENT && evidence.log().start() < 0;
+        if (objects == null
+                || evidence.topic().shared()
+                || standing == Topics.Standing.UNCERTAIN
+                || leaderless
+                || !rows.unreadable().isEmpty()) {
+            return List.of();
+        }
+        return List.copyOf(objects.values());
+    }
+
+    private void finished(SegmentRecord row) {
+        BucketIndex.Segment objects = evidence.objectsOf(row);
+        String outside = outsideLog(row);
+        if (evidence.closed() && evidence.belowLogStart(row)) {
+            // If objects may be left, brokers delete them.
+            boolean gone = evidence.objects() != null && objects == null;
+            SegmentState to = gone ? DELETE_SEGMENT_FINISHED : DELETE_SEGMENT_STARTED;
+            found(Kind.EXPIRED_ROW, row, "the log starts at " + evidence.log().start(), evidence.move(row, to));
+        } else if (evidence.lost(row)) {
+            String detail = objects == null ? "none of its objects is there" : objects.problem();
+            found(Kind.ROW_WITHOUT_OBJECT, row, detail, evidence.retire(row));
+        } else if (outside != null && !evidence.inFlight(row)) {
+            found(Kind.ROW_OUTSIDE_LOG, row, outside, evidence.retire(row));
+        } else {
+            readable.put(row.segmentId(), row);
+            if (!evidence.lacksObjects(row)) {
+                cover.add(row);
+            }
+            if (objects != null && objects.complete()) {
+                compare(row, objects);
+            }
+        }
+    }
+
+    private void compare(SegmentRecord row, BucketIndex.Segment objects) {
+        SegmentRecord described = objects.row(evidence.now());
+        if (described == null) {
+            if (!objects.problem().isEmpty()) {
+                found(Kind.CONTRADICTION, row, objects.problem(), null);
+            }
+        } else if (agree(row, described) && row.customMetadata() == null && described.customMetadata() != null) {
+            SegmentRecord filled =
+                    row.toBuilder().customMetadata(described.customMetadata()).build();
+            found(Kind.MISSING_CUSTOM_METADATA, row, "the row has none", new Finding.PutRow(row, filled));
+        }
+    }
+
+    /** Reports a contradiction. Ignores values that may be missing for harmless reasons. */
+    private boolean agree(SegmentRecord row, SegmentRecord described) {
+        List<String> differences = new ArrayList<>();
+        BiConsumer<String, Function<SegmentRecord, Object>> compare = (what, value) -> {
+            if (!value.apply(row).equals(value.apply(described))) {
+                differences.add(what + " " + value.apply(row) + " in the catalogue, " + value.apply(described)
+                        + " in the bucket");
+            }
+        };
+        compare.accept("start offset", SegmentRecord::startOffset);
+        compare.accept("end offset", SegmentRecord::endOffset);
+        compare.accept("leader epochs", SegmentRecord::leaderEpochs);
+        compare.accept("size", SegmentRecord::sizeInBytes);
+        // If no record has a timestamp, brokers use the file's modification time, which the objects do not keep.
+        if (described.maxTimestampMs() >= 0) {
+            compare.accept("greatest timestamp", SegmentRecord::maxTimestampMs);
+        }
+        // Older brokers do not report that a segment has no transaction index.
+        if (row.txnIndexEmpty()) {
+            compare.accept("empty transaction index", SegmentRecord::txnIndexEmpty);
+        }
+        if (row.customMetadata() != null
+                && described.customMetadata() != null
+                && row.state().live()) {
+            compare.accept("custom metadata", segment -> Objects.requireNonNull(segment.customMetadata()));
+        }
+        if (!differences.isEmpty()) {
+            found(Kind.CONTRADICTION, row, String.join("; ", differences), null);
+        }
+        return differences.isEmpty();
+    }
+
+    /** Says why brokers would delete a segment, or mistake its records for later ones; null if they would not. */
+    private @Nullable String outsideLog(SegmentRecord segment) {
+        LogRange log = evidence.log();
+        int lastEpoch = segment.leaderEpochs().epoch(segment.leaderEpochs().size() - 1);
+        if (!evidence.belowLogStart(segment) && lastEpoch < log.leaderEpoch()) {
+            return "its last leader epoch is " + lastEpoch + ", and the log begins with " + log.leaderEpoch();
+        }
+        return segment.endOffset() < log.end()
+                ? null
+                : "it ends at offset " + segment.endOffset() + ", the log before " + log.end();
+    }
+
+    /** Whether a segment with this row, or none, may become readable. What a broker has deleted never does. */
+    static boolean mayComeBack(@Nullable SegmentRecord row) {
+        return row == null
+                || row.state() == COPY_SEGMENT_STARTED
+                || (row.state() == DELETE_SEGMENT_FINISHED && row.brokerId() == Actor.REPAIR);
+    }
+
+    /** Finds the complete segments of the log that the catalogue does not offer. */
+    private void bringBack(List<BucketIndex.Segment> objects) {
+        List<SegmentRecord> candidates = objects.stream()
+                .flatMap(segment -> Stream.ofNullable(segment.row(evidence.now())))
+                .filter(segment -> !evidence.belowLogStart(segment) && outsideLog(segment) == null)
+                .sorted(UPLOAD_ORDER)
+                .toList();
+        long lastUploadMs = readable.values().stream()
+                .mapToLong(SegmentRecord::eventTimestampMs)
+                .max()
+                .orElse(-1);
+        for (SegmentRecord segment : candidates) {
+            // Even a duplicate may have a row in a newer catalogue, unless this one has seen later uploads.
+            if (!rows.byId().containsKey(segment.segmentId())
+                    && (evidence.closed() || segment.eventTimestampMs() >= lastUploadMs || !covered(segment))) {
+                comesBack(segment);
+            }
+        }
+        // Of several attempts to upload the same records, the last one counts.
+        for (int i = candidates.size() - 1; i >= 0; i--) {
+            SegmentRecord segment = candidates.get(i);
+            SegmentRecord row = rows.byId().get(segment.segmentId());
+            if (row != null && mayComeBack(row) && !evidence.inFlight(row) && !replaced(row) && agree(row, segment)) {
+                // A retired row still has the custom metadata that the plugin gave it.
+                comesBack(
+                        row.customMetadata() == null
+                                ? segment
+                                : segment.toBuilder()
+                                        .customMetadata(row.customMetadata())
+                                        .build());
+            }
+        }
+        for (SegmentRecord candidate : candidates) {
+            SegmentRecord row = rows.byId().get(candidate.segmentId());
+            SegmentRecord back = readable.get(candidate.segmentId());
+            if (back != null && mayComeBack(row)) {
+                String detail = row == null
+                        ? "it has no row"
+                        : row.state().live() ? "its row is unfinished" : "its row was retired";
+                found(Kind.MISSING_ROW, back, detail, new Finding.PutRow(row, back));
+            }
+        }
+    }
+
+    private void comesBack(SegmentRecord segment) {
+        readable.put(segment.segmentId(), segment);
+        cover.add(segment);
+    }
+
+    private boolean covered(SegmentRecord segment) {
+        return cover.covers(segment, evidence.log().start());
+    }
+
+    /**
+     * Whether other segments have the records of a row. Without the log start, an unfinished upload also counts as
+     * replaced if others had them once: retention may have deleted those.
+     */
+    private boolean replaced(SegmentRecord row) {
+        int lastEpoch = row.leaderEpochs().epoch(row.leaderEpochs().size() - 1);
+        boolean everFinished = rows.head().highestOffsets().getOrDefault(lastEpoch, -1L) >= row.endOffset();
+        return covered(row) || (evidence.log().start() < 0 && row.finishedVersion() == 0 && everFinished);
+    }
+
+    /**
+     * Finds uploads or deletions that never ended. A broker works on the segments of a partition one after another, so
+     * it has given one up if it no longer leads, or has gone on to a later one.
+     *
+     * @param later the states of rows which show that a broker has gone on
+     */
+    private void dangling(Kind kind, SegmentState state, Set<SegmentState> later) {
+        Map<Integer, Long> lastByBroker = rows.all().stream()
+                .filter(row -> later.contains(row.state()))
+                .collect(Collectors.toMap(SegmentRecord::brokerId, SegmentRecord::version, Math::max));
+        Integer leader = evidence.topic().leaders().get(evidence.key().partition());
+        for (SegmentRecord row : rows.in(state)) {
+            if (evidence.young(row.eventTimestampMs()) || readable.containsKey(row.segmentId())) {
+                continue;
+            }
+            String begun = "begun by broker " + row.brokerId();
+            if (leader == null) {
+                found(kind, row, begun + "; no leader is known, so it may go on (--bootstrap-server asks)", null);
+            } else if (leader != row.brokerId()) {
+                found(kind, row, begun + "; broker " + leader + " leads now", evidence.retire(row));
+            } else if (lastByBroker.getOrDefault(leader, -1L) > row.version()) {
+                found(kind, row, begun + ", which has gone on to a later one", evidence.retire(row));
+            } else {
+                found(kind, row, begun + ", which leads and has begun no later one: see its log", null);
+            }
+        }
+    }
+
+    /** Decides which objects may be deleted. Nothing else does. */
+    private void unowned(BucketIndex.Segment objects) {
+        SegmentRecord row = rows.byId().get(objects.id());
+        if (readable.containsKey(objects.id()) || (row != null && (row.state().live() || evidence.inFlight(row)))) {
+            return;
+        }
+        SegmentRecord described = objects.row(evidence.now());
+        SegmentRecord segment = described == null ? row : described;
+        String outside = described == null ? null : outsideLog(described);
+        if (standing == Topics.Standing.UNKNOWN) {
+            deletable(Kind.OBJECT_OF_UNKNOWN_TOPIC, objects, "its topic is not known to be this cluster's");
+        } else if (standing == Topics.Standing.DELETED) {
+            deletable(Kind.ORPHAN, objects, "its topic is deleted");
+        } else if (!mayComeBack(row)) {
+            deletable(Kind.ORPHAN, objects, "a broker has reported its deletion");
+        } else if (segment != null && evidence.belowLogStart(segment)) {
+            deletable(
+                    Kind.ORPHAN,
+                    objects,
+                    "it ends below the log start " + evidence.log().start());
+        } else if (outside != null) {
+            deletable(Kind.OUTSIDE_LOG, objects, outside);
+        } else if (segment != null && covered(segment)) {
+            deletable(Kind.ORPHAN, objects, "other segments have all its records");
+        } else if (!objects.complete() && !hasGaps && (row == null || row.finishedVersion() == 0)) {
+            deletable(Kind.ORPHAN, objects, "an upload or deletion did not end; " + objects.problem());
+        } else if (described == null) {
+            deletable(Kind.UNREADABLE_SEGMENT, objects, objects.problem());
+        }
+    }
+
+    /** Young objects are never deleted. They are reported only where records are at stake. */
+    private void deletable(Kind kind, BucketIndex.Segment objects, String why) {
+        boolean young = evidence.young(objects.writtenMs());
+        if (!young || kind != Kind.ORPHAN) {
+            String detail = why + (young ? "; younger than --age" : "") + ": " + objects.firstKey();
+            findings.add(Finding.of(kind, place, detail)
+                    .segment(TextualId.of(objects.id()))
+                    .since(objects.stored().lastModified())
+                    .mendedBy(young ? null : new Finding.DeleteObjects(objects.stored())));
+        }
+    }
+
+    private void found(Kind kind, SegmentRecord row, String detail, Finding.@Nullable Action action) {
+        findings.add(Finding.of(kind, place, row, detail).mendedBy(action));
+    }
+}

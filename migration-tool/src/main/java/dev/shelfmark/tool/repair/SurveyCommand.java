@@ -1,0 +1,158 @@
+package dev.shelfmark.tool.repair;
+
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.tool.bucket.Bucket;
+import dev.shelfmark.tool.bucket.BucketOptions;
+import dev.shelfmark.tool.bucket.S3Bucket;
+import dev.shelfmark.tool.cli.BrokerOptions;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.console.OutputOption;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.inspect.InspectCommand;
+import dev.shelfmark.tool.kafka.Brokers;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that {@code check}, {@code repair} and {@code clean} share, and the survey that follows from them. */
+abstract class SurveyCommand extends InspectCommand {
+
+    @Mixin
+    final BrokerOptions brokerOptions = new BrokerOptions();
+
+    @Mixin
+    final BucketOptions bucketOptions = new BucketOptions();
+
+    @Mixin
+    private final SurveyOptions options = new SurveyOptions();
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    @Option(names = "--each", description = "Print a row for each segment, instead of one for each cause.")
+    private boolean each;
+
+    @Option(
+            names = "--compare",
+            description =
+                    "Read what describes each segment in the bucket, and compare it with its row. Without this only"
+                            + " segments that may need mending are read.")
+    private boolean compare;
+
+    @Option(
+            names = "--trust-bucket",
+            description = "Go on although the bucket looks like a wrong one, or like an old copy.")
+    private boolean trustBucket;
+
+    @Option(
+            names = "--requests",
+            paramLabel = "N",
+            defaultValue = "32",
+            description = "Send up to N requests to the bucket at once. The default is ${DEFAULT-VALUE}.")
+    int requests = 32;
+
+    SurveyCommand(ToolContext context) {
+        super(context);
+    }
+
+    /** Rejects options that make no sense, before any work. */
+    abstract void validate();
+
+    /**
+     * Does the work and returns the exit code.
+     *
+     * @param surveys one for each selected cluster; exactly one if there is a bucket
+     */
+    abstract int run(List<Survey> surveys, @Nullable Bucket bucket);
+
+    @Override
+    protected final int run(CatalogueListing listing) {
+        if (requests < 1 || requests > S3Bucket.MOST_CONNECTIONS) {
+            throw ToolFailure.usage("--requests must be from 1 to " + S3Bucket.MOST_CONNECTIONS);
+        }
+        output.require(FindingsTable.COLUMNS);
+        options.validate();
+        validate();
+        try (StoreAdministration administration = target().administration();
+                Brokers brokers = brokerOptions
+                        .connection()
+                        .map(context.brokers()::connect)
+                        .orElse(null)) {
+            List<Survey> surveys = clusters(listing, brokers).stream()
+                    .map(id -> new Survey.Sources(id, filter(), listing, administration, brokers))
+                    .map(sources -> new Survey(sources, options, context, progress()))
+                    .toList();
+            if (narrowed() && surveys.stream().noneMatch(Survey::selectsSomething)) {
+                // The walk fails with the topics that there are, if there are any.
+                walk(listing).partitions(partition -> {}, unreadable -> {});
+                throw ToolFailure.refused("no partition matches " + filter());
+            }
+            return bucketOptions.given() ? runWithBucket(single(surveys)) : run(surveys, null);
+        }
+    }
+
+    private List<String> clusters(CatalogueListing listing, @Nullable Brokers brokers) {
+        String named = filter().cluster();
+        if (brokers == null) {
+            return named != null && allTopicsAreOurs() ? List.of(named) : filter().clusters(listing);
+        } else if (named != null && !named.equals(brokers.clusterId())) {
+            throw ToolFailure.refused("the brokers form the cluster " + brokers.clusterId() + ", not " + named);
+        }
+        return List.of(brokers.clusterId());
+    }
+
+    private int runWithBucket(Survey survey) {
+        try (Bucket bucket = bucketOptions.open();
+                Requests pool = new Requests(requests, context.stopped());
+                BucketIndex index = new BucketIndex(
+                        bucket, survey.sources().clusterId(), pool, compare, bucketOptions.workDirectory())) {
+            survey.list(index, allTopicsAreOurs());
+            return run(List.of(survey), bucket);
+        }
+    }
+
+    /** Whether the operator vouches that every topic in the bucket is this cluster's. */
+    boolean allTopicsAreOurs() {
+        return false;
+    }
+
+    /** Whether the options select only some topics or partitions. */
+    final boolean narrowed() {
+        return filter().topic() != null || !filter().partitions().isEmpty();
+    }
+
+    static Survey single(List<Survey> surveys) {
+        if (surveys.size() > 1) {
+            throw ToolFailure.usage(
+                    "the catalogue has several clusters: choose one with --bootstrap-server or --cluster");
+        }
+        return surveys.get(0);
+    }
+
+    final void requireRightBucket(Survey survey, @Nullable Bucket bucket, boolean closed) {
+        if (bucket != null && !trustBucket) {
+            survey.suspicion(closed).ifPresent(why -> {
+                throw ToolFailure.refused(
+                        bucket + " " + why + ": is it another bucket, another prefix or an old copy? In a sample, "
+                                + bucket.hint() + ". If it is the right one, add --trust-bucket. Nothing was changed");
+            });
+        }
+    }
+
+    /** The refusal to go on because of a finding. */
+    static ToolFailure refusal(Finding finding, String consequence) {
+        Finding.Place place = finding.place();
+        String where = place.partition() == null ? "" : " in " + place.topic() + "-" + place.partition();
+        return ToolFailure.refused(finding.kind() + where + ": " + finding.detail() + ". " + consequence);
+    }
+
+    final FindingsTable table() {
+        return new FindingsTable(output, out(), each, progress());
+    }
+
+    final void warnOfDoubts(Survey survey) {
+        survey.doubts().forEach(doubt -> progress().line("warning: " + doubt));
+    }
+}

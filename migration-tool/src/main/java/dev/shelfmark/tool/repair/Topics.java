@@ -1,0 +1,208 @@
+package dev.shelfmark.tool.repair;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cluster.Actor;
+import dev.shelfmark.tool.kafka.Brokers;
+import dev.shelfmark.tool.kafka.LogRange;
+import dev.shelfmark.tool.kafka.TopicInfo;
+import dev.shelfmark.tool.kafka.TopicStatus;
+import dev.shelfmark.tool.kafka.TopicStatus.Presence;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/** What the catalogue and the brokers say about the topics and partitions of one cluster, at one time. */
+final class Topics {
+
+    /** Whether a topic exists and is this cluster's. */
+    enum Standing {
+        /** The brokers have it. */
+        PRESENT,
+        /** No broker was asked; the catalogue has it, or the operator vouches for it. */
+        ASSUMED,
+        /** The catalogue has it, the brokers say that they do not, and no broker has written to it lately. */
+        DELETED,
+        /** The brokers do not list it, but they hide it from this login, or some broker still writes to it. */
+        UNCERTAIN,
+        /** Only the bucket has it. */
+        UNKNOWN
+    }
+
+    /**
+     * A topic.
+     *
+     * @param name its id if the name is not known
+     * @param info null unless it is present
+     * @param leaders the leader of each partition that is known to have one
+     * @param shared whether another cluster of the catalogue has it
+     */
+    record Topic(
+            String name, Standing standing, @Nullable TopicInfo info, Map<Integer, Integer> leaders, boolean shared) {}
+
+    private final String clusterId;
+    private final CatalogueListing listing;
+    private final @Nullable Brokers brokers;
+    private final Map<UUID, Topic> topics = new HashMap<>();
+    private final Map<PartitionKey, PartitionSummary> partitions = new HashMap<>();
+    private final Set<UUID> ofOthers = new HashSet<>();
+    private final Set<String> hidden = new TreeSet<>();
+
+    /**
+     * Reads the catalogue's partitions, and asks the brokers afterwards: a new topic must not pass for a deleted one.
+     *
+     * @param lately a topic that a broker has written to since then is not deleted
+     */
+    Topics(String clusterId, CatalogueListing listing, @Nullable Brokers brokers, Instant lately) {
+        this.clusterId = clusterId;
+        this.listing = listing;
+        this.brokers = brokers;
+        for (ClusterRecord cluster : listing.clusters()) {
+            for (PartitionSummary partition :
+                    listing.partitions(cluster.clusterId()).onUnreadable(reportedLater -> {})) {
+                if (cluster.clusterId().equals(clusterId)) {
+                    partitions.put(partition.key(), partition);
+                } else {
+                    ofOthers.add(partition.key().topicId());
+                }
+            }
+        }
+        partitions.forEach((key, partition) -> put(key.topicId(), partition.topicName(), Standing.ASSUMED));
+        if (brokers != null) {
+            ask(brokers);
+            partitions.keySet().forEach(key -> doubtDeletion(key, lately));
+        }
+    }
+
+    private Topic put(UUID id, String name, Standing standing) {
+        Topic topic = new Topic(name, standing, null, Map.of(), ofOthers.contains(id));
+        topics.put(id, topic);
+        return topic;
+    }
+
+    private void ask(Brokers cluster) {
+        Map<Uuid, TopicInfo> listed = cluster.topics();
+        if (listed.isEmpty() && !topics.isEmpty()) {
+            throw ToolFailure.kafka(
+                    "the brokers show this login no topic: it needs the right to describe every topic", null);
+        }
+        Map<Uuid, String> names = new HashMap<>();
+        topics.forEach((id, topic) -> names.put(KafkaMapping.uuid(id), topic.name()));
+        listed.forEach((id, topic) -> names.put(id, topic.name()));
+        cluster.topicStatuses(names).forEach((uuid, status) -> {
+            UUID id = KafkaMapping.uuid(uuid);
+            String name = Objects.requireNonNull(names.get(uuid));
+            switch (status.presence()) {
+                case PRESENT ->
+                    topics.put(
+                            id,
+                            new Topic(
+                                    name, Standing.PRESENT, listed.get(uuid), status.leaders(), ofOthers.contains(id)));
+                case GONE -> put(id, name, Standing.DELETED);
+                case HIDDEN -> hidden.add(put(id, name, Standing.UNCERTAIN).name());
+            }
+        });
+    }
+
+    /** A recent change in any partition means that the deletion is in progress, or that a twin cluster has the topic. */
+    private void doubtDeletion(PartitionKey key, Instant lately) {
+        Topic topic = Objects.requireNonNull(topics.get(key.topicId()));
+        if (topic.standing() != Standing.DELETED) {
+            return;
+        }
+        for (Kept kept : Kept.values()) {
+            for (SegmentRecord row : listing.segments(key, kept).onUnreadable(reportedLater -> {})) {
+                if (row.brokerId() != Actor.REPAIR && row.eventTimestampMs() >= lately.toEpochMilli()) {
+                    put(key.topicId(), topic.name(), Standing.UNCERTAIN);
+                    return;
+                }
+            }
+        }
+    }
+
+    /**
+     * Takes in a topic that only the bucket has. By its id a hidden topic looks like a foreign one, so it is asked for
+     * by name.
+     *
+     * @param name as its objects have it, or null
+     * @param ours whether the operator vouches that it is this cluster's
+     */
+    Topic discover(UUID id, @Nullable String name, boolean ours) {
+        Standing standing = ours ? Standing.ASSUMED : Standing.UNKNOWN;
+        if (name == null) {
+            // Not kept: another of its partitions may have the name.
+            return new Topic(TextualId.of(id), standing, null, Map.of(), ofOthers.contains(id));
+        }
+        Uuid uuid = KafkaMapping.uuid(id);
+        TopicStatus status = brokers == null
+                ? null
+                : brokers.topicStatuses(Map.of(uuid, name)).get(uuid);
+        if (status != null && status.presence() != Presence.GONE) {
+            hidden.add(name);
+            standing = Standing.UNCERTAIN;
+        }
+        return put(id, name, standing);
+    }
+
+    Map<UUID, Topic> all() {
+        return topics;
+    }
+
+    /** Whether only other clusters of the catalogue have a topic. */
+    boolean foreign(UUID id) {
+        return ofOthers.contains(id) && !topics.containsKey(id);
+    }
+
+    /** The partitions that the catalogue lists. */
+    Map<PartitionKey, PartitionSummary> listed() {
+        return partitions;
+    }
+
+    /** Those, and the partitions of tiered topics that the catalogue may have lost. */
+    Set<PartitionKey> expected() {
+        Set<PartitionKey> keys = new HashSet<>(partitions.keySet());
+        topics.forEach((id, topic) -> {
+            if (topic.info() != null && topic.info().tiered()) {
+                topic.leaders().keySet().forEach(number -> keys.add(new PartitionKey(clusterId, id, number)));
+            }
+        });
+        return keys;
+    }
+
+    /** The names of topics that this login may not describe. */
+    Set<String> hidden() {
+        return hidden;
+    }
+
+    /** Asks the leaders where logs begin and end. Goes by topic ids, because another topic may have a name by now. */
+    Map<PartitionKey, LogRange> logs(Collection<PartitionKey> keys) {
+        Map<TopicPartition, PartitionKey> led = new HashMap<>();
+        for (PartitionKey key : keys) {
+            Topic topic = topics.get(key.topicId());
+            if (topic != null && topic.leaders().containsKey(key.partition())) {
+                led.put(new TopicPartition(topic.name(), key.partition()), key);
+            }
+        }
+        Map<PartitionKey, LogRange> logs = new HashMap<>();
+        if (brokers != null && !led.isEmpty()) {
+            brokers.logRanges(led.keySet()).forEach((partition, log) -> logs.put(led.get(partition), log));
+        }
+        return logs;
+    }
+}

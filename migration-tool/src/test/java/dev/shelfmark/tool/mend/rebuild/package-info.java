@@ -1,4 +1,0 @@
-@NullMarked
-package dev.shelfmark.tool.mend.rebuild;
-
-import org.jspecify.annotations.NullMarked;

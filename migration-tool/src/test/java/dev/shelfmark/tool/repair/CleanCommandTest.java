@@ -1,0 +1,170 @@
+package dev.shelfmark.tool.repair;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.AuditFixture;
+import dev.shelfmark.tool.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code shelfmark clean} deletes, and above all what it does not. */
+final class CleanCommandTest extends TieredCluster {
+
+    private final SegmentRecord live;
+    private final SegmentRecord orphan;
+
+    CleanCommandTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        shell.registered();
+        shell.logStart(TOPIC, 7, 100, 2);
+        live = whole(segment(100, 199));
+        whole(segment(200, 299));
+        orphan = upload(segment(0, 99));
+    }
+
+    private boolean exists(SegmentRecord segment) {
+        return Files.exists(object(orders, segment, "log"));
+    }
+
+    private void planAndApply(String more) {
+        clean(more).exits(0);
+        clean(" --yes").exits(0);
+    }
+
+    @Test
+    void itDeletesWhatNothingCanReadAndChangesNoRow() {
+        SegmentRecord deleted = whole(in(DELETE_SEGMENT_FINISHED, segment(300, 399)));
+        SegmentRecord duplicate = upload(segment(150, 249));
+        SegmentRecord partial = upload(segment(300, 399), "log");
+        SegmentRecord uploading = row(upload(in(COPY_SEGMENT_STARTED, segment(300, 399)), "log"));
+        SegmentRecord young = upload(at(Shell.NOW, segment(0, 99)));
+        SegmentRecord justDeleted = row(at(Shell.NOW, upload(in(DELETE_SEGMENT_FINISHED, segment(0, 99)))));
+        List<SegmentRecord> all = List.of(live, orphan, deleted, duplicate, partial, uploading, young, justDeleted);
+        List<SegmentRecord> rows = rows();
+
+        assertThat(clean(" --yes").exits(2).err()).contains("without --yes first");
+        assertThat(clean("").exits(0).err()).contains("4 x ORPHAN", "would delete 10 objects");
+        assertThat(all).allMatch(this::exists);
+        assertThat(clean(" --yes").exits(0).err()).contains("deleted 10 objects");
+
+        assertThat(all).filteredOn(this::exists).containsExactly(live, uploading, young, justDeleted);
+        assertThat(rows()).isEqualTo(rows);
+        assertThat(clean(" --yes").exits(0).err()).contains("deleted 0 objects");
+    }
+
+    @Test
+    void aTopicThatWasDeletedAndCreatedAgainLosesOnlyItsOldObjects() {
+        AuditFixture old =
+                new AuditFixture(shell.store(), new PartitionKey(Shell.CLUSTER, UUID.randomUUID(), 7), TOPIC);
+        SegmentRecord left = upload(old, segment(100, 199));
+        old.put(left);
+        repair(" --yes").exits(1);
+        planAndApply("");
+        assertThat(object(old, left, "log")).exists();
+
+        repair(" --yes --retire orders").exits(0);
+        planAndApply("");
+
+        assertThat(object(old, left, "log")).doesNotExist();
+        assertThat(exists(live)).isTrue();
+        check("").exits(0);
+    }
+
+    @Test
+    void objectsOfUnknownTopicsMustBeNamedAndThoseOfHiddenOnesStay() {
+        AuditFixture unknown = AuditFixture.of(shell.store(), "unknown", 0);
+        AuditFixture secret = AuditFixture.of(shell.store(), "secret", 0);
+        shell.brokers.hidden.add("secret");
+        Path stranger = object(unknown, upload(unknown, segment(0, 99)), "log");
+        Path hidden = object(secret, upload(secret, segment(0, 99)), "log");
+
+        planAndApply("");
+        assertThat(stranger).exists();
+        planAndApply(" --include OBJECT_OF_UNKNOWN_TOPIC");
+
+        assertThat(stranger).doesNotExist();
+        assertThat(hidden).exists();
+    }
+
+    @Test
+    void aCatalogueThatIsOlderThanTheBucketDeletesNothing() {
+        clean("").exits(0);
+        // Other segments have its records, but a newer catalogue would answer with this one.
+        upload(at(MONTH_AGO.plusSeconds(3600), segment(150, 249)));
+
+        assertThat(clean(" --yes").exits(1).err()).contains("MISSING_ROW in orders-7", "nothing is deleted");
+        assertThat(exists(orphan)).isTrue();
+    }
+
+    @Test
+    void aSegmentIsNoDuplicateOfOneThatIsLostOrOfAnotherEpoch() {
+        row(segment(300, 399));
+        whole(segment(400, 499));
+        upload(segment(300, 399));
+        upload(SegmentRecord.builder(UUID.randomUUID(), 100, 199, LeaderEpochs.of(3, 100))
+                .build());
+
+        assertThat(check("").err()).contains("2 x MISSING_ROW", "1 x ORPHAN");
+    }
+
+    @Test
+    void everyClusterMustBeReadyAndUsed() {
+        clean("").exits(0);
+        shell.cluster(new ClusterRecord("other", ClusterState.IMPORTING, 1, Shell.NOW, "bob", ""));
+        assertThat(clean(" --yes").exits(1).err()).contains("cluster other is importing");
+        brokerRefuses();
+        assertThat(clean(" --yes").exits(1).err()).contains("no broker uses the catalogue");
+        assertThat(exists(orphan)).isTrue();
+    }
+
+    @Test
+    void onlyWhatThePlanNamesAndTheRulesAllowIsDeleted() throws IOException {
+        clean("").exits(0);
+        Path plan = directory.resolve("plan");
+        Files.writeString(
+                plan,
+                Files.readString(plan)
+                        .replace("000-" + TextualId.of(orphan.segmentId()), "100-" + TextualId.of(live.segmentId())));
+
+        clean(" --yes").exits(0);
+
+        assertThat(List.of(live, orphan)).allMatch(this::exists);
+        Files.writeString(plan, "kind,key\n");
+        assertThat(clean(" --yes").exits(2).err()).contains("is not what");
+    }
+
+    @Test
+    void whatChangesAfterTheListingIsLeft() {
+        SegmentRecord completed = upload(segment(300, 399), "log");
+        SegmentRecord needed = upload(segment(0, 50));
+        shell.registered("other");
+        clean("").exits(0);
+        shell.brokers.onRegistered = () -> {
+            upload(at(Shell.NOW, orphan), "indexes");
+            upload(completed, "indexes");
+            new AuditFixture(
+                            shell.store(),
+                            new PartitionKey("other", orders.key().topicId(), 7),
+                            TOPIC)
+                    .put(needed);
+        };
+
+        assertThat(clean(" --yes").exits(1).err()).contains("deleted 0 objects", "3 segments had changed");
+        assertThat(clean("").exits(0).err())
+                .as("of a topic that another cluster has")
+                .contains("would delete 0");
+    }
+}

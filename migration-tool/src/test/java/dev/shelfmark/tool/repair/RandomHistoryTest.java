@@ -1,0 +1,234 @@
+package dev.shelfmark.tool.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.memory.InMemoryAdministration;
+import dev.shelfmark.store.memory.InMemoryCatalogueStore;
+import dev.shelfmark.tool.bucket.AivenCustomMetadata;
+import dev.shelfmark.tool.bucket.AivenLayout;
+import dev.shelfmark.tool.bucket.Bucket;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.console.ProgressDisplay;
+import dev.shelfmark.tool.inspect.PartitionFilter;
+import dev.shelfmark.tool.kafka.MemoryBrokers;
+import dev.shelfmark.tool.repair.Kind.Remedy;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * What is rebuilt from the bucket of a random history against what the catalogue had, field by field. The exceptions are those of docs/restore.md:
+ * uploads that were whole but never reported and deletions that had only begun count as finished, times are the objects', versions
+ * are new.
+ */
+final class RandomHistoryTest {
+
+    private static final int STEPS = 40;
+
+    @TempDir
+    private Path directory;
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, 100);
+    }
+
+    private final Map<CatalogueStore, StoreAdministration> administrations = new HashMap<>();
+
+    private CatalogueStore store() {
+        InMemoryCatalogueStore.Database database = new InMemoryCatalogueStore.Database(Clock.systemUTC());
+        database.putCluster(
+                new ClusterRecord(RandomHistory.CLUSTER, ClusterState.RESTORING, 1, Instant.EPOCH, "ada", ""));
+        CatalogueStore store = new InMemoryCatalogueStore(database, Retention.NONE, StoreListener.NONE);
+        administrations.put(store, new InMemoryAdministration(database));
+        return store;
+    }
+
+    /** Recovers a catalogue without brokers, and returns the kinds that it found. */
+    private Set<Kind> rebuild(RandomHistory history, CatalogueStore into) {
+        Survey survey = new Survey(
+                new Survey.Sources(
+                        RandomHistory.CLUSTER,
+                        PartitionFilter.ALL,
+                        into.listing(),
+                        Objects.requireNonNull(administrations.get(into)),
+                        null),
+                new SurveyOptions(),
+                new ToolContext(
+                        List.of(),
+                        connection -> new MemoryBrokers("unused", 1),
+                        Clock.systemUTC(),
+                        Map.of(),
+                        "ada",
+                        false,
+                        () -> false),
+                new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime));
+        Bucket bucket = new Bucket(
+                history,
+                "",
+                new AivenLayout(history.customMetadata().stream()
+                        .map(AivenCustomMetadata::valueOf)
+                        .collect(Collectors.toSet())));
+        Mender mender = new Mender(into, () -> {});
+        Set<Kind> kinds = EnumSet.noneOf(Kind.class);
+        try (Requests requests = new Requests(4, () -> false);
+                BucketIndex index = new BucketIndex(bucket, RandomHistory.CLUSTER, requests, true, directory)) {
+            survey.list(index, true);
+            survey.run(
+                    true,
+                    findings -> findings.forEach(finding -> {
+                        kinds.add(finding.kind());
+                        if (finding.kind().remedy() == Remedy.RECOVER) {
+                            assertThat(mender.mend(finding.place(), List.of(finding)))
+                                    .isEmpty();
+                        }
+                    }));
+        }
+        return kinds;
+    }
+
+    private static PartitionHead read(
+            RandomHistory history, CatalogueStore store, int partition, Map<UUID, SegmentRecord> rows) {
+        return store.read(history.key(partition), new Selection.ChangedSince(0), row -> rows.put(row.segmentId(), row));
+    }
+
+    private static List<SegmentRecord> finished(Map<UUID, SegmentRecord> rows) {
+        return rows.values().stream()
+                .filter(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED)
+                .sorted(Comparator.comparingLong(SegmentRecord::finishedVersion))
+                .toList();
+    }
+
+    /** All but versions and the time of the last change. */
+    private static List<Object> fields(SegmentRecord row) {
+        List<Object> fields = new ArrayList<>(List.of(
+                row.segmentId(),
+                row.startOffset(),
+                row.endOffset(),
+                row.leaderEpochs(),
+                row.maxTimestampMs(),
+                row.sizeInBytes(),
+                row.txnIndexEmpty(),
+                row.brokerId()));
+        fields.add(String.valueOf(
+                row.customMetadata() == null ? null : row.customMetadata().hashCode()));
+        return fields;
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void anEmptyCatalogueIsWhatItWas(long seed) {
+        CatalogueStore original = store();
+        RandomHistory history = new RandomHistory(seed, original).play(STEPS);
+        CatalogueStore rebuilt = store();
+        rebuild(history, rebuilt);
+        for (int partition = 0; partition < 2; partition++) {
+            Map<UUID, SegmentRecord> before = new HashMap<>();
+            Map<UUID, SegmentRecord> after = new HashMap<>();
+            PartitionHead headBefore = read(history, original, partition, before);
+            PartitionHead headAfter = read(history, rebuilt, partition, after);
+            List<List<Object>> expected =
+                    finished(before).stream().map(RandomHistoryTest::fields).toList();
+            List<List<Object>> found = finished(after).stream()
+                    .filter(row -> !history.givenUpWhole.contains(row.segmentId())
+                            && !history.deletionBegun.contains(row.segmentId()))
+                    .map(RandomHistoryTest::fields)
+                    .toList();
+            assertThat(found)
+                    .as("segments in the order in which they were finished")
+                    .isEqualTo(expected);
+            assertThat(after.keySet()).doesNotContainAnyElementsOf(history.gone);
+            assertThat(after.values()).allMatch(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED);
+            assertThat(headAfter.liveSegments()).isEqualTo(after.size());
+            headAfter
+                    .highestOffsets()
+                    .forEach((epoch, highest) -> assertThat(
+                                    headBefore.highestOffsets().get(epoch))
+                            .as("of epoch %s", epoch)
+                            .satisfiesAnyOf(
+                                    known -> assertThat(known).isNotNull().isGreaterThanOrEqualTo(highest),
+                                    known -> assertThat(givenUp(history, after, epoch))
+                                            .isTrue()));
+        }
+        assertThat(rebuild(history, rebuilt))
+                .as("a second run")
+                .doesNotContain(Kind.MISSING_ROW, Kind.CONTRADICTION, Kind.HEAD_MISMATCH);
+    }
+
+    private static boolean givenUp(RandomHistory history, Map<UUID, SegmentRecord> rows, int epoch) {
+        return history.givenUpWhole.stream()
+                .map(rows::get)
+                .anyMatch(row -> row != null && row.leaderEpochs().position(epoch) >= 0);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aCompleteCatalogueStaysAsItIs(long seed) {
+        CatalogueStore original = store();
+        RandomHistory history = new RandomHistory(seed, original).play(STEPS);
+        Map<UUID, SegmentRecord> before = new HashMap<>();
+        List<PartitionHead> heads = List.of(read(history, original, 0, before), read(history, original, 1, before));
+        Set<Kind> kinds = rebuild(history, original);
+        Map<UUID, SegmentRecord> after = new HashMap<>();
+        assertThat(List.of(read(history, original, 0, after), read(history, original, 1, after)))
+                .isEqualTo(heads);
+        assertThat(after).isEqualTo(before);
+        assertThat(kinds).doesNotContain(Kind.CONTRADICTION, Kind.ROW_WITHOUT_OBJECT, Kind.MISSING_CUSTOM_METADATA);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void anOlderCatalogueGetsWhatItLacks(long seed) {
+        CatalogueStore older = store();
+        new RandomHistory(seed, older).play(STEPS / 2);
+        CatalogueStore original = store();
+        // The same seed; what follows of each partition is other, as its random numbers are.
+        RandomHistory history = new RandomHistory(seed, original).play(STEPS / 2);
+        Map<UUID, SegmentRecord> known = new HashMap<>();
+        read(history, older, 0, known);
+        read(history, older, 1, known);
+        history.playOn(STEPS / 2);
+        rebuild(history, older);
+        for (int partition = 0; partition < 2; partition++) {
+            Map<UUID, SegmentRecord> before = new HashMap<>();
+            Map<UUID, SegmentRecord> after = new HashMap<>();
+            read(history, original, partition, before);
+            read(history, older, partition, after);
+            assertThat(finished(after).stream().map(RandomHistoryTest::fields))
+                    .containsAll(finished(before).stream()
+                            .map(RandomHistoryTest::fields)
+                            .toList());
+            after.forEach((id, row) -> {
+                SegmentRecord was = known.get(id);
+                if (was != null && was.state() != SegmentState.COPY_SEGMENT_STARTED) {
+                    assertThat(row).as("a row that was there").isEqualTo(was);
+                }
+            });
+        }
+    }
+}

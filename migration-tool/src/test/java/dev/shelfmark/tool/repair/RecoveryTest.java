@@ -1,0 +1,328 @@
+package dev.shelfmark.tool.repair;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.AuditFixture;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.cluster.StateMeaning;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code shelfmark repair} on a catalogue that is lost, or older than the bucket. */
+final class RecoveryTest extends TieredCluster {
+
+    private static final String SET_READY = "state set " + Shell.CLUSTER + " ready --yes --note done";
+
+    RecoveryTest(@TempDir Path directory) throws IOException {
+        super(directory);
+    }
+
+    /** Runs the commands below a heading of docs/restore.md, with this test's names for its examples. */
+    private void follow(String heading) throws IOException {
+        String page = Files.readString(Path.of("..", "docs", "restore.md"));
+        int start = page.indexOf(heading + "\n");
+        List<String> commands = page.substring(start, page.indexOf("\n## ", start))
+                .replaceAll("\\\\\n\\s*", "")
+                .lines()
+                .map(String::strip)
+                .filter(line -> line.startsWith("shelfmark "))
+                .toList();
+        assertThat(commands).isNotEmpty();
+        for (String command : commands) {
+            shell.runConfigured(command.substring("shelfmark ".length())
+                            .replace(" --config owner.properties", "")
+                            .replace("CLUSTER", Shell.CLUSTER)
+                            .replace("plan.jsonl", directory.resolve("plan").toString())
+                            .replace("s3://tiered", bucket.resolve("prod").toString()))
+                    .exits(0);
+        }
+    }
+
+    @Test
+    void thePageRecoversAnOlderCatalogueThatEveryCommandCallsRefused() throws IOException {
+        shell.registered();
+        shell.logStart(TOPIC, 7, 200, 2);
+        localStart(500);
+        SegmentRecord expired = row(segment(0, 99));
+        SegmentRecord halfDeleted = row(upload(segment(100, 199), "indexes"));
+        whole(segment(200, 299));
+        SegmentRecord begun = whole(in(COPY_SEGMENT_STARTED, segment(300, 399)));
+        SegmentRecord newer = upload(segment(400, 499));
+        brokerRefuses();
+        for (String command : List.of("state", "state --brokers", "topics", "check")) {
+            assertThat(shell.runConfigured(command).terminal())
+                    .contains("no broker uses the catalogue", "docs/restore.md");
+        }
+        assertThat(kinds()).containsExactly("REFUSED_BY_BROKER", "MISSING_ROW", "EXPIRED_ROW");
+
+        follow("## Close the catalogue");
+        follow("## The database is older, or lost");
+
+        assertThat(state()).isEqualTo(ClusterState.READY);
+        assertThat(shell.store().progress(Shell.CLUSTER).orElseThrow().replaces())
+                .containsExactlyInAnyOrder("found", "seen");
+        assertThat(Stream.of(expired, halfDeleted, begun, newer).map(this::state))
+                .containsExactly(
+                        DELETE_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED, COPY_SEGMENT_FINISHED, COPY_SEGMENT_FINISHED);
+        assertThat(object(orders, halfDeleted, "indexes")).exists();
+    }
+
+    @Test
+    void thePageRecoversALostRegion() throws IOException {
+        SegmentRecord known = upload(segment(0, 99));
+        SegmentRecord later = upload(segment(100, 199));
+        shell.logEnd(TOPIC, 7, 199);
+        assertThat(repair(" --yes").exits(1).err()).contains("1 x OUTSIDE_LOG", "stays closed");
+        brokerRefuses();
+
+        follow("## The region is lost, but the bucket is not");
+
+        assertThat(rows()).map(SegmentRecord::segmentId).containsExactly(known.segmentId());
+        assertThat(object(orders, later, "log")).doesNotExist();
+        check("").exits(0);
+    }
+
+    @Test
+    void aLostCatalogueComesBackInTheOrderOfItsUploads() {
+        SegmentRecord second = upload(at(MONTH_AGO.plusSeconds(60), segment(0, 199)));
+        SegmentRecord first = upload(segment(0, 99));
+        localStart(200);
+
+        assertThat(repair("").exits(0).err()).contains("2 x MISSING_ROW", "would mend 2");
+        assertThat(state()).isNull();
+        assertThat(rows()).isEmpty();
+
+        assertThat(repair(" --yes --prefix prod/").exits(0).err()).contains("mended 2", "is ready", "not every broker");
+        List<SegmentRecord> rows = rows();
+        assertThat(rows)
+                .containsExactly(
+                        first.toBuilder().version(2).finishedVersion(2).build(),
+                        second.toBuilder().version(4).finishedVersion(4).build());
+        assertThat(repair(" --yes").exits(0).err()).contains("mended 0").doesNotContain("closed");
+        assertThat(rows()).isEqualTo(rows);
+    }
+
+    @Test
+    void aWrongPrefixChangesNothingAndNamesTheRightOne() {
+        upload(segment(0, 99));
+
+        assertThat(repair(" --yes --prefix staging/").exits(1).err())
+                .contains("has no segment of cluster", "--prefix 'prod/'");
+        assertThat(state()).isNull();
+    }
+
+    @Test
+    void aRecoveryThatWasStoppedCannotBeOpenedByHand() {
+        upload(segment(0, 99));
+        shell.brokers.onRegistered = () -> shell.stopped = state() != null;
+        assertThat(repair(" --yes").exits(1).err()).contains("stopped");
+        shell.brokers.onRegistered = () -> {};
+        shell.stopped = false;
+
+        assertThat(shell.runConfigured(SET_READY + " --no-broker-check")
+                        .exits(1)
+                        .err())
+                .contains("repair", "has not finished");
+        assertThat(repair(" --yes --topic orders").exits(1).err()).contains("again for all topics");
+        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+        repair(" --yes").exits(0);
+    }
+
+    @Test
+    void aRecoveryWritesNothingOnceSomebodyHasOpenedTheCatalogue() {
+        upload(segment(0, 99));
+        shell.brokers.onRegistered =
+                () -> shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.READY, 3, Shell.NOW, "eve", ""));
+
+        assertThat(repair(" --yes").exits(1).err()).contains("someone else changed");
+        assertThat(rows()).isEmpty();
+    }
+
+    @Test
+    void oneRecoveryRunsAtATime() {
+        shell.registered(ClusterState.RESTORING);
+        upload(segment(0, 99));
+        shell.provider.administration().claimLoad(Shell.CLUSTER, ClusterState.RESTORING, "eve", Duration.ofHours(1));
+
+        assertThat(repair(" --yes").exits(1).err()).contains("is running, by eve");
+        assertThat(rows()).isEmpty();
+    }
+
+    @Test
+    void aBrokenObjectCostsItsOwnSegmentAndTheOperatorDecides() {
+        upload(segment(0, 99));
+        write(object(orders, upload(segment(100, 199)), "rsm-manifest"), new byte[] {'{'}, MONTH_AGO);
+        upload(segment(200, 299), "indexes", "rsm-manifest");
+        upload(segment(300, 399), "log");
+        upload(at(Shell.NOW.plusSeconds(3600), segment(400, 499)));
+
+        assertThat(repair(" --yes").exits(1).err())
+                .contains("3 x UNREADABLE_SEGMENT", "1 x GAP", "--to-offset 400", LOSE);
+        assertThat(rows()).map(SegmentRecord::startOffset).containsExactly(0L, 400L);
+        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+
+        repair(" --yes --yes-lose-history-of another").exits(2);
+        repair(" --yes" + LOSE).exits(0);
+        assertThat(clean("").exits(0).err()).as("the last copies").contains("would delete 0");
+    }
+
+    @Test
+    void whatCannotBeProvenKeepsTheCatalogueClosed() {
+        upload(segment(0, 99));
+        localStart(150);
+        assertThat(repair(" --yes").exits(1).err()).contains("1 x NOT_COVERED", "--topic orders:7", "--to-offset 150");
+
+        localStart(100);
+        shell.brokers.leader = null;
+        assertThat(repair(" --yes").exits(1).err()).contains("stays closed", "no leader");
+
+        shell.brokers.leader = 1;
+        upload(AuditFixture.of(shell.store(), "secret", 0), segment(0, 99));
+        shell.brokers.hidden.add("secret");
+        assertThat(repair(" --yes").exits(1).err()).contains("stays closed", "hide topics from this login (secret)");
+        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+    }
+
+    @Test
+    void lostRowsMustBeNamedBeforeTheCatalogueOpens() {
+        shell.registered(ClusterState.RESTORING);
+        SegmentRecord lost = row(segment(0, 99));
+        whole(segment(100, 199));
+
+        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("--retire orders", "stays closed");
+        repair(" --yes --retire orders").exits(0);
+        assertThat(state(lost)).isEqualTo(DELETE_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void brokersThatLostTheirLogsAreKeptFromDeletingTheSegments() {
+        shell.registered(ClusterState.RESTORING);
+        SegmentRecord known = whole(segment(0, 99));
+        upload(segment(100, 199));
+        shell.logStart(TOPIC, 7, 0, 3);
+
+        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("1 x ROW_OUTSIDE_LOG", "1 x OUTSIDE_LOG");
+        repair(" --yes --retire orders" + LOSE).exits(0);
+        assertThat(rows()).map(SegmentRecord::state).containsExactly(DELETE_SEGMENT_FINISHED);
+        assertThat(clean("").exits(0).err()).contains("would delete 0");
+
+        shell.logStart(TOPIC, 7, 0, 2);
+        repair(" --yes").exits(0);
+        assertThat(state(known)).isEqualTo(COPY_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void anUploadIsFinishedUnlessReadableSegmentsHaveAllItsRecords() {
+        shell.registered(ClusterState.RESTORING);
+        SegmentRecord replaced = whole(in(COPY_SEGMENT_STARTED, segment(0, 99)));
+        upload(segment(0, 149));
+        SegmentRecord overlapping = whole(in(COPY_SEGMENT_STARTED, segment(100, 199)));
+        row(upload(segment(200, 299), "log"));
+        SegmentRecord onlyCopy = whole(in(COPY_SEGMENT_STARTED, segment(200, 299)));
+        SegmentRecord deleting = whole(in(DELETE_SEGMENT_STARTED, segment(300, 399)));
+        SegmentRecord deleted = whole(in(DELETE_SEGMENT_FINISHED, segment(400, 499)));
+
+        repair(" --yes").exits(1);
+
+        assertThat(Stream.of(replaced, overlapping, onlyCopy, deleting, deleted).map(this::state))
+                .containsExactly(
+                        COPY_SEGMENT_STARTED,
+                        COPY_SEGMENT_FINISHED,
+                        COPY_SEGMENT_FINISHED,
+                        DELETE_SEGMENT_STARTED,
+                        DELETE_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void whatEndsBelowTheLogStartIsLeftOutAndAnEpochMayBeginInsideASegment() {
+        upload(segment(0, 99));
+        SegmentRecord across = upload(SegmentRecord.builder(UUID.randomUUID(), 100, 199, LeaderEpochs.of(2, 150))
+                .build());
+        shell.logStart(TOPIC, 7, 199, 2);
+
+        repair(" --yes").exits(0);
+
+        assertThat(rows()).map(SegmentRecord::leaderEpochs).containsExactly(across.leaderEpochs());
+        assertThat(kinds()).containsExactly("ORPHAN");
+    }
+
+    @Test
+    void aLaterRunFillsInCustomMetadata() {
+        upload(segment(0, 99));
+        assertThat(repair(" --yes").exits(0).err()).contains("warning: added rows have no custom metadata");
+
+        String fields = " --aiven-custom-metadata REMOTE_SIZE,OBJECT_KEY";
+        assertThat(repair(" --yes" + fields).exits(0).err())
+                .contains("1 x MISSING_CUSTOM_METADATA")
+                .doesNotContain("closed");
+        check(fields + " --compare").exits(0);
+
+        upload(segment(100, 199));
+        repair(" --yes").exits(0);
+        assertThat(rows()).as("by the example of the first").hasSize(2).allMatch(row -> row.customMetadata() != null);
+    }
+
+    @Test
+    void withoutBrokersTheOperatorVouchesForTheTopicsAndTheCatalogueStaysClosed() {
+        upload(segment(0, 99));
+        shell.registered("other");
+        AuditFixture theirs =
+                new AuditFixture(shell.store(), new PartitionKey("other", UUID.randomUUID(), 0), "theirs");
+        theirs.put(upload(theirs, segment(0, 99)));
+        offline("repair --yes --cluster " + Shell.CLUSTER).exits(1);
+
+        assertThat(offline("repair --yes --unknown-topics --cluster " + Shell.CLUSTER)
+                        .exits(0)
+                        .err())
+                .contains("mended 1", "stays closed");
+
+        assertThat(orders.head().topicName()).isEqualTo(TOPIC);
+        assertThat(shell.store().cluster(Shell.CLUSTER).orElseThrow())
+                .returns(ClusterState.RESTORING, ClusterRecord::state)
+                .returns(StateMeaning.RECONCILED, ClusterRecord::note);
+    }
+
+    @Test
+    void withoutABucketTheOperatorVouchesForItAndTheLogsStillCount() {
+        shell.registered();
+        brokerRefuses();
+        localStart(100);
+        assertThat(shell.runConfigured("repair --yes" + BROKERS).exits(1).err())
+                .contains("needs --bootstrap-server and --bucket");
+        assertThat(shell.runConfigured("repair --yes --no-bucket-check" + BROKERS)
+                        .exits(1)
+                        .err())
+                .contains("NOT_COVERED");
+        assertThat(shell.store().progress(Shell.CLUSTER).orElseThrow().catalogueId())
+                .isEqualTo("found");
+
+        row(segment(0, 99));
+        shell.runConfigured("repair --yes --no-bucket-check" + BROKERS).exits(0);
+        shell.runConfigured("check").exits(0);
+    }
+
+    @Test
+    void aClusterThatIsBeingMigratedIsLeftAlone() {
+        shell.registered(ClusterState.IMPORTING);
+        upload(segment(0, 99));
+
+        assertThat(repair(" --yes").exits(1).err()).contains("is importing");
+        assertThat(rows()).isEmpty();
+    }
+}

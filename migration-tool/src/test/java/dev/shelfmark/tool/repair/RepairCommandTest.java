@@ -1,0 +1,219 @@
+package dev.shelfmark.tool.repair;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.AuditFixture;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.kafka.TopicInfo;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code shelfmark check} and {@code shelfmark repair} on a catalogue that brokers use. */
+final class RepairCommandTest extends TieredCluster {
+
+    RepairCommandTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        shell.registered();
+        whole(segment(0, 99));
+    }
+
+    @Test
+    void aRowThatComesBackIsCountedOnce() {
+        upload(segment(100, 199));
+        whole(segment(200, 299));
+        orders.headOf(3, 99, Map.of());
+        assertThat(kinds()).containsExactly("HEAD_MISMATCH", "MISSING_ROW");
+        shell.runConfigured("repair --yes").exits(1);
+        offline("repair --yes").exits(1);
+        assertThat(state()).as("it could not have been opened").isEqualTo(ClusterState.READY);
+        shell.brokers.onRegistered = () -> heartbeat(1, 2);
+
+        assertThat(repair(" --yes --topic orders").exits(0).err())
+                .contains("is closed", "is ready")
+                .doesNotContain("not every broker");
+
+        assertThat(orders.head().liveSegments()).isEqualTo(3);
+        check("").exits(0);
+    }
+
+    @Test
+    void aLostRowIsRetiredOnlyByNameAndComesBackWithItsObjects() {
+        SegmentRecord lost = row(segment(100, 199));
+        whole(segment(200, 299));
+
+        assertThat(repair(" --yes --retire others").exits(1).err())
+                .contains("1 x ROW_WITHOUT_OBJECT", "--retire orders")
+                .contains("kafka-consumer-groups.sh", "--topic orders:7 --reset-offsets --to-offset 200");
+        repair(" --retire orders").exits(0);
+        assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
+
+        repair(" --yes --retire orders").exits(0);
+        assertThat(kinds()).containsExactly("GAP");
+
+        upload(lost);
+        assertThat(clean("").exits(1).err()).contains("its row was retired", "nothing is deleted");
+        repair(" --yes").exits(0);
+        assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
+        check("").exits(0);
+    }
+
+    @Test
+    void anOldCopyOfTheBucketRetiresNothing() {
+        SegmentRecord copied = row(segment(100, 199));
+        upload(at(Shell.NOW, copied));
+        SegmentRecord newer = row(segment(200, 299));
+
+        assertThat(repair(" --yes --retire *").exits(1).err())
+                .contains("lacks the newest segment", "old copy", "Nothing was changed");
+        assertThat(state(newer)).isEqualTo(COPY_SEGMENT_FINISHED);
+
+        repair(" --yes --retire * --trust-bucket").exits(0);
+        assertThat(state(newer)).isEqualTo(DELETE_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void objectsThatCameAfterTheListingKeepTheirRow() {
+        SegmentRecord late = row(segment(100, 199));
+        whole(segment(200, 299));
+        shell.brokers.onRegistered = () -> upload(late);
+
+        repair(" --yes --retire orders").exits(0);
+
+        assertThat(state(late)).isEqualTo(COPY_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void eachClusterIsComparedWithItsOwnBucket() {
+        shell.registered("other");
+        new AuditFixture(shell.store(), new PartitionKey("other", UUID.randomUUID(), 0), "theirs").put(segment(0, 99));
+
+        offline("check --cluster " + Shell.CLUSTER).exits(0);
+        assertThat(offline("check").exits(2).err()).contains("several clusters");
+        assertThat(offline("check --cluster other").exits(1).terminal())
+                .contains("has no segment of cluster other", "another bucket")
+                .doesNotContain("ROW_WITHOUT_OBJECT");
+    }
+
+    @Test
+    void onlyWhatItsBrokerHasGivenUpIsRetired() {
+        SegmentRecord overtaken = row(upload(in(COPY_SEGMENT_STARTED, segment(100, 199)), "log"));
+        whole(segment(100, 199));
+        SegmentRecord deletion = row(in(DELETE_SEGMENT_STARTED, segment(100, 150)));
+        SegmentRecord last = row(in(COPY_SEGMENT_STARTED, segment(200, 299)));
+        SegmentRecord young = row(at(Shell.NOW, in(COPY_SEGMENT_STARTED, segment(200, 299))).toBuilder()
+                .brokerId(4)
+                .build());
+        Supplier<Stream<SegmentRecord>> retired =
+                () -> Stream.of(overtaken, deletion, last, young).filter(row -> state(row) == DELETE_SEGMENT_FINISHED);
+
+        shell.brokers.leader = null;
+        repair(" --yes").exits(0);
+        assertThat(retired.get()).isEmpty();
+        shell.brokers.leader = 3;
+        repair(" --yes").exits(0);
+        assertThat(retired.get()).containsExactly(overtaken);
+        shell.brokers.leader = 1;
+        repair(" --yes").exits(0);
+        assertThat(retired.get()).containsExactly(overtaken, deletion, last);
+
+        assertThat(object(orders, overtaken, "log")).exists();
+        assertThat(clean("").exits(0).err()).contains("would delete 1 objects");
+    }
+
+    @Test
+    void manyUnfinishedUploadsAreOneFinding() {
+        for (int i = 0; i < 1_200; i++) {
+            row(in(COPY_SEGMENT_STARTED, segment(100, 199)));
+        }
+        assertThat(shell.runConfigured("check --output csv")
+                        .exits(1)
+                        .out()
+                        .lines()
+                        .skip(1))
+                .singleElement()
+                .asString()
+                .contains("STALLED_UPLOAD", "1,200 attempts", "broker 3");
+
+        whole(segment(100, 199));
+        assertThat(check("").exits(1).out().lines().skip(1))
+                .singleElement()
+                .asString()
+                .contains("DANGLING_COPY", ",1200,warning,");
+        assertThat(check(" --each").out()).hasLineCount(1_201);
+        assertThat(repair(" --yes").exits(0).err()).contains("mended 1,200");
+    }
+
+    @Test
+    void aClosedCatalogueIsSaidToBeClosedAndNotStalled() {
+        row(in(COPY_SEGMENT_STARTED, segment(100, 199)));
+        assertThat(kinds()).containsExactly("STALLED_UPLOAD");
+
+        shell.registered(ClusterState.RESTORING);
+
+        assertThat(kinds()).containsExactly("CLOSED");
+    }
+
+    @Test
+    void anEmptyCleanupPolicyDoesNotKeepTieredSegments() {
+        TopicInfo.Limits empty = new TopicInfo.Limits(1_000, 1 << 30, -1, -2, -2, "");
+        shell.brokers.topics.replaceAll((id, was) -> new TopicInfo(TOPIC, true, 20_000, false, 0, empty));
+        assertThat(check("").exits(1).out()).contains("EMPTY_CLEANUP_POLICY", TOPIC);
+
+        shell.brokers.topics.replaceAll((id, was) -> new TopicInfo(TOPIC, true, -1, false, 0, empty));
+        check("").exits(0);
+    }
+
+    @Test
+    void aTopicThatAnyBrokerWroteLatelyIsNotDeleted() {
+        AuditFixture quiet = AuditFixture.of(shell.store(), "twin", 0);
+        quiet.put(upload(quiet, segment(0, 99)));
+        assertThat(kinds()).containsExactly("UNKNOWN_TOPIC");
+
+        AuditFixture.of(shell.store(), "twin", 1).put(at(Shell.NOW, segment(0, 99)));
+
+        check("").exits(0);
+        repair(" --yes --retire twin").exits(0);
+        assertThat(quiet.head().liveSegments()).isEqualTo(1);
+    }
+
+    @Test
+    void aBrokerOfAnotherClusterWithTheSameIdStopsEverything() {
+        heartbeat(9, 1);
+
+        assertThat(kinds()).containsExactly("FOREIGN_BROKER");
+        assertThat(repair(" --yes").exits(1).err()).contains("broker 9 is not registered");
+        assertThat(clean("").exits(1).err()).contains("broker 9 is not registered");
+    }
+
+    @Test
+    void aRowThatContradictsItsObjectsStays() {
+        row(upload(segment(100, 199)).toBuilder().sizeInBytes(1).build());
+        List<SegmentRecord> before = rows();
+
+        assertThat(repair(" --yes --compare --wide").out())
+                .contains("CONTRADICTION", "size 1 in the catalogue, 4711 in the bucket");
+        assertThat(rows()).isEqualTo(before);
+    }
+
+    @Test
+    void aHighestOffsetIsRaisedWhileBrokersWork() {
+        orders.headOf(1, 99, Map.of(2, 50L));
+
+        assertThat(shell.runConfigured("repair --yes").exits(0).err()).doesNotContain("closed");
+        assertThat(orders.head().highestOffsets()).containsEntry(2, 99L);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.shelfmark.tool.repair;
+
+import org.jspecify.annotations.NullMarked;
