@@ -190,8 +190,7 @@ final class ArchitectureTest {
                 .resideOutsideOfPackage("dev.shelfmark.jdbc..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "java.sql..", "javax.sql..", "org.postgresql..", "org.jdbi..", "org.flywaydb..", "com.zaxxer..")
+                .resideInAnyPackage("java.sql..", "javax.sql..", "org.postgresql..", "org.flywaydb..", "com.zaxxer..")
                 .check(PRODUCT);
         noClasses()
                 .that()

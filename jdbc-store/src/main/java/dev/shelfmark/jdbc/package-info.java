@@ -3,8 +3,7 @@
  *
  * <p>Brokers use it through {@link dev.shelfmark.store.CatalogueStore}, the {@code shelfmark} command also through
  * {@link dev.shelfmark.store.admin.StoreAdministration}; {@link dev.shelfmark.jdbc.JdbcStoreProvider} creates both.
- * Brokers run plain JDBC over HikariCP and pgjdbc. Administration also uses Jdbi and Flyway; a broker's plugin
- * directory does not contain Flyway.
+ * It runs plain JDBC over HikariCP and pgjdbc. Migrations use Flyway, which is not in a broker's plugin directory.
  */
 @NullMarked
 package dev.shelfmark.jdbc;

@@ -30,14 +30,7 @@ final class PluginDirectoryIT {
         assertThat(jars())
                 .extracting(jar -> jar.getFileName().toString().replaceFirst("-[0-9].*", ""))
                 .containsExactlyInAnyOrder(
-                        "HikariCP",
-                        "caffeine",
-                        "geantyref",
-                        "jdbi3-core",
-                        "jdbi3-sqlobject",
-                        "postgresql",
-                        "shelfmark-api",
-                        "shelfmark-jdbc-store");
+                        "HikariCP", "caffeine", "postgresql", "shelfmark-api", "shelfmark-jdbc-store");
     }
 
     @Test

@@ -1,45 +1,186 @@
 package dev.shelfmark.jdbc.cluster;
 
+import dev.shelfmark.jdbc.connection.Database;
+import dev.shelfmark.jdbc.connection.Request;
+import dev.shelfmark.jdbc.connection.Sql;
+import dev.shelfmark.jdbc.partition.Rows;
+import dev.shelfmark.jdbc.partition.StateCodes;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
-import java.time.OffsetDateTime;
+import dev.shelfmark.store.cluster.ClusterState;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
-import org.jdbi.v3.sqlobject.config.RegisterRowMapper;
-import org.jdbi.v3.sqlobject.statement.SqlQuery;
-import org.jdbi.v3.sqlobject.statement.SqlUpdate;
+import java.util.function.LongConsumer;
 
-/** The cluster records. */
-@RegisterRowMapper(ClusterRowMapper.class)
-public interface ClusterDao {
+/** Cluster records and brokers' heartbeats, and the removal of brokers and clusters. */
+public final class ClusterDao {
 
-    String FIND = """
-            select cluster_id, state, revision, changed_at, changed_by, note
-            from <schema>.cluster
-            where cluster_id = :clusterId
-            """;
+    private static final String SELECT =
+            "select cluster_id, state, revision, changed_at, changed_by, note from <schema>.cluster";
+    public static final String FIND = SELECT + " where cluster_id = :clusterId";
+    private static final String ALL = SELECT + " order by cluster_id";
 
-    @SqlQuery(FIND)
-    Optional<ClusterRecord> find(String clusterId);
-
-    @SqlQuery("""
-            select cluster_id, state, revision, changed_at, changed_by, note
-            from <schema>.cluster
-            order by cluster_id
-            """)
-    List<ClusterRecord> all();
-
-    @SqlUpdate("""
+    private static final String CREATE = """
             insert into <schema>.cluster (cluster_id, state, revision, changed_at, changed_by, note)
             values (:clusterId, :state, 1, :changedAt, :changedBy, :note)
             on conflict (cluster_id) do nothing
-            """)
-    boolean create(String clusterId, String state, OffsetDateTime changedAt, String changedBy, String note);
+            """;
 
-    @SqlUpdate("""
+    private static final String UPDATE = """
             update <schema>.cluster
             set state = :state, revision = :revision, changed_at = :changedAt, changed_by = :changedBy, note = :note
             where cluster_id = :clusterId and revision = :revision - 1
-            """)
-    boolean update(
-            String clusterId, String state, long revision, OffsetDateTime changedAt, String changedBy, String note);
+            """;
+
+    private static final String PUT_HEARTBEAT = """
+            insert into <schema>.broker_heartbeat
+              (cluster_id, broker_id, incarnation, beats, mode, version, acknowledged, acknowledged_revision, lease_ms, at, waiting_for)
+            values
+              (:clusterId, :brokerId, :incarnation, :beats, :mode, :version, :acknowledged, :acknowledgedRevision, :leaseMs, :at,
+               :waitingFor)
+            on conflict (cluster_id, broker_id) do update
+            set incarnation = excluded.incarnation, beats = excluded.beats, mode = excluded.mode, version = excluded.version,
+                acknowledged = excluded.acknowledged, acknowledged_revision = excluded.acknowledged_revision,
+                lease_ms = excluded.lease_ms, at = excluded.at, waiting_for = excluded.waiting_for
+            """;
+
+    private static final String HEARTBEATS = """
+            select cluster_id, broker_id, incarnation, beats, mode, version, acknowledged, acknowledged_revision, lease_ms, at, waiting_for
+            from <schema>.broker_heartbeat
+            where cluster_id = :clusterId
+            order by broker_id
+            """;
+
+    private static final String FORGET_BROKER = """
+            with absent as (
+              update <schema>.broker_progress set process = '', asked_by = ''
+              where cluster_id = :clusterId and broker_id = :brokerId
+            )
+            delete from <schema>.broker_heartbeat where cluster_id = :clusterId and broker_id = :brokerId
+            """;
+
+    /** Deletes one of a cluster's partitions, so that no transaction is long. */
+    private static final String DELETE_PARTITION = """
+            with one as (select partition_id from <schema>.topic_partition where cluster_id = :clusterId limit 1),
+              segments as (delete from <schema>.segment where partition_id = (table one)),
+              highest as (delete from <schema>.epoch_highest_offset where partition_id = (table one)),
+              changes as (delete from <schema>.state_change where partition_id = (table one)),
+              change_groups as (delete from <schema>.state_change_group where partition_id = (table one))
+            delete from <schema>.topic_partition where partition_id = (table one)
+            """;
+
+    /** Deletes everything of a cluster except its partitions. */
+    private static final String DELETE_CLUSTER = """
+            with claims as (delete from <schema>.import_claim where cluster_id = :clusterId),
+              checkpoints as (delete from <schema>.import_checkpoint where cluster_id = :clusterId),
+              imported as (delete from <schema>.import_progress where cluster_id = :clusterId),
+              heartbeats as (delete from <schema>.broker_heartbeat where cluster_id = :clusterId),
+              progress as (delete from <schema>.broker_progress where cluster_id = :clusterId),
+              ids as (delete from <schema>.catalogue_id where cluster_id = :clusterId)
+            delete from <schema>.cluster where cluster_id = :clusterId
+            """;
+
+    private final Database database;
+
+    public ClusterDao(Database database) {
+        this.database = database;
+    }
+
+    public Optional<ClusterRecord> find(String clusterId) {
+        return database.run(
+                Request.read("cluster", clusterId),
+                session -> session.sql(FIND).bind("clusterId", clusterId).find(ClusterDao::cluster));
+    }
+
+    public List<ClusterRecord> all() {
+        return database.run(
+                Request.read("clusters", ""), session -> session.sql(ALL).list(ClusterDao::cluster));
+    }
+
+    /** Writes a record if the stored one has the previous revision, and returns whether it did. */
+    public boolean put(ClusterRecord next) {
+        int written = database.update(
+                Request.ownersChange("put.cluster", next.clusterId()),
+                session -> session.sql(next.revision() == 1 ? CREATE : UPDATE)
+                        .bind("clusterId", next.clusterId())
+                        .bind("state", StateCodes.word(next.state()))
+                        .bind("revision", next.revision())
+                        .bind("changedAt", next.changedAt().atOffset(ZoneOffset.UTC))
+                        .bind("changedBy", next.changedBy())
+                        .bind("note", next.note()));
+        return written == 1;
+    }
+
+    /** Replaces the broker's previous heartbeat. */
+    public void put(BrokerHeartbeat beat) {
+        ClusterState acknowledged = beat.acknowledged();
+        database.update(
+                Request.change("heartbeat", "broker " + beat.brokerId() + " of cluster " + beat.clusterId()),
+                session -> session.sql(PUT_HEARTBEAT)
+                        .bind("clusterId", beat.clusterId())
+                        .bind("brokerId", beat.brokerId())
+                        .bind("incarnation", beat.incarnation())
+                        .bind("beats", beat.beats())
+                        .bind("mode", StateCodes.word(beat.mode()))
+                        .bind("version", beat.version())
+                        .bind("acknowledged", acknowledged == null ? null : StateCodes.word(acknowledged))
+                        .bind("acknowledgedRevision", beat.acknowledgedRevision())
+                        .bind("leaseMs", beat.lease().toMillis())
+                        .bind("at", beat.at().atOffset(ZoneOffset.UTC))
+                        .bind("waitingFor", beat.waitingFor()));
+    }
+
+    public List<BrokerHeartbeat> heartbeats(String clusterId) {
+        return database.run(
+                Request.read("heartbeats", clusterId),
+                session -> session.sql(HEARTBEATS).bind("clusterId", clusterId).list(ClusterDao::heartbeat));
+    }
+
+    public void forgetBroker(String clusterId, int brokerId) {
+        database.update(
+                Request.ownersChange("forget.broker", clusterId),
+                session ->
+                        session.sql(FORGET_BROKER).bind("clusterId", clusterId).bind("brokerId", brokerId));
+    }
+
+    /** Deletes a cluster, and reports the number of partitions deleted so far. */
+    public void delete(String clusterId, LongConsumer deleted) {
+        database.run(Request.ownersChange("delete.cluster", clusterId), session -> {
+            Sql deletePartition = session.sql(DELETE_PARTITION).bind("clusterId", clusterId);
+            for (long partitions = 1; deletePartition.update() > 0; partitions++) {
+                deleted.accept(partitions);
+            }
+            return session.sql(DELETE_CLUSTER).bind("clusterId", clusterId).update();
+        });
+    }
+
+    private static ClusterRecord cluster(ResultSet row) throws SQLException {
+        return new ClusterRecord(
+                row.getString("cluster_id"),
+                StateCodes.clusterState(row.getString("state")),
+                row.getLong("revision"),
+                Rows.instant(row, "changed_at"),
+                row.getString("changed_by"),
+                row.getString("note"));
+    }
+
+    private static BrokerHeartbeat heartbeat(ResultSet row) throws SQLException {
+        String acknowledged = row.getString("acknowledged");
+        return new BrokerHeartbeat(
+                row.getString("cluster_id"),
+                row.getInt("broker_id"),
+                row.getString("incarnation"),
+                row.getLong("beats"),
+                StateCodes.mode(row.getString("mode")),
+                row.getString("version"),
+                acknowledged == null ? null : StateCodes.clusterState(acknowledged),
+                row.getLong("acknowledged_revision"),
+                Duration.ofMillis(row.getLong("lease_ms")),
+                Rows.instant(row, "at"),
+                row.getString("waiting_for"));
+    }
 }

@@ -1,21 +1,18 @@
 package dev.shelfmark.jdbc.cluster;
 
-import dev.shelfmark.jdbc.connection.NamedStatement;
-import dev.shelfmark.jdbc.connection.Replication;
-import dev.shelfmark.jdbc.connection.SchemaName;
+import dev.shelfmark.jdbc.connection.Database;
+import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** The ids of catalogues, and brokers' progress. */
 public final class ProgressDao {
@@ -56,104 +53,80 @@ public final class ProgressDao {
             set process = excluded.process, asked_by = excluded.asked_by
             """;
 
-    private final NamedStatement find;
-    private final NamedStatement begin;
-    private final NamedStatement accept;
-    private final NamedStatement put;
-    private final NamedStatement putPresence;
+    private final Database database;
 
-    public ProgressDao(SchemaName schema) {
-        find = NamedStatement.of(schema, FIND);
-        begin = NamedStatement.of(schema, BEGIN);
-        accept = NamedStatement.of(schema, ACCEPT);
-        put = NamedStatement.of(schema, PUT);
-        putPresence = NamedStatement.of(schema, PUT_PRESENCE);
+    public ProgressDao(Database database) {
+        this.database = database;
     }
 
-    public Optional<CatalogueProgress> find(Connection connection, String clusterId) throws SQLException {
-        try (PreparedStatement statement = find.prepare(connection, Map.of("clusterId", clusterId));
-                ResultSet row = statement.executeQuery()) {
-            if (!row.next()) {
-                return Optional.empty();
+    public Optional<CatalogueProgress> find(String clusterId) {
+        return database.run(
+                Request.read("progress", clusterId),
+                session -> session.sql(FIND).bind("clusterId", clusterId).find(ProgressDao::progress));
+    }
+
+    /** Reads the current row and all that follow, one for each broker. */
+    private static CatalogueProgress progress(ResultSet row) throws SQLException {
+        String id = row.getString("id");
+        Set<String> replaces = ids(row.getString("replaces"));
+        List<BrokerProgress> brokers = new ArrayList<>();
+        do {
+            int broker = row.getInt("broker_id");
+            if (!row.wasNull()) {
+                brokers.add(new BrokerProgress(
+                        broker,
+                        row.getLong("counter"),
+                        new BrokerProgress.Regression(
+                                row.getString("regressed_id"), ids(row.getString("seen_ids")), row.getString("reason")),
+                        new Presence(row.getString("process"), row.getString("asked_by"))));
             }
-            String id = row.getString("id");
-            Set<String> replaces = ids(row.getString("replaces"));
-            List<BrokerProgress> brokers = new ArrayList<>();
-            do {
-                int broker = row.getInt("broker_id");
-                if (!row.wasNull()) {
-                    brokers.add(new BrokerProgress(
-                            broker,
-                            row.getLong("counter"),
-                            new BrokerProgress.Regression(
-                                    row.getString("regressed_id"),
-                                    ids(row.getString("seen_ids")),
-                                    row.getString("reason")),
-                            new Presence(row.getString("process"), row.getString("asked_by"))));
-                }
-            } while (row.next());
-            return Optional.of(new CatalogueProgress(id, replaces, brokers));
-        }
+        } while (row.next());
+        return new CatalogueProgress(id, replaces, brokers);
     }
 
-    /** Gives a cluster's catalogue an id. Returns the number of rows written: 0 if it already has one. */
-    public int begin(Connection connection, String clusterId, String id, Set<String> replaces) throws SQLException {
-        return update(begin, connection, Map.of("clusterId", clusterId, "id", id, "replaces", text(replaces)));
+    /**
+     * Gives a catalogue an id.
+     *
+     * @param current the id that it must have now; null for none
+     * @return false if it has another id
+     */
+    public boolean putId(Request request, String clusterId, @Nullable String current, String id, Set<String> replaces) {
+        int written = database.update(
+                request,
+                session -> session.sql(current == null ? BEGIN : ACCEPT)
+                        .bind("clusterId", clusterId)
+                        .bind("current", current)
+                        .bind("id", id)
+                        .bind("replaces", text(replaces))
+                        .replicated());
+        return written == 1;
     }
 
-    /** Changes the id of a catalogue. Returns the number of rows changed: 0 if the id is not {@code current}. */
-    public int accept(Connection connection, String clusterId, String current, String id, Set<String> replaces)
-            throws SQLException {
-        return update(
-                accept,
-                connection,
-                Map.of("clusterId", clusterId, "id", id, "replaces", text(replaces), "current", current));
-    }
-
-    /** Replaces a broker's progress. Returns the number of rows written: 0 if its counter is higher. */
-    public int put(Connection connection, String clusterId, BrokerProgress progress) throws SQLException {
+    /** Replaces a broker's progress, unless its counter is higher. */
+    public void put(String clusterId, BrokerProgress progress) {
         BrokerProgress.Regression regression = progress.regression();
-        return update(
-                put,
-                connection,
-                Map.of(
-                        "clusterId",
-                        clusterId,
-                        "brokerId",
-                        progress.brokerId(),
-                        "counter",
-                        progress.counter(),
-                        "regressedId",
-                        regression.catalogueId(),
-                        "seenIds",
-                        text(regression.seenIds()),
-                        "reason",
-                        regression.reason()));
+        database.update(
+                Request.change("progress.put", "broker " + progress.brokerId() + " of cluster " + clusterId),
+                session -> session.sql(PUT)
+                        .bind("clusterId", clusterId)
+                        .bind("brokerId", progress.brokerId())
+                        .bind("counter", progress.counter())
+                        .bind("regressedId", regression.catalogueId())
+                        .bind("seenIds", text(regression.seenIds()))
+                        .bind("reason", regression.reason())
+                        .replicated());
     }
 
-    /** Replaces a broker's presence. Returns the number of rows written. */
-    public int put(Connection connection, String clusterId, int brokerId, Presence presence) throws SQLException {
-        return update(
-                putPresence,
-                connection,
-                Map.of(
-                        "clusterId",
-                        clusterId,
-                        "brokerId",
-                        brokerId,
-                        "process",
-                        presence.process(),
-                        "askedBy",
-                        presence.askedBy()));
-    }
-
-    private static int update(NamedStatement named, Connection connection, Map<String, Object> values)
-            throws SQLException {
-        try (PreparedStatement statement = named.prepare(connection, values)) {
-            int changed = statement.executeUpdate();
-            Replication.check(statement);
-            return changed;
-        }
+    /** Replaces a broker's presence. */
+    public void put(String clusterId, int brokerId, Presence presence) {
+        database.update(
+                Request.change("progress.presence", "broker " + brokerId + " of cluster " + clusterId),
+                session -> session.sql(PUT_PRESENCE)
+                        .bind("clusterId", clusterId)
+                        .bind("brokerId", brokerId)
+                        .bind("process", presence.process())
+                        .bind("askedBy", presence.askedBy())
+                        .replicated());
     }
 
     private static String text(Set<String> ids) {

@@ -12,6 +12,11 @@ final class ConnectFailure extends SQLException {
         super("cannot connect to PostgreSQL at " + server + " as " + user + ": " + why, state, cause);
     }
 
+    /** Wraps a failure of the pool itself, for example because it was closed. */
+    ConnectFailure(SQLException cause) {
+        super(cause.getMessage() + "; there was no connection, nothing was sent", cause.getSQLState(), cause);
+    }
+
     /** Whether the failure lasts until someone fixes it, so that another attempt now is pointless. */
     boolean refused() {
         String state = getSQLState();

@@ -39,21 +39,21 @@ public final class ConnectionPool extends PlainDataSource implements AutoCloseab
 
     private ConnectionPool(JdbcStoreConfig config, String applicationName) {
         source = new PostgresDataSource(config, applicationName);
-        wait = config.poolWait();
+        wait = config.duration(JdbcStoreConfig.POOL_WAIT);
         server = source.server();
         HikariConfig hikari = new HikariConfig();
         hikari.setPoolName(applicationName);
-        hikari.setDataSource(new Connections(config.socketTimeout()));
+        hikari.setDataSource(new Connections(config.duration(JdbcStoreConfig.SOCKET_TIMEOUT)));
         hikari.setThreadFactory(threads());
         hikari.setInitializationFailTimeout(-1);
         hikari.setMinimumIdle(0);
         hikari.setMaximumPoolSize(config.poolMaxSize());
         hikari.setConnectionTimeout(attempt(wait).toMillis());
         hikari.setValidationTimeout(Math.min(
-                config.poolWait().toMillis(),
-                config.connectTimeout().plusMillis(250).toMillis()));
-        hikari.setIdleTimeout(config.poolIdle().toMillis());
-        hikari.setMaxLifetime(config.poolMaxLifetime().toMillis());
+                config.duration(JdbcStoreConfig.POOL_WAIT).toMillis(),
+                config.duration(JdbcStoreConfig.CONNECT_TIMEOUT).plusMillis(250).toMillis()));
+        hikari.setIdleTimeout(config.duration(JdbcStoreConfig.POOL_IDLE).toMillis());
+        hikari.setMaxLifetime(config.duration(JdbcStoreConfig.POOL_MAX_LIFETIME).toMillis());
         // Database decides which failures make connections unusable, and calls lost(). HikariCP would log a stack trace
         // as well.
         hikari.setExceptionOverride(new KeepUntilLost());
@@ -188,10 +188,6 @@ public final class ConnectionPool extends PlainDataSource implements AutoCloseab
         if (state != null) {
             state.softEvictConnections();
         }
-    }
-
-    boolean isClosed() {
-        return pool.isClosed();
     }
 
     @Override

@@ -1,33 +1,25 @@
 package dev.shelfmark.jdbc.connection;
 
 import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.UUID;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 import javax.sql.DataSource;
-import org.jdbi.v3.core.ConnectionException;
-import org.jdbi.v3.core.Handle;
-import org.jdbi.v3.core.HandleCallback;
-import org.jdbi.v3.core.Jdbi;
-import org.jdbi.v3.core.JdbiException;
-import org.jdbi.v3.core.statement.SqlStatements;
-import org.jdbi.v3.core.statement.StatementExceptions;
-import org.jdbi.v3.core.statement.StatementExceptions.MessageRendering;
-import org.jdbi.v3.sqlobject.SqlObjectPlugin;
-import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
 /**
  * Runs every request to PostgreSQL: gets a connection, reports to the listener, retries where that is safe, and
  * translates failures into {@link StoreException}s.
  */
-public final class Database {
+public final class Database implements AutoCloseable {
 
     private static final int ATTEMPTS = 5;
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofMillis(160));
@@ -35,7 +27,8 @@ public final class Database {
     private final DataSource dataSource;
     private final JdbcStoreConfig config;
     private final StoreListener listener;
-    private @Nullable Jdbi jdbi;
+    private final Map<String, Sql.Parsed> statements = new ConcurrentHashMap<>();
+    private volatile boolean closed;
 
     /** How many changes may not be on the standby. Reading them back would not prove that they are. */
     private final AtomicLong uncertain = new AtomicLong();
@@ -43,59 +36,52 @@ public final class Database {
     /** How many of them were followed by a change that is on the standby. */
     private final AtomicLong replicated = new AtomicLong();
 
-    /** @param config the settings that the data source was made with */
-    public Database(DataSource dataSource, JdbcStoreConfig config, StoreListener listener) {
+    private Database(DataSource dataSource, JdbcStoreConfig config, StoreListener listener) {
         this.dataSource = dataSource;
         this.config = config;
         this.listener = listener;
     }
 
-    /** Created on first use, so that a broker's start does not wait for it. */
-    private synchronized Jdbi jdbi() {
-        Jdbi made = jdbi;
-        if (made == null) {
-            made = Jdbi.create(dataSource).installPlugin(new SqlObjectPlugin());
-            made.getConfig(SqlStatements.class).define("schema", config.schema().quoted());
-            // Jdbi's messages quote bound values by default, and these include a RemoteStorageManager's metadata.
-            made.getConfig(StatementExceptions.class).setMessageRendering(MessageRendering.NONE);
-            made.registerArrayType(UUID.class, "uuid");
-            jdbi = made;
-        }
-        return made;
+    /** Uses a connection pool. Does not connect yet. */
+    public static Database pooled(JdbcStoreConfig config, StoreContext context) {
+        return new Database(ConnectionPool.open(config, context.applicationName()), config, context.listener());
     }
 
-    /**
-     * Runs one request through Jdbi.
-     *
-     * @param rows counts the rows of a result, for the listener
-     */
-    public <T> T request(Request request, ToLongFunction<T> rows, HandleCallback<T, RuntimeException> work) {
-        return repeating(request, () -> attempt(request, rows, work));
+    /** Opens a connection for each request. */
+    public static Database unpooled(JdbcStoreConfig config, StoreContext context) {
+        return new Database(new PostgresDataSource(config, context.applicationName()), config, context.listener());
     }
 
-    /** Runs one request on a plain connection in autocommit mode. If the work begins a transaction, it must end it. */
-    public <T> T run(Request request, ToLongFunction<T> rows, ConnectionWork<T> work) {
-        return repeating(request, () -> attemptPlain(request, rows, work));
+    public JdbcStoreConfig config() {
+        return config;
     }
 
-    /** One attempt at a request. */
-    private interface Attempt<T> {
-        T run() throws SQLException;
+    public DataSource dataSource() {
+        return dataSource;
     }
 
-    private <T> T repeating(Request request, Attempt<T> work) {
-        if (dataSource instanceof ConnectionPool pool && pool.isClosed()) {
-            throw closed();
-        }
+    /** Runs a request of one statement, and returns the number of rows that it changed. */
+    public int update(Request request, Function<Session, Sql> statement) {
+        return run(request, session -> statement.apply(session).update());
+    }
+
+    /** Runs a request in one transaction. */
+    public <T> T transaction(Request request, Session.Work<T> work) {
+        return run(request, session -> session.transaction(work));
+    }
+
+    /** Runs a request in autocommit mode. */
+    public <T> T run(Request request, Session.Work<T> work) {
         for (int attempt = 1; ; attempt++) {
             try {
                 if (replicated.get() < uncertain.get()) {
                     awaitStandby();
                 }
-                return work.run();
-            } catch (JdbiException | SQLException e) {
-                if (SqlErrors.readOnly(e)) {
-                    leaveServer();
+                return attempt(request, work);
+            } catch (SQLException e) {
+                if (SqlErrors.READ_ONLY.equals(e.getSQLState()) && dataSource instanceof ConnectionPool pool) {
+                    // New connections are made to a primary only.
+                    pool.leave();
                 }
                 String code = SqlErrors.repeatable(e);
                 if (!request.changes() || code == null || !pause(attempt)) {
@@ -131,9 +117,9 @@ public final class Database {
     private void awaitStandby() {
         // Changes whose outcome becomes unknown from here on are not covered.
         long before = uncertain.get();
-        try (Connection connection = connect(dataSource)) {
-            asking(() -> {
-                Replication.await(connection);
+        try {
+            connected(session -> {
+                Replication.await(session.connection());
                 return replicated.accumulateAndGet(before, Math::max);
             });
         } catch (SQLException e) {
@@ -141,13 +127,6 @@ public final class Database {
                     "an earlier change may not be on the standby yet; check synchronous_standby_names, and that the standby"
                             + " runs: " + e.getMessage(),
                     e);
-        }
-    }
-
-    /** Drops the connections to a server that has become read-only. New connections are made to a primary only. */
-    private void leaveServer() {
-        if (dataSource instanceof ConnectionPool pool) {
-            pool.leave();
         }
     }
 
@@ -167,66 +146,63 @@ public final class Database {
         }
     }
 
-    private <T> T attempt(Request request, ToLongFunction<T> rows, HandleCallback<T, RuntimeException> work)
-            throws SQLException {
+    private <T> T attempt(Request request, Session.Work<T> work) throws SQLException {
         long start = System.nanoTime();
-        long count = 0;
-        try (Handle handle = jdbi().open()) {
-            T result = asking(() -> {
-                T answer = work.withHandle(handle);
-                if (request.changes()) {
-                    Replication.await(handle.getConnection());
-                }
-                refuseReadOnly(request, handle.getConnection());
-                return answer;
-            });
-            count = rows.applyAsLong(result);
-            return result;
-        } finally {
-            listener.requested(request.operation(), count, System.nanoTime() - start);
-        }
-    }
-
-    private <T> T attemptPlain(Request request, ToLongFunction<T> rows, ConnectionWork<T> work) throws SQLException {
-        long start = System.nanoTime();
-        long count = 0;
-        try (Connection connection = connect(dataSource)) {
-            T result = asking(() -> {
-                T answer = work.with(connection);
-                refuseReadOnly(request, connection);
-                return answer;
-            });
-            count = rows.applyAsLong(result);
-            return result;
-        } finally {
-            listener.requested(request.operation(), count, System.nanoTime() - start);
-        }
-    }
-
-    /** Reports a broken connection to the pool before the connection is returned to it. */
-    private <T> T asking(Attempt<T> work) throws SQLException {
+        AtomicLong rows = new AtomicLong();
         try {
-            return work.run();
-        } catch (JdbiException | SQLException e) {
-            String why = SqlErrors.broken(e);
-            if (why != null && dataSource instanceof ConnectionPool pool) {
-                pool.lost(why);
-            }
-            throw e;
+            return connected(session -> {
+                T result = work.with(session);
+                if (request.owners()) {
+                    // The warning about a transaction's commit is on no statement, so Sql.replicated cannot see it.
+                    Replication.await(session.connection());
+                }
+                refuseReadOnly(request, session.connection());
+                rows.set(session.rows());
+                return result;
+            });
+        } finally {
+            listener.requested(request.operation(), rows.get(), System.nanoTime() - start);
         }
     }
 
-    /** Opens a connection. Throws a {@link ConnectionException} if that fails, which says that nothing was sent. */
-    public static Connection connect(DataSource dataSource) {
+    /**
+     * Runs work on a connection, without retrying or translating its failure. Reports a broken connection to the pool
+     * before the connection is returned to it.
+     */
+    public <T> T connected(Session.Work<T> work) throws SQLException {
+        try (Connection connection = connect()) {
+            try {
+                return work.with(new Session(connection, this::parsed));
+            } catch (SQLException e) {
+                if (SqlErrors.broken(e) && dataSource instanceof ConnectionPool pool) {
+                    pool.lost(String.valueOf(e.getMessage()).replaceAll("\\.$", ""));
+                }
+                throw e;
+            }
+        }
+    }
+
+    /** Every failure is a {@link ConnectFailure}, which says that nothing was sent. */
+    private Connection connect() throws ConnectFailure {
+        if (closed) {
+            throw new StoreException.Unavailable("the store is closed", null);
+        }
         try {
             return dataSource.getConnection();
         } catch (SQLException e) {
-            throw new ConnectionException(e);
+            throw e instanceof ConnectFailure failure ? failure : new ConnectFailure(e);
         }
     }
 
-    /** Returns the exception for calls on a closed store. */
-    public static StoreException closed() {
-        return new StoreException.Unavailable("the store is closed", null);
+    private Sql.Parsed parsed(String text) {
+        return statements.computeIfAbsent(text, unused -> Sql.Parsed.of(text, config.schema()));
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        if (dataSource instanceof ConnectionPool pool) {
+            pool.close();
+        }
     }
 }

@@ -1,40 +1,24 @@
 package dev.shelfmark.jdbc.connection;
 
+import java.net.URL;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.config.types.Password;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of the PostgreSQL store, {@code jdbc.*}. Every wait has a limit.
  *
- * @param statementTimeoutSetting the setting that {@code statementTimeout} comes from, for messages
+ * @param values as {@link #definition} parsed them
+ * @param statementTimeoutSetting the setting that the statement timeout comes from, for messages
  */
-public record JdbcStoreConfig(
-        String url,
-        LoginSettings login,
-        @Nullable Password sslPassword,
-        SchemaName schema,
-        int poolMaxSize,
-        Duration poolWait,
-        Duration poolIdle,
-        Duration poolMaxLifetime,
-        Duration connectTimeout,
-        Duration loginTimeout,
-        Duration socketTimeout,
-        Duration statementTimeout,
-        String statementTimeoutSetting,
-        Duration lockTimeout,
-        Duration idleInTransactionTimeout,
-        Duration migrationTimeout,
-        List<String> brokerRoles,
-        List<String> auditorRoles) {
+public record JdbcStoreConfig(Map<String, Object> values, String statementTimeoutSetting) {
 
     public static final String URL = "jdbc.url";
     private static final String URL_DOC =
@@ -206,28 +190,12 @@ public record JdbcStoreConfig(
      * @throws ConfigException if the socket timeout is not longer than the statement timeout
      */
     public static JdbcStoreConfig of(Map<String, Object> values) {
-        JdbcStoreConfig config = new JdbcStoreConfig(
-                text(values, URL),
-                LoginSettings.of(values),
-                (Password) values.get(SSL_PASSWORD),
-                new SchemaName(text(values, SCHEMA)),
-                (Integer) Objects.requireNonNull(values.get(POOL_MAX_SIZE), POOL_MAX_SIZE),
-                duration(values, POOL_WAIT),
-                duration(values, POOL_IDLE),
-                duration(values, POOL_MAX_LIFETIME),
-                duration(values, CONNECT_TIMEOUT),
-                duration(values, LOGIN_TIMEOUT),
-                duration(values, SOCKET_TIMEOUT),
-                duration(values, STATEMENT_TIMEOUT),
-                STATEMENT_TIMEOUT,
-                duration(values, LOCK_TIMEOUT),
-                duration(values, IDLE_IN_TRANSACTION_TIMEOUT),
-                duration(values, MIGRATION_TIMEOUT),
-                list(values, GRANT_BROKER),
-                list(values, GRANT_AUDITOR));
-        if (config.socketTimeout.compareTo(config.statementTimeout) <= 0) {
-            throw new ConfigException(SOCKET_TIMEOUT + " (" + config.socketTimeout.toMillis() + ") must be longer than "
-                    + STATEMENT_TIMEOUT + " (" + config.statementTimeout.toMillis()
+        JdbcStoreConfig config = new JdbcStoreConfig(values, STATEMENT_TIMEOUT);
+        // Refuses login settings that contradict each other.
+        LoginSettings.of(values);
+        if (config.duration(SOCKET_TIMEOUT).compareTo(config.duration(STATEMENT_TIMEOUT)) <= 0) {
+            throw new ConfigException(SOCKET_TIMEOUT + " (" + values.get(SOCKET_TIMEOUT) + ") must be longer than "
+                    + STATEMENT_TIMEOUT + " (" + values.get(STATEMENT_TIMEOUT)
                     + "): otherwise the outcome of slow writes would be unknown");
         }
         return config;
@@ -235,12 +203,13 @@ public record JdbcStoreConfig(
 
     /** Returns the servers, the database and the schema. */
     public String address() {
-        return ServerAddress.of(url) + "/" + schema.name();
+        return ServerAddress.of(url()) + "/" + schema().name();
     }
 
     /** Whether no limit is sent to the server, as for a pooler that accepts no connection options. */
     public boolean limitless() {
-        return statementTimeout.isZero() && lockTimeout.isZero() && idleInTransactionTimeout.isZero();
+        return Stream.of(STATEMENT_TIMEOUT, LOCK_TIMEOUT, IDLE_IN_TRANSACTION_TIMEOUT)
+                .allMatch(limit -> duration(limit).isZero());
     }
 
     /**
@@ -248,38 +217,42 @@ public record JdbcStoreConfig(
      * server, none is sent for these either.
      */
     public JdbcStoreConfig forMigrations() {
-        boolean limitless = limitless();
-        return new JdbcStoreConfig(
-                url,
-                login,
-                sslPassword,
-                schema,
-                poolMaxSize,
-                poolWait,
-                poolIdle,
-                poolMaxLifetime,
-                connectTimeout,
-                loginTimeout,
-                migrationTimeout.plus(socketTimeout),
-                limitless ? Duration.ZERO : migrationTimeout,
-                MIGRATION_TIMEOUT,
-                lockTimeout,
-                limitless ? Duration.ZERO : migrationTimeout.plus(socketTimeout),
-                migrationTimeout,
-                brokerRoles,
-                auditorRoles);
+        long statement = duration(MIGRATION_TIMEOUT).toMillis();
+        long socket = statement + duration(SOCKET_TIMEOUT).toMillis();
+        Map<String, Object> longer = new HashMap<>(values);
+        longer.put(SOCKET_TIMEOUT, socket);
+        if (!limitless()) {
+            longer.put(STATEMENT_TIMEOUT, statement);
+            longer.put(IDLE_IN_TRANSACTION_TIMEOUT, socket);
+        }
+        return new JdbcStoreConfig(longer, MIGRATION_TIMEOUT);
     }
 
-    private static String text(Map<String, Object> values, String name) {
-        return (String) Objects.requireNonNull(values.get(name), name);
+    String url() {
+        return (String) value(URL);
     }
 
-    private static Duration duration(Map<String, Object> values, String name) {
-        return Duration.ofMillis((Long) Objects.requireNonNull(values.get(name), name));
+    LoginSettings login() {
+        return LoginSettings.of(values);
     }
 
-    private static List<String> list(Map<String, Object> values, String name) {
-        return ((List<?>) Objects.requireNonNull(values.get(name), name))
-                .stream().map(String.class::cast).toList();
+    public SchemaName schema() {
+        return new SchemaName((String) value(SCHEMA));
+    }
+
+    int poolMaxSize() {
+        return (Integer) value(POOL_MAX_SIZE);
+    }
+
+    public Duration duration(String name) {
+        return Duration.ofMillis((Long) value(name));
+    }
+
+    public List<String> list(String name) {
+        return ((List<?>) value(name)).stream().map(String.class::cast).toList();
+    }
+
+    private Object value(String name) {
+        return Objects.requireNonNull(values.get(name), name);
     }
 }

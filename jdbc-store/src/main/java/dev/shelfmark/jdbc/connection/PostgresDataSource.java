@@ -4,9 +4,8 @@ import dev.shelfmark.store.StoreContext;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Properties;
+import org.apache.kafka.common.config.types.Password;
 import org.postgresql.Driver;
 import org.postgresql.PGProperty;
 
@@ -65,14 +64,14 @@ public final class PostgresDataSource extends PlainDataSource {
 
     private static Properties properties(JdbcStoreConfig config, String applicationName) {
         Properties properties = new Properties();
-        if (config.sslPassword() != null) {
-            PGProperty.SSL_PASSWORD.set(properties, config.sslPassword().value());
+        if (config.values().get(JdbcStoreConfig.SSL_PASSWORD) instanceof Password password) {
+            PGProperty.SSL_PASSWORD.set(properties, password.value());
         }
         PGProperty.APPLICATION_NAME.set(properties, applicationName);
         PGProperty.TARGET_SERVER_TYPE.set(properties, "primary");
-        PGProperty.CONNECT_TIMEOUT.set(properties, seconds(config.connectTimeout()));
-        PGProperty.LOGIN_TIMEOUT.set(properties, seconds(config.loginTimeout()));
-        PGProperty.SOCKET_TIMEOUT.set(properties, seconds(config.socketTimeout()));
+        PGProperty.CONNECT_TIMEOUT.set(properties, seconds(config.duration(JdbcStoreConfig.CONNECT_TIMEOUT)));
+        PGProperty.LOGIN_TIMEOUT.set(properties, seconds(config.duration(JdbcStoreConfig.LOGIN_TIMEOUT)));
+        PGProperty.SOCKET_TIMEOUT.set(properties, seconds(config.duration(JdbcStoreConfig.SOCKET_TIMEOUT)));
         PGProperty.TCP_KEEP_ALIVE.set(properties, true);
         // Details quote whole rows, and a RemoteStorageManager's metadata may contain keys.
         PGProperty.LOG_SERVER_ERROR_DETAIL.set(properties, false);
@@ -89,21 +88,20 @@ public final class PostgresDataSource extends PlainDataSource {
      * for poolers that accept no options: the role's own settings then apply.
      */
     private static String options(JdbcStoreConfig config) {
-        Map<String, Duration> limits = new LinkedHashMap<>();
-        limits.put("statement_timeout", config.statementTimeout());
-        limits.put("lock_timeout", config.lockTimeout());
-        limits.put("idle_in_transaction_session_timeout", config.idleInTransactionTimeout());
-        StringBuilder options = new StringBuilder();
-        limits.forEach((name, limit) -> {
-            if (!limit.isZero()) {
-                options.append(options.isEmpty() ? PLANS + WHOLE_ANSWERS + OWN_NAMES : "")
-                        .append(" -c ")
-                        .append(name)
-                        .append('=')
-                        .append(limit.toMillis());
-            }
-        });
-        return options.toString();
+        return config.limitless()
+                ? ""
+                : PLANS
+                        + WHOLE_ANSWERS
+                        + OWN_NAMES
+                        + limit("statement_timeout", config.duration(JdbcStoreConfig.STATEMENT_TIMEOUT))
+                        + limit("lock_timeout", config.duration(JdbcStoreConfig.LOCK_TIMEOUT))
+                        + limit(
+                                "idle_in_transaction_session_timeout",
+                                config.duration(JdbcStoreConfig.IDLE_IN_TRANSACTION_TIMEOUT));
+    }
+
+    private static String limit(String name, Duration limit) {
+        return limit.isZero() ? "" : " -c " + name + "=" + limit.toMillis();
     }
 
     private static int seconds(Duration duration) {

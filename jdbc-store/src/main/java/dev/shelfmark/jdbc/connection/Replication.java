@@ -11,7 +11,7 @@ import java.sql.Statement;
  * waits longer than the statement timeout, PostgreSQL applies it on the primary and reports success with a warning. A
  * failover would then take it back.
  */
-public final class Replication {
+final class Replication {
 
     /** SQLSTATE: statement completion unknown. */
     private static final String UNKNOWN = "40003";
@@ -22,7 +22,7 @@ public final class Replication {
     private Replication() {}
 
     /** Throws if the server has warned about a change that was just made. */
-    public static void check(Statement change) throws SQLException {
+    static void check(Statement change) throws SQLException {
         for (SQLWarning warning = change.getWarnings(); warning != null; warning = warning.getNextWarning()) {
             String state = warning.getSQLState();
             if (state != null && state.startsWith("01")) {

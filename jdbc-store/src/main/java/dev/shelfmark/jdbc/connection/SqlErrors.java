@@ -4,7 +4,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import java.sql.SQLException;
 import java.util.Set;
-import org.jdbi.v3.core.ConnectionException;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PSQLException;
 
@@ -51,21 +50,14 @@ public final class SqlErrors {
      * Returns the SQLSTATE of a serialization failure or a deadlock, after which the request can be repeated safely;
      * null for other failures.
      */
-    static @Nullable String repeatable(Throwable failure) {
-        SQLException sql = sqlException(failure);
-        String state = sql == null ? null : sql.getSQLState();
-        return state != null && CONFLICTS.contains(state) && !(failure instanceof ConnectionException) ? state : null;
+    static @Nullable String repeatable(SQLException failure) {
+        String state = failure.getSQLState();
+        return state != null && CONFLICTS.contains(state) && !(failure instanceof ConnectFailure) ? state : null;
     }
 
     /** Whether the server ended a statement because it took, or waited, too long. */
     public static boolean timedOut(SQLException failure) {
         return STATEMENT_TIMED_OUT.equals(failure.getSQLState()) || LOCK_TIMED_OUT.equals(failure.getSQLState());
-    }
-
-    /** Whether the server as a whole accepts no changes. */
-    static boolean readOnly(Throwable failure) {
-        SQLException sql = sqlException(failure);
-        return sql != null && READ_ONLY.equals(sql.getSQLState());
     }
 
     /**
@@ -79,7 +71,7 @@ public final class SqlErrors {
         if (unconnected != null) {
             return unconnected(unconnected);
         }
-        SQLException sql = sqlException(failure);
+        SQLException sql = Causes.first(failure, SQLException.class);
         String state = sql == null || sql.getSQLState() == null ? "" : sql.getSQLState();
         Throwable cause = sql == null ? failure : sql;
         // Users know the partition, but not the request's internal name.
@@ -88,9 +80,6 @@ public final class SqlErrors {
         StoreException permanent = permanent(request, state, what, database, cause);
         if (permanent != null) {
             return permanent;
-        }
-        if (failure instanceof ConnectionException) {
-            return new StoreException.Unavailable(what + "; there was no connection, nothing was sent", cause);
         }
         String rolledBack = rolledBack(state, limit);
         if (rolledBack != null && (!request.changes() || saidByServer(cause))) {
@@ -111,14 +100,10 @@ public final class SqlErrors {
                 : new StoreException.Unavailable(message, failure);
     }
 
-    /** Returns why the connection cannot be used any more, or null if it can. */
-    static @Nullable String broken(Throwable failure) {
-        SQLException sql = sqlException(failure);
-        String state = sql == null ? null : sql.getSQLState();
-        boolean broken = state != null
-                && !(failure instanceof ConnectionException)
-                && (state.startsWith("08") || state.startsWith("57P") || SESSION_ENDED.contains(state));
-        return broken && sql != null ? String.valueOf(sql.getMessage()).replaceAll("\\.$", "") : null;
+    /** Whether the connection cannot be used any more. */
+    static boolean broken(SQLException failure) {
+        String state = String.valueOf(failure.getSQLState());
+        return state.startsWith("08") || state.startsWith("57P") || SESSION_ENDED.contains(state);
     }
 
     /**
@@ -186,22 +171,5 @@ public final class SqlErrors {
                 "prepared statements do not survive this transaction pooler: " + StatementPooling.WHAT_TO_DO;
             default -> null;
         };
-    }
-
-    /**
-     * Returns the first cause that has an SQLSTATE. If there was no connection it returns the last one, because a pool
-     * only says how long it waited, and adds the driver's failure as the cause.
-     */
-    private static @Nullable SQLException sqlException(Throwable failure) {
-        boolean last = failure instanceof ConnectionException;
-        SQLException found = null;
-        int depth = 0;
-        for (Throwable at = failure; at != null && depth < 20; at = at.getCause(), depth++) {
-            if (at instanceof SQLException sql) {
-                boolean better = found == null || (sql.getSQLState() != null && (last || found.getSQLState() == null));
-                found = better ? sql : found;
-            }
-        }
-        return found;
     }
 }

@@ -5,6 +5,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.PGStatement;
 
@@ -47,24 +48,19 @@ public final class StatementPooling {
             try (ResultSet row = select.executeQuery()) {
                 // A pooler reports process ids of its own to its clients.
                 if (row.next() && row.getInt(1) != driver.getBackendPID() && row.getBoolean(2)) {
-                    throw refusal();
+                    throw refusal(null);
                 }
             }
         } catch (SQLException e) {
-            if (!MIXED_UP.contains(String.valueOf(e.getSQLState()))) {
-                throw e;
-            }
-            SQLException refusal = refusal();
-            // Not as the cause: for a failed connection, SqlErrors reports the last cause.
-            refusal.addSuppressed(e);
-            throw refusal;
+            throw MIXED_UP.contains(String.valueOf(e.getSQLState())) ? refusal(e) : e;
         }
     }
 
-    private static SQLException refusal() {
+    private static SQLException refusal(@Nullable SQLException cause) {
         return new SQLException(
                 "a connection pooler before PostgreSQL mixes up its clients' prepared statements, so answers could be wrong: "
                         + WHAT_TO_DO,
-                REFUSED);
+                REFUSED,
+                cause);
     }
 }

@@ -3,104 +3,195 @@ package dev.shelfmark.jdbc.listing;
 import dev.shelfmark.jdbc.cluster.ClusterDao;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
-import dev.shelfmark.jdbc.connection.SchemaName;
-import dev.shelfmark.jdbc.listing.ListingDao.Positioned;
-import dev.shelfmark.jdbc.schema.SchemaDao;
-import dev.shelfmark.jdbc.schema.SchemaVersion;
-import dev.shelfmark.jdbc.schema.ServerStatus;
+import dev.shelfmark.jdbc.connection.Sql;
+import dev.shelfmark.jdbc.partition.Rows;
+import dev.shelfmark.jdbc.schema.StartupChecks;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.CatalogueListing.Found;
+import dev.shelfmark.store.admin.CatalogueListing.Listed;
+import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.cluster.ClusterRecord;
-import java.util.ArrayList;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.List;
-import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
-import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
-/** Listings on PostgreSQL. Each page is one statement, so no snapshot or lock outlives a page. */
+/**
+ * Listings on PostgreSQL. Each page is one statement, so no snapshot or lock outlives a page. It follows an index, from
+ * a position that need not exist.
+ */
 public final class JdbcListing implements CatalogueListing {
+
+    public static final String PARTITIONS = """
+            select cluster_id, topic_id, partition, topic_name, version, live_segments, max_offset_span, deletion
+            from <schema>.topic_partition
+            where cluster_id = :clusterId and (topic_id, partition) > (:afterId, :afterNumber)
+            order by topic_id, partition
+            limit :limit
+            """;
+
+    private static final String SEGMENTS = """
+            select s.segment_id, s.start_offset, s.end_offset, s.leader_epochs, s.epoch_start_offsets, s.state,
+                   s.max_timestamp_ms, s.size_in_bytes, s.txn_index_empty, s.custom_metadata, s.broker_id,
+                   s.event_timestamp_ms, s.version, s.finished_version
+            from <schema>.segment s
+            where s.partition_id = (
+                select p.partition_id as id
+                from <schema>.topic_partition p
+                where p.cluster_id = :clusterId and p.topic_id = :topicId and p.partition = :partition)
+              and (s.start_offset, s.segment_id) > (:afterNumber, :afterId)
+              and s.deleted_at is %s
+            order by s.start_offset, s.segment_id
+            limit :limit
+            """;
+
+    public static final String LIVE = SEGMENTS.replace("%s", "null");
+    public static final String DELETED = SEGMENTS.replace("%s", "not null");
+
+    /**
+     * Commits of a partition do not interleave, so their groups of changes can be read in order. The statement first
+     * finds the groups that fill the page, in the order of the index, and then unnests only these. If it sorted by the
+     * versions of single changes, it would first unnest all groups of the partition: the planner assumes that there are
+     * few, as in most partitions.
+     */
+    public static final String HISTORY = """
+            with of_partition as materialized (
+              select p.partition_id as id
+              from <schema>.topic_partition p
+              where p.cluster_id = :clusterId and p.topic_id = :topicId and p.partition = :partition
+            ), of_page as materialized (
+              select min(enough.version) as first_group, max(enough.version) as last_group
+              from (
+                select g.version
+                from <schema>.state_change_group g
+                cross join unnest(g.versions) as e (version)
+                where g.partition_id = (select id from of_partition)
+                  and g.version > :afterVersion
+                  and g.expires_at > now()
+                  and e.version > :afterVersion
+                order by g.version
+                limit :limit) enough
+            )
+            (
+              select c.version, c.recorded_at, c.event_timestamp_ms, c.segment_id, c.broker_id, c.from_state, c.to_state, c.reason
+              from <schema>.state_change c
+              where c.partition_id = (select id from of_partition)
+                and c.version > :afterVersion
+                and c.expires_at > now()
+              order by c.version
+              limit :limit
+            )
+            union all
+            (
+              select e.version, g.recorded_at, e.event_timestamp_ms, e.segment_id, e.broker_id, e.from_state, e.to_state, e.reason
+              from <schema>.state_change_group g
+              cross join unnest(g.versions, g.event_timestamps_ms, g.segment_ids, g.broker_ids, g.from_states, g.to_states, g.reasons)
+                as e (version, event_timestamp_ms, segment_id, broker_id, from_state, to_state, reason)
+              where g.partition_id = (select id from of_partition)
+                and g.version between (select first_group from of_page) and (select last_group from of_page)
+                and g.expires_at > now()
+                and e.version > :afterVersion
+            )
+            order by version
+            limit :limit
+            """;
+
+    /** A position has a number and an id. This one is before all rows, because no number is negative. */
+    private static final String START = position(-1, new UUID(0, 0));
 
     private final CatalogueStore store;
     private final Database database;
-    private final SchemaName schema;
 
-    public JdbcListing(CatalogueStore store, Database database, SchemaName schema) {
+    public JdbcListing(CatalogueStore store, Database database) {
         this.store = store;
         this.database = database;
-        this.schema = schema;
     }
 
     @Override
     public void verify() {
-        int found = database.request(
-                Request.read("verify", ""),
-                unused -> 1,
-                handle -> handle.attach(SchemaDao.class).version());
-        SchemaVersion.CURRENT.require(found, schema);
-        Optional<String> hidden = database.request(
-                Request.read("verify", ""),
-                unused -> 1,
-                handle -> Optional.ofNullable(handle.attach(SchemaDao.class).hidden(schema.name())));
-        if (hidden.isPresent()) {
-            throw ServerStatus.hidden(hidden.get(), schema);
-        }
+        new StartupChecks(database).requireReadable();
     }
 
     @Override
     public List<ClusterRecord> clusters() {
-        return database.request(
-                Request.read("clusters", ""),
-                List::size,
-                handle -> handle.attach(ClusterDao.class).all());
+        return new ClusterDao(database).all();
     }
 
     @Override
     public Page<PartitionSummary> partitions(String clusterId, @Nullable String after, int limit) {
-        ListingPosition position = ListingPosition.parse(after);
-        return page(
-                Request.read("list.partitions", clusterId),
-                limit,
-                (handle, rows) -> handle.attach(ListingDao.class)
-                        .partitions(clusterId, position.id(), (int) position.number(), rows));
+        return database.run(Request.read("list.partitions", clusterId), session -> {
+            Sql sql = startingAfter(after, session.sql(PARTITIONS)).bind("clusterId", clusterId);
+            return page(sql, limit, row -> {
+                UUID topicId = row.getObject("topic_id", UUID.class);
+                int partition = row.getInt("partition");
+                return entry(position(partition, topicId), TextualId.of(topicId) + "-" + partition, row, Rows::summary);
+            });
+        });
     }
 
     @Override
     public Page<SegmentRecord> segments(PartitionKey key, Kept kept, @Nullable String after, int limit) {
-        ListingPosition position = ListingPosition.parse(after);
-        return page(Request.read("list.segments", key), limit, (handle, rows) -> {
-            ListingDao dao = handle.attach(ListingDao.class);
-            return kept == Kept.LIVE
-                    ? dao.live(key, position.number(), position.id(), rows)
-                    : dao.deleted(key, position.number(), position.id(), rows);
+        return database.run(Request.read("list.segments", key), session -> {
+            Sql sql = startingAfter(after, session.sql(kept == Kept.LIVE ? LIVE : DELETED));
+            return page(sql.bind(key), limit, row -> {
+                UUID id = row.getObject("segment_id", UUID.class);
+                return entry(position(row.getLong("start_offset"), id), TextualId.of(id), row, Rows::segment);
+            });
         });
     }
 
     @Override
     public Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit) {
         long afterVersion = after == null ? 0 : Long.parseLong(after);
-        return page(
-                Request.read("list.history", key),
-                limit,
-                (handle, rows) -> handle.attach(ListingDao.class).history(key, afterVersion, rows));
+        return database.run(Request.read("list.history", key), session -> {
+            Sql sql = session.sql(HISTORY).bind(key).bind("afterVersion", afterVersion);
+            return page(sql, limit, row -> {
+                String version = Long.toString(row.getLong("version"));
+                return entry(version, version, row, Rows::change);
+            });
+        });
     }
 
-    private interface Rows<T> {
-        List<Positioned<T>> read(Handle handle, int limit);
+    private static String position(long number, UUID id) {
+        return number + "/" + id;
+    }
+
+    private static Sql startingAfter(@Nullable String position, Sql sql) {
+        String[] parts = (position == null ? START : position).split("/", 2);
+        if (parts.length < 2) {
+            throw new IllegalArgumentException("'" + position + "' is not a position of this store's listings");
+        }
+        return sql.bind("afterNumber", Long.parseLong(parts[0])).bind("afterId", UUID.fromString(parts[1]));
+    }
+
+    /** A row and its position in the listing, which is known even if the row is unreadable. */
+    private record Entry<T>(String position, Listed<T> item) {}
+
+    private static <T> Entry<T> entry(String position, String id, ResultSet row, Sql.RowMapper<T> mapper)
+            throws SQLException {
+        try {
+            return new Entry<>(position, new Found<>(mapper.map(row)));
+        } catch (StoreException.Corrupt | IllegalArgumentException e) {
+            return new Entry<>(position, new Unreadable<>(id, String.valueOf(e.getMessage())));
+        }
     }
 
     /** Reads one row more than the page holds, to see whether there is another page. */
-    private <T> Page<T> page(Request request, int limit, Rows<T> rows) {
+    private static <T> Page<T> page(Sql sql, int limit, Sql.RowMapper<Entry<T>> mapper) throws SQLException {
         int size = Math.min(limit, MAX_PAGE);
-        List<Positioned<T>> found = database.request(request, List::size, handle -> rows.read(handle, size + 1));
-        List<Listed<T>> items = new ArrayList<>();
-        found.stream().limit(size).forEach(row -> items.add(row.item()));
+        List<Entry<T>> found = sql.bind("limit", size + 1).list(mapper);
+        List<Listed<T>> items = found.stream().limit(size).map(Entry::item).toList();
         return new Page<>(items, found.size() > size ? found.get(size - 1).position() : null);
     }
 

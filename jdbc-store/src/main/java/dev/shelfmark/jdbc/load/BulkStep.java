@@ -1,8 +1,11 @@
 package dev.shelfmark.jdbc.load;
 
 import dev.shelfmark.jdbc.connection.SchemaName;
+import dev.shelfmark.jdbc.connection.Session;
+import dev.shelfmark.jdbc.partition.Columns;
+import dev.shelfmark.jdbc.partition.Rows;
 import dev.shelfmark.jdbc.partition.StateCodes;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.PartitionLoad;
@@ -11,161 +14,165 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
-import java.util.function.Function;
-import java.util.function.IntFunction;
-import java.util.function.ToIntFunction;
-import java.util.function.ToLongFunction;
-import org.jdbi.v3.core.Handle;
-import org.jdbi.v3.core.statement.UnableToExecuteStatementException;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 import org.postgresql.PGConnection;
 
 /** Writes loads of different partitions, within the caller's transaction. */
 final class BulkStep {
 
-    private final Handle handle;
+    private static final String CREATE_HEADS = """
+            insert into <schema>.topic_partition (
+              cluster_id, topic_id, partition, topic_name, version, live_segments, max_offset_span, deletion)
+            select :clusterId, u.topic_id, u.partition, u.topic_name, u.version, u.live_segments, u.max_offset_span,
+                   u.deletion::smallint
+            from unnest(:topicIds, :partitions, :topicNames, :versions, :liveSegments, :maxOffsetSpans, :deletions)
+              as u (topic_id, partition, topic_name, version, live_segments, max_offset_span, deletion)
+            on conflict (cluster_id, topic_id, partition) do nothing
+            returning partition_id as id, topic_id, partition
+            """;
+
+    private static final String UPDATE_HEADS = """
+            update <schema>.topic_partition p
+            set version = u.version, topic_name = u.topic_name, live_segments = u.live_segments,
+                max_offset_span = u.max_offset_span, deletion = u.deletion::smallint
+            from unnest(:topicIds, :partitions, :topicNames, :versions, :liveSegments, :maxOffsetSpans, :deletions,
+                        :expectedVersions)
+              as u (topic_id, partition, topic_name, version, live_segments, max_offset_span, deletion, expected_version)
+            where p.cluster_id = :clusterId and p.topic_id = u.topic_id and p.partition = u.partition
+              and p.version = u.expected_version
+            returning p.partition_id as id, p.topic_id, p.partition
+            """;
+
+    private static final String DELETE_SEGMENTS = """
+            delete from <schema>.segment s
+            using unnest(:partitionIds, :segmentIds) as u (partition_id, segment_id)
+            where s.partition_id = u.partition_id and s.segment_id = u.segment_id
+            """;
+
+    private static final String RAISE_HIGHEST = """
+            insert into <schema>.epoch_highest_offset (partition_id, leader_epoch, highest_offset, version)
+            select * from unnest(:partitionIds, :epochs, :offsets, :versions)
+            on conflict (partition_id, leader_epoch) do update
+            set highest_offset = excluded.highest_offset, version = excluded.version
+            """;
+
+    private static final String PUT_PROGRESS = """
+            insert into <schema>.import_progress (cluster_id, source, topic_id, partition, next_offset, note)
+            select :clusterId, u.*
+            from unnest(:sources, :topicIds, :partitions, :nextOffsets, :notes)
+              as u (source, topic_id, partition, next_offset, note)
+            on conflict (cluster_id, source, topic_id, partition) do update
+            set next_offset = excluded.next_offset, note = excluded.note
+            """;
+
+    private final Session session;
     private final SchemaName schema;
     private final String clusterId;
-    private final BulkDao dao;
 
-    BulkStep(Handle handle, SchemaName schema, String clusterId) {
-        this.handle = handle;
+    /** The row ids of the partitions whose heads were written. */
+    private final Map<PartitionKey, Long> ids = new HashMap<>();
+
+    BulkStep(Session session, SchemaName schema, String clusterId) {
+        this.session = session;
         this.schema = schema;
         this.clusterId = clusterId;
-        this.dao = handle.attach(BulkDao.class);
     }
 
     /** Writes all loads. After {@code VERSION_CONFLICT}, some heads may be written, and the caller must roll back. */
-    LoadResult apply(List<PartitionLoad> loads) {
-        Map<Place, Long> ids = new HashMap<>();
-        writeHeads(loads.stream().filter(load -> load.expectedVersion() == 0).toList(), dao::create, ids);
-        writeHeads(loads.stream().filter(load -> load.expectedVersion() > 0).toList(), dao::update, ids);
+    LoadResult apply(List<PartitionLoad> loads) throws SQLException {
+        writeHeads(CREATE_HEADS, loads, load -> load.expectedVersion() == 0);
+        writeHeads(UPDATE_HEADS, loads, load -> load.expectedVersion() > 0);
         if (ids.size() < loads.size()) {
             return LoadResult.VERSION_CONFLICT;
         }
-        deleteSegments(loads, ids);
-        copySegments(loads, ids);
-        raiseHighestOffsets(loads, ids);
-        putProgress(loads);
+        deleteSegments(loads);
+        copySegments(loads);
+        raiseHighestOffsets(loads);
+        partitions(PUT_PROGRESS, loads)
+                .ints("sources", PartitionLoad::source)
+                .longs("nextOffsets", load -> load.progress().nextOffset())
+                .texts("notes", load -> load.progress().note())
+                .sql()
+                .update();
         return LoadResult.LOADED;
     }
 
-    private record Place(UUID topicId, int partition) {
-        static Place of(PartitionLoad load) {
-            return new Place(load.key().topicId(), load.key().partition());
+    private Columns<PartitionLoad> partitions(String statement, List<PartitionLoad> loads) {
+        return Columns.arrays(session.sql(statement).bind("clusterId", clusterId), loads)
+                .ids("topicIds", load -> load.key().topicId())
+                .ints("partitions", load -> load.key().partition());
+    }
+
+    /** Skips the partitions that are not at their expected version. */
+    private void writeHeads(String statement, List<PartitionLoad> all, Predicate<PartitionLoad> which)
+            throws SQLException {
+        List<PartitionLoad> loads = all.stream().filter(which).toList();
+        if (loads.isEmpty()) {
+            return;
         }
-    }
-
-    private interface Heads {
-        List<BulkDao.Written> write(String clusterId, Map<String, Object> heads);
-    }
-
-    private void writeHeads(List<PartitionLoad> loads, Heads heads, Map<Place, Long> ids) {
-        if (!loads.isEmpty()) {
-            heads.write(clusterId, columns(loads))
-                    .forEach(written -> ids.put(new Place(written.topicId(), written.partition()), written.id()));
-        }
-    }
-
-    private static Map<String, Object> columns(List<PartitionLoad> loads) {
-        return Map.of(
-                "topicIds", objects(loads, load -> load.key().topicId(), UUID[]::new),
-                "partitions", ints(loads, load -> load.key().partition()),
-                "topicNames", objects(loads, load -> load.head().topicName(), String[]::new),
-                "versions", longs(loads, load -> load.head().version()),
-                "liveSegments", longs(loads, load -> load.head().liveSegments()),
-                "maxOffsetSpans", longs(loads, load -> load.head().maxOffsetSpan()),
-                "deletions", objects(loads, BulkStep::deletion, Integer[]::new),
-                "expectedVersions", longs(loads, PartitionLoad::expectedVersion));
-    }
-
-    private static @Nullable Integer deletion(PartitionLoad load) {
-        Short code = StateCodes.code(load.head().deletion());
-        return code == null ? null : code.intValue();
+        partitions(statement, loads)
+                .texts("topicNames", load -> load.head().topicName())
+                .longs("versions", load -> load.head().version())
+                .longs("liveSegments", load -> load.head().liveSegments())
+                .longs("maxOffsetSpans", load -> load.head().maxOffsetSpan())
+                .ints("deletions", load -> StateCodes.code(load.head().deletion()))
+                .longs("expectedVersions", PartitionLoad::expectedVersion)
+                .sql()
+                .forEach(row -> ids.put(Rows.key(clusterId, row), row.getLong("id")));
     }
 
     /** Deletes the segments to remove, and those to replace, because COPY can only insert. */
-    private void deleteSegments(List<PartitionLoad> loads, Map<Place, Long> ids) {
-        List<Long> partitionIds = new ArrayList<>();
-        List<UUID> segmentIds = new ArrayList<>();
+    private void deleteSegments(List<PartitionLoad> loads) throws SQLException {
+        record Deleted(long partitionId, UUID segmentId) {}
+        List<Deleted> rows = new ArrayList<>();
         for (PartitionLoad load : loads) {
-            load.replaced().forEach(segment -> segmentIds.add(segment.segmentId()));
-            segmentIds.addAll(load.removed());
-            while (partitionIds.size() < segmentIds.size()) {
-                partitionIds.add(id(ids, load));
-            }
-        }
-        if (!segmentIds.isEmpty()) {
-            dao.delete(longs(partitionIds, Long::longValue), segmentIds.toArray(UUID[]::new));
-        }
-    }
-
-    private void copySegments(List<PartitionLoad> loads, Map<Place, Long> ids) {
-        try {
-            PGConnection connection = handle.getConnection().unwrap(PGConnection.class);
-            try (SegmentCopy copy = new SegmentCopy(connection, schema)) {
-                for (PartitionLoad load : loads) {
-                    long id = id(ids, load);
-                    for (SegmentRecord segment : load.added()) {
-                        copy.add(id, segment);
-                    }
-                    for (SegmentRecord segment : load.replaced()) {
-                        copy.add(id, segment);
-                    }
-                }
-                copy.end();
-            }
-        } catch (SQLException e) {
-            throw new UnableToExecuteStatementException("copy of segments", e, null);
-        }
-    }
-
-    private void raiseHighestOffsets(List<PartitionLoad> loads, Map<Place, Long> ids) {
-        List<long[]> rows = new ArrayList<>();
-        for (PartitionLoad load : loads) {
-            PartitionHead head = load.head();
-            head.highestOffsets()
-                    .forEach((epoch, offset) -> rows.add(new long[] {id(ids, load), epoch, offset, head.version()}));
+            load.replaced().forEach(segment -> rows.add(new Deleted(id(load), segment.segmentId())));
+            load.removed().forEach(segmentId -> rows.add(new Deleted(id(load), segmentId)));
         }
         if (!rows.isEmpty()) {
-            dao.raise(
-                    longs(rows, row -> row[0]),
-                    ints(rows, row -> (int) row[1]),
-                    longs(rows, row -> row[2]),
-                    longs(rows, row -> row[3]));
+            Columns.arrays(session.sql(DELETE_SEGMENTS), rows)
+                    .longs("partitionIds", Deleted::partitionId)
+                    .ids("segmentIds", Deleted::segmentId)
+                    .sql()
+                    .update();
         }
     }
 
-    private void putProgress(List<PartitionLoad> loads) {
-        handle.attach(ImportDao.class)
-                .putProgress(
-                        clusterId,
-                        ints(loads, PartitionLoad::source),
-                        objects(loads, load -> load.key().topicId(), UUID[]::new),
-                        ints(loads, load -> load.key().partition()),
-                        longs(loads, load -> load.progress().nextOffset()),
-                        objects(loads, load -> load.progress().note(), String[]::new));
-    }
-
-    private static long id(Map<Place, Long> ids, PartitionLoad load) {
-        Long id = ids.get(Place.of(load));
-        if (id == null) {
-            throw new IllegalStateException("no id of " + load.key());
+    private void copySegments(List<PartitionLoad> loads) throws SQLException {
+        try (SegmentCopy copy = new SegmentCopy(session.connection().unwrap(PGConnection.class), schema)) {
+            for (PartitionLoad load : loads) {
+                long id = id(load);
+                for (SegmentRecord segment : load.added()) {
+                    copy.add(id, segment);
+                }
+                for (SegmentRecord segment : load.replaced()) {
+                    copy.add(id, segment);
+                }
+            }
+            copy.end();
         }
-        return id;
     }
 
-    private static <E> long[] longs(List<E> rows, ToLongFunction<E> column) {
-        return rows.stream().mapToLong(column).toArray();
+    private void raiseHighestOffsets(List<PartitionLoad> loads) throws SQLException {
+        record Raised(PartitionLoad load, int epoch, long offset) {}
+        List<Raised> rows = new ArrayList<>();
+        for (PartitionLoad load : loads) {
+            load.head().highestOffsets().forEach((epoch, offset) -> rows.add(new Raised(load, epoch, offset)));
+        }
+        if (!rows.isEmpty()) {
+            Columns.arrays(session.sql(RAISE_HIGHEST), rows)
+                    .longs("partitionIds", row -> id(row.load()))
+                    .ints("epochs", Raised::epoch)
+                    .longs("offsets", Raised::offset)
+                    .longs("versions", row -> row.load().head().version())
+                    .sql()
+                    .update();
+        }
     }
 
-    private static <E> int[] ints(List<E> rows, ToIntFunction<E> column) {
-        return rows.stream().mapToInt(column).toArray();
-    }
-
-    private static <E, T extends @Nullable Object> T[] objects(
-            List<E> rows, Function<E, T> column, IntFunction<T[]> array) {
-        return rows.stream().map(column).toArray(array);
+    private long id(PartitionLoad load) {
+        return Objects.requireNonNull(ids.get(load.key()), "a load of another cluster");
     }
 }

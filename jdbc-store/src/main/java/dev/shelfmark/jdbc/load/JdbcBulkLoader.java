@@ -1,120 +1,171 @@
 package dev.shelfmark.jdbc.load;
 
-import dev.shelfmark.jdbc.connection.ConnectionPool;
 import dev.shelfmark.jdbc.connection.Database;
-import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Request;
-import dev.shelfmark.jdbc.connection.SchemaName;
+import dev.shelfmark.jdbc.connection.Session;
+import dev.shelfmark.jdbc.connection.Sql;
+import dev.shelfmark.jdbc.partition.Rows;
 import dev.shelfmark.jdbc.partition.StateCodes;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
+import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.LoadResult;
+import dev.shelfmark.store.admin.BulkLoader.Progress;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.store.cluster.ClusterState;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Function;
-import org.jdbi.v3.core.Handle;
 
 /** Bulk loading on PostgreSQL. A step is one transaction for any number of partitions; COPY writes the segments. */
 public final class JdbcBulkLoader implements BulkLoader {
 
     private static final int MAX_SEGMENTS_PER_LOAD = 100_000;
 
-    /** Keeps one connection for hundreds of short calls; one thread at a time uses the loader. */
-    private final ConnectionPool pool;
+    /** Takes the claim unless another is still valid. Returns the claim then in force, unless it has just changed. */
+    private static final String CLAIM = """
+            with taken as (
+              insert into <schema>.import_claim as c (cluster_id, token, holder, until)
+              values (:clusterId, :token, :holder, clock_timestamp() + :termMillis * interval '1 millisecond')
+              on conflict (cluster_id) do update
+              set token = excluded.token, holder = excluded.holder, until = excluded.until
+              where c.until <= clock_timestamp()
+              returning token, holder, until
+            )
+            select token, holder, until from taken
+            union all
+            select token, holder, until from <schema>.import_claim
+            where cluster_id = :clusterId and not exists (select from taken)
+            """;
+
+    /** Renews the claim unless it has been lost, and locks its row until the transaction ends. */
+    private static final String RENEW = """
+            update <schema>.import_claim
+            set until = clock_timestamp() + :termMillis * interval '1 millisecond'
+            where cluster_id = :clusterId and token = :token
+            """;
+
+    private static final String RELEASE =
+            "delete from <schema>.import_claim where cluster_id = :clusterId and token = :token";
+
+    /** Returns the cluster's state, and locks it against changes until the transaction ends. */
+    private static final String LOCK_STATE =
+            "select state from <schema>.cluster where cluster_id = :clusterId for share";
+
+    private static final String EMPTY =
+            "select not exists (select from <schema>.topic_partition where cluster_id = :clusterId)";
+
+    private static final String CHECKPOINTS =
+            "select source, source_id, next_offset, note from <schema>.import_checkpoint where cluster_id = :clusterId";
+
+    private static final String PUT_CHECKPOINT = """
+            with forgotten as (
+              delete from <schema>.import_progress
+              where cluster_id = :clusterId and source = :source and next_offset <= :nextOffset
+            )
+            insert into <schema>.import_checkpoint (cluster_id, source, source_id, next_offset, note)
+            values (:clusterId, :source, :sourceId, :nextOffset, :note)
+            on conflict (cluster_id, source) do update
+            set source_id = excluded.source_id, next_offset = excluded.next_offset, note = excluded.note
+            """;
+
+    private static final String PROGRESS = """
+            select topic_id, partition, next_offset, note from <schema>.import_progress
+            where cluster_id = :clusterId and source = :source
+            """;
 
     private final Database database;
-    private final SchemaName schema;
     private final String clusterId;
     private final ClusterState during;
-    private final UUID token;
+    private final UUID token = UUID.randomUUID();
     private final Duration term;
     private boolean closed;
 
-    private JdbcBulkLoader(
-            ConnectionPool pool,
-            Database database,
-            SchemaName schema,
-            String clusterId,
-            ClusterState during,
-            UUID token,
-            Duration term) {
-        this.pool = pool;
+    /** Creates a loader that does not hold the claim yet. It owns the database, and closes it. */
+    public JdbcBulkLoader(Database database, String clusterId, ClusterState during, Duration term) {
         this.database = database;
-        this.schema = schema;
         this.clusterId = clusterId;
         this.during = during;
-        this.token = token;
         this.term = term;
     }
 
-    public static LoadClaim claim(
-            JdbcStoreConfig config,
-            StoreContext context,
-            String clusterId,
-            ClusterState during,
-            String holder,
-            Duration term) {
-        ConnectionPool pool = ConnectionPool.open(config, context.applicationName());
+    /** Takes the claim. Unless that succeeds, this loader is closed. */
+    public LoadClaim claim(String holder) {
         boolean granted = false;
         try {
-            Database database = new Database(pool, config, context.listener());
-            UUID token = UUID.randomUUID();
-            ImportDao.Claim claim = claim(database, clusterId, token, holder, term);
-            granted = claim.token().equals(token);
-            return granted
-                    ? new LoadClaim.Granted(
-                            new JdbcBulkLoader(pool, database, config.schema(), clusterId, during, token, term))
-                    : new LoadClaim.Held(claim.holder(), claim.until().toInstant());
+            Optional<LoadClaim> claim = database.run(
+                    Request.ownersChange("claim", clusterId),
+                    session -> sql(session, CLAIM).bind("holder", holder).find(this::claimInForce));
+            granted = claim.orElse(null) instanceof LoadClaim.Granted;
+            return claim.orElseThrow(() -> new StoreException.Unavailable(
+                    "the claim on the import of " + clusterId + " changed hands just now: try again", null));
         } finally {
             if (!granted) {
-                pool.close();
+                database.close();
             }
         }
     }
 
-    private static ImportDao.Claim claim(
-            Database database, String clusterId, UUID token, String holder, Duration term) {
-        return database.request(
-                        Request.ownersChange("claim", clusterId),
-                        found -> 1,
-                        handle -> handle.attach(ImportDao.class).claim(clusterId, token, holder, term.toMillis()))
-                .orElseThrow(() -> new StoreException.Unavailable(
-                        "the claim on the import of " + clusterId + " changed hands just now: try again", null));
+    private LoadClaim claimInForce(ResultSet row) throws SQLException {
+        return token.equals(row.getObject("token", UUID.class))
+                ? new LoadClaim.Granted(this)
+                : new LoadClaim.Held(row.getString("holder"), Rows.instant(row, "until"));
+    }
+
+    private Sql sql(Session session, String text) {
+        return session.sql(text)
+                .bind("clusterId", clusterId)
+                .bind("token", token)
+                .bind("termMillis", term.toMillis());
     }
 
     @Override
     public boolean empty() {
-        return !read("import.empty", dao -> dao.anyPartition(clusterId));
+        return database.run(
+                Request.read("import.empty", clusterId),
+                session -> sql(session, EMPTY).one(row -> row.getBoolean(1)));
     }
 
     @Override
     public Map<Integer, Checkpoint> checkpoints() {
-        return read("import.checkpoints", dao -> dao.checkpoints(clusterId));
+        return checkpoints(database, clusterId);
+    }
+
+    /** Reads the checkpoints by source, which needs no claim. */
+    public static Map<Integer, Checkpoint> checkpoints(Database database, String clusterId) {
+        return database.run(Request.read("import.checkpoints", clusterId), session -> {
+            Map<Integer, Checkpoint> found = new TreeMap<>();
+            session.sql(CHECKPOINTS)
+                    .bind("clusterId", clusterId)
+                    .forEach(row -> found.put(
+                            row.getInt("source"),
+                            new Checkpoint(
+                                    row.getString("source_id"), row.getLong("next_offset"), row.getString("note"))));
+            return found;
+        });
     }
 
     @Override
     public Map<PartitionKey, Progress> progress(int source) {
-        Map<PartitionKey, Progress> progress = new HashMap<>();
-        for (ImportDao.PartitionProgress found : read("import.progress", dao -> dao.progress(clusterId, source))) {
-            progress.put(new PartitionKey(clusterId, found.topicId(), found.partition()), found.progress());
-        }
-        return progress;
-    }
-
-    private <T> T read(String operation, Function<ImportDao, T> query) {
-        ensureOpen();
-        return database.request(
-                Request.read(operation, clusterId), found -> 1, handle -> query.apply(handle.attach(ImportDao.class)));
+        return database.run(Request.read("import.progress", clusterId), session -> {
+            Map<PartitionKey, Progress> found = new HashMap<>();
+            sql(session, PROGRESS)
+                    .bind("source", source)
+                    .forEach(row -> found.put(
+                            Rows.key(clusterId, row), new Progress(row.getLong("next_offset"), row.getString("note"))));
+            return found;
+        });
     }
 
     @Override
@@ -125,8 +176,10 @@ public final class JdbcBulkLoader implements BulkLoader {
     @Override
     public LoadResult load(List<PartitionLoad> loads) {
         for (List<PartitionLoad> step : steps(loads)) {
-            LoadResult result =
-                    change("import.load", rows(step), handle -> new BulkStep(handle, schema, clusterId).apply(step));
+            LoadResult result = change(
+                    "import.load",
+                    rows(step),
+                    session -> new BulkStep(session, database.config().schema(), clusterId).apply(step));
             if (result != LoadResult.LOADED) {
                 return result;
             }
@@ -169,66 +222,55 @@ public final class JdbcBulkLoader implements BulkLoader {
 
     @Override
     public LoadResult checkpoint(int source, Checkpoint checkpoint) {
-        return change("import.checkpoint", 1, handle -> {
-            ImportDao dao = handle.attach(ImportDao.class);
-            dao.putCheckpoint(clusterId, source, checkpoint.sourceId(), checkpoint.nextOffset(), checkpoint.note());
-            dao.forgetProgress(clusterId, source, checkpoint.nextOffset());
+        return change("import.checkpoint", 1, session -> {
+            sql(session, PUT_CHECKPOINT)
+                    .bind("source", source)
+                    .bind("sourceId", checkpoint.sourceId())
+                    .bind("nextOffset", checkpoint.nextOffset())
+                    .bind("note", checkpoint.note())
+                    .update();
             return LoadResult.LOADED;
         });
     }
 
     @Override
     public LoadResult renew() {
-        return change("import.renew", 1, handle -> LoadResult.LOADED);
+        return change("import.renew", 1, session -> LoadResult.LOADED);
     }
 
     /**
      * Runs one transaction that holds the claim and keeps the cluster in its state. Rolls back if the result is not
      * {@code LOADED}.
      */
-    private LoadResult change(String operation, long rows, Function<Handle, LoadResult> work) {
-        ensureOpen();
-        return database.request(
-                Request.ownersChange(operation, clusterId),
-                result -> result == LoadResult.LOADED ? rows : 0,
-                handle -> handle.inTransaction(inside -> {
-                    LoadResult result = permitted(inside.attach(ImportDao.class));
-                    if (result == LoadResult.LOADED) {
-                        result = work.apply(inside);
-                    }
-                    if (result != LoadResult.LOADED) {
-                        inside.rollback();
-                    }
-                    return result;
-                }));
+    private LoadResult change(String operation, long rows, Session.Work<LoadResult> work) {
+        return database.transaction(Request.ownersChange(operation, clusterId), session -> {
+            LoadResult result = permitted(session);
+            if (result == LoadResult.LOADED) {
+                result = work.with(session);
+            }
+            if (result != LoadResult.LOADED) {
+                session.connection().rollback();
+            }
+            session.rows(result == LoadResult.LOADED ? rows : 0);
+            return result;
+        });
     }
 
-    private LoadResult permitted(ImportDao dao) {
-        if (!dao.renew(clusterId, token, term.toMillis())) {
+    private LoadResult permitted(Session session) throws SQLException {
+        if (sql(session, RENEW).update() == 0) {
             return LoadResult.CLAIM_LOST;
         }
-        boolean inState = dao.lockState(clusterId)
-                .filter(state -> state.equals(StateCodes.word(during)))
-                .isPresent();
-        return inState ? LoadResult.LOADED : LoadResult.NOT_IMPORTING;
+        Optional<String> state = sql(session, LOCK_STATE).find(row -> row.getString(1));
+        return state.equals(Optional.of(StateCodes.word(during))) ? LoadResult.LOADED : LoadResult.NOT_IMPORTING;
     }
 
     @Override
     public void close() {
         if (!closed) {
             closed = true;
-            try (pool) {
-                database.request(
-                        Request.change("import.release", clusterId),
-                        released -> released,
-                        handle -> handle.attach(ImportDao.class).release(clusterId, token));
+            try (database) {
+                database.update(Request.ownersChange("import.release", clusterId), session -> sql(session, RELEASE));
             }
-        }
-    }
-
-    private void ensureOpen() {
-        if (closed) {
-            throw Database.closed();
         }
     }
 }

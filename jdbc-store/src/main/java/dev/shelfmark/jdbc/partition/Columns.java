@@ -1,48 +1,45 @@
 package dev.shelfmark.jdbc.partition;
 
+import dev.shelfmark.jdbc.connection.Sql;
 import java.util.List;
-import java.util.Map;
+import java.util.UUID;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps objects to statement parameters: one object to plain values, or any number of objects to one array per column,
- * so that the statement's text does not depend on the number.
+ * Binds a list of objects to a statement, as one array per column, so that the statement's text does not depend on
+ * their number.
  *
- * @param columns one for each parameter
- * @param <T> the type of a row
+ * @param single whether to bind the plain values of the only row instead of arrays
  */
-record Columns<T>(List<Column<T, ?>> columns) {
+public record Columns<T>(Sql sql, List<T> rows, boolean single) {
 
-    /**
-     * One column.
-     *
-     * @param name the name of the parameter
-     * @param value returns the value for a row
-     * @param array creates an array of the given length
-     */
-    record Column<T, V extends @Nullable Object>(String name, Function<T, V> value, IntFunction<V[]> array) {}
-
-    /** Adds the values of one row. */
-    void putOne(T row, Map<String, @Nullable Object> values) {
-        for (Column<T, ?> column : columns) {
-            values.put(column.name(), column.value().apply(row));
-        }
+    public static <T> Columns<T> arrays(Sql sql, List<T> rows) {
+        return new Columns<>(sql, rows, false);
     }
 
-    /** Adds one array for each column. */
-    void putAll(List<T> rows, Map<String, @Nullable Object> values) {
-        for (Column<T, ?> column : columns) {
-            values.put(column.name(), array(column, rows));
-        }
+    public Columns<T> longs(String name, Function<T, Long> value) {
+        return bind(name, rows.stream().map(value).toArray(Long[]::new));
     }
 
-    private static <T, V extends @Nullable Object> V[] array(Column<T, V> column, List<T> rows) {
-        V[] array = column.array().apply(rows.size());
-        for (int i = 0; i < array.length; i++) {
-            array[i] = column.value().apply(rows.get(i));
-        }
-        return array;
+    public Columns<T> ints(String name, Function<T, @Nullable Integer> value) {
+        return bind(name, rows.stream().map(value).toArray(Integer[]::new));
+    }
+
+    public Columns<T> flags(String name, Function<T, Boolean> value) {
+        return bind(name, rows.stream().map(value).toArray(Boolean[]::new));
+    }
+
+    public Columns<T> texts(String name, Function<T, @Nullable String> value) {
+        return bind(name, rows.stream().map(value).toArray(String[]::new));
+    }
+
+    public Columns<T> ids(String name, Function<T, @Nullable UUID> value) {
+        return bind(name, rows.stream().map(value).toArray(UUID[]::new));
+    }
+
+    private Columns<T> bind(String name, Object[] values) {
+        sql.bind(name, single ? values[0] : values);
+        return this;
     }
 }

@@ -1,19 +1,22 @@
 package dev.shelfmark.jdbc.partition;
 
-import dev.shelfmark.jdbc.connection.NamedStatement;
-import dev.shelfmark.jdbc.connection.Replication;
-import dev.shelfmark.jdbc.connection.SchemaName;
+import dev.shelfmark.jdbc.connection.Database;
+import dev.shelfmark.jdbc.connection.Request;
+import dev.shelfmark.jdbc.connection.Sql;
+import dev.shelfmark.store.CommitResult;
+import dev.shelfmark.store.CustomMetadata;
+import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StateChange;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.util.HashMap;
-import java.util.Map;
+import dev.shelfmark.store.StoreException;
+import java.util.HexFormat;
+import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * whether a segment that the commit declares new has a record, and which rows of known segments exist.
  */
 public final class CommitDao {
+
+    public static final int MAX_SEGMENTS = 500;
 
     /**
      * Any commit. Creates the partition with its first one.
@@ -169,40 +174,34 @@ public final class CommitDao {
             )
             select exists (select from head)""";
 
-    private final NamedStatement any;
-    private final NamedStatement one;
+    private final Database database;
+    private final long historyMillis;
 
-    public CommitDao(SchemaName schema) {
-        any = NamedStatement.of(schema, COMMIT);
-        one = NamedStatement.of(schema, COMMIT_ONE);
+    /** @param historyMillis for how long changes are kept in the history; 0 keeps none */
+    public CommitDao(Database database, long historyMillis) {
+        this.database = database;
+        this.historyMillis = historyMillis;
     }
 
-    /**
-     * Applies a commit. Returns false if the partition is at another version, or has a record of a segment that the
-     * commit declares new.
-     *
-     * @param historyMillis for how long its changes are kept in the history; 0 keeps none
-     */
-    public boolean commit(Connection connection, PartitionKey key, PartitionCommit commit, long historyMillis)
-            throws SQLException {
-        Map<String, @Nullable Object> values = new HashMap<>();
-        putHead(key, commit, values);
-        values.put("historyMillis", historyMillis);
+    public CommitResult commit(PartitionKey key, PartitionCommit commit) {
+        int segments = commit.segments().size();
+        if (segments > MAX_SEGMENTS) {
+            throw new StoreException.Unsupported(
+                    segments + " segments in one commit of " + key + "; at most " + MAX_SEGMENTS + " are possible",
+                    null);
+        }
+        int history = commit.changes().isEmpty() || historyMillis == 0 ? 0 : 1;
+        long rows = 1L + segments + commit.head().highestOffsets().size() + history;
         boolean single = single(commit);
-        if (single) {
-            SegmentArrays.ALL.putOne(commit.segments().get(0), values);
-            ChangeColumns.ALL.putOne(commit.changes().get(0), values);
-            values.put("isNew", !commit.newSegments().isEmpty());
-        } else {
-            SegmentArrays.ALL.putAll(commit.segments(), values);
-            ChangeColumns.ALL.putAll(commit.changes(), values);
-            values.put("newSegments", commit.newSegments().toArray(UUID[]::new));
-        }
-        try (PreparedStatement statement = (single ? one : any).prepare(connection, values);
-                ResultSet row = statement.executeQuery()) {
-            Replication.check(statement);
-            return row.next() && row.getBoolean(1);
-        }
+        return database.run(Request.change("commit", key), session -> {
+            Sql sql = session.sql(single ? COMMIT_ONE : COMMIT).bind(key).bind("historyMillis", historyMillis);
+            bindHead(sql, commit);
+            bindSegments(new Columns<>(sql, commit.segments(), single));
+            bindChanges(new Columns<>(sql, commit.changes(), single));
+            boolean applied = sql.replicated().one(row -> row.getBoolean(1));
+            session.rows(applied ? rows : 0);
+            return applied ? new CommitResult.Committed() : new CommitResult.VersionConflict();
+        });
     }
 
     private static boolean single(PartitionCommit commit) {
@@ -213,30 +212,85 @@ public final class CommitDao {
                 && change.segmentId().equals(commit.segments().get(0).segmentId());
     }
 
-    private static void putHead(PartitionKey key, PartitionCommit commit, Map<String, @Nullable Object> values) {
+    private static void bindHead(Sql sql, PartitionCommit commit) {
         PartitionHead head = commit.head();
-        values.put("clusterId", key.clusterId());
-        values.put("topicId", key.topicId());
-        values.put("partition", key.partition());
-        values.put("expectedVersion", commit.expectedVersion());
-        values.put("version", head.version());
-        values.put("topicName", head.topicName());
-        values.put("liveSegments", head.liveSegments());
-        values.put("maxOffsetSpan", head.maxOffsetSpan());
-        values.put("deletionCode", StateCodes.code(head.deletion()));
-        values.put("epochs", epochs(head));
-        values.put("offsets", offsets(head));
+        UUID[] newSegments = commit.newSegments().toArray(UUID[]::new);
+        sql.bind("expectedVersion", commit.expectedVersion())
+                .bind("newSegments", newSegments)
+                .bind("isNew", newSegments.length > 0)
+                .bind("version", head.version())
+                .bind("topicName", head.topicName())
+                .bind("liveSegments", head.liveSegments())
+                .bind("maxOffsetSpan", head.maxOffsetSpan())
+                .bind("deletionCode", StateCodes.code(head.deletion()))
+                .bind("epochs", head.highestOffsets().keySet().toArray(Integer[]::new))
+                .bind("offsets", head.highestOffsets().values().toArray(Long[]::new));
     }
 
-    private static int[] epochs(PartitionHead head) {
-        return head.highestOffsets().keySet().stream()
-                .mapToInt(Integer::intValue)
-                .toArray();
+    /**
+     * Leader epochs are passed as array literals, because an SQL array of arrays must be rectangular, and {@code unnest}
+     * would flatten it. Custom metadata is passed as hexadecimal text, because arrays of {@code bytea} cannot be bound.
+     */
+    private static void bindSegments(Columns<SegmentRecord> segments) {
+        segments.ids("segmentId", SegmentRecord::segmentId)
+                .longs("startOffset", SegmentRecord::startOffset)
+                .longs("endOffset", SegmentRecord::endOffset)
+                .longs("maxTimestamp", SegmentRecord::maxTimestampMs)
+                .longs("eventTimestamp", SegmentRecord::eventTimestampMs)
+                .longs("segmentVersion", SegmentRecord::version)
+                .longs("finishedVersion", SegmentRecord::finishedVersion)
+                .ints("size", SegmentRecord::sizeInBytes)
+                .ints("brokerId", SegmentRecord::brokerId)
+                .ints("state", segment -> code(segment.state()))
+                .flags("live", segment -> segment.state().live())
+                .flags("txnIndexEmpty", SegmentRecord::txnIndexEmpty)
+                .texts("leaderEpochs", segment -> literal(segment, LeaderEpochs::epoch))
+                .texts("epochStartOffsets", segment -> literal(segment, LeaderEpochs::startOffset))
+                .texts("customMetadata", CommitDao::hex);
     }
 
-    private static long[] offsets(PartitionHead head) {
-        return head.highestOffsets().values().stream()
-                .mapToLong(Long::longValue)
-                .toArray();
+    private static String literal(SegmentRecord segment, BiFunction<LeaderEpochs, Integer, Number> element) {
+        StringJoiner literal = new StringJoiner(",", "{", "}");
+        for (int i = 0; i < segment.leaderEpochs().size(); i++) {
+            literal.add(element.apply(segment.leaderEpochs(), i).toString());
+        }
+        return literal.toString();
+    }
+
+    private static @Nullable String hex(SegmentRecord segment) {
+        CustomMetadata customMetadata = segment.customMetadata();
+        return customMetadata == null ? null : HexFormat.of().formatHex(customMetadata.bytes());
+    }
+
+    private static void bindChanges(Columns<StateChange> changes) {
+        changes.longs("changeVersion", StateChange::version)
+                .longs("changeTimestamp", StateChange::eventTimestampMs)
+                .ids("changeSegment", change -> change instanceof StateChange.OfSegment of ? of.segmentId() : null)
+                .ints("changeBroker", StateChange::brokerId)
+                .ints("changeFrom", CommitDao::from)
+                .ints("changeTo", CommitDao::to)
+                .texts("changeReason", CommitDao::reason);
+    }
+
+    private static @Nullable String reason(StateChange change) {
+        return change instanceof StateChange.OfSegment segment && segment.reason() != null
+                ? segment.reason().name()
+                : null;
+    }
+
+    private static @Nullable Integer from(StateChange change) {
+        return change instanceof StateChange.OfSegment segment
+                ? code(segment.from())
+                : StateCodes.code(((StateChange.OfPartition) change).from());
+    }
+
+    private static @Nullable Integer to(StateChange change) {
+        return change instanceof StateChange.OfSegment segment
+                ? code(segment.to())
+                : StateCodes.code(((StateChange.OfPartition) change).to());
+    }
+
+    private static @Nullable Integer code(@Nullable SegmentState state) {
+        return state == null ? null : (int) state.code();
     }
 }

@@ -1,16 +1,22 @@
 package dev.shelfmark.jdbc.partition;
 
-import dev.shelfmark.jdbc.connection.NamedStatement;
-import dev.shelfmark.jdbc.connection.SchemaName;
+import dev.shelfmark.jdbc.connection.Database;
+import dev.shelfmark.jdbc.connection.Request;
+import dev.shelfmark.jdbc.connection.Session;
+import dev.shelfmark.jdbc.connection.Sql;
+import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.StoreException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -112,123 +118,81 @@ public final class PartitionDao {
     /** Below every version, because versions begin at 1. */
     private static final long ANY_VERSION = 0;
 
-    private static final int PORTION = 1_000;
+    private static final Selection.Position START = new Selection.Position(-1, new UUID(0, 0));
 
-    private final NamedStatement head;
-    private final NamedStatement all;
-    private final NamedStatement changes;
-    private final NamedStatement byId;
-    private final NamedStatement holding;
-    private final NamedStatement finishedHolding;
-    private final NamedStatement withTxnIndex;
-    private final NamedStatement versions;
+    private final Database database;
 
-    public PartitionDao(SchemaName schema) {
-        head = NamedStatement.of(schema, HEAD);
-        all = NamedStatement.of(schema, ALL);
-        changes = NamedStatement.of(schema, CHANGES);
-        byId = NamedStatement.of(schema, BY_ID);
-        holding = NamedStatement.of(schema, HOLDING);
-        finishedHolding = NamedStatement.of(schema, FINISHED_HOLDING);
-        withTxnIndex = NamedStatement.of(schema, WITH_TXN_INDEX);
-        versions = NamedStatement.of(schema, VERSIONS);
+    public PartitionDao(Database database) {
+        this.database = database;
     }
 
-    public void head(Connection connection, PartitionKey key, Consumer<PartitionRow> rows) throws SQLException {
-        query(connection, head, values(key, ANY_VERSION), rows);
+    /** The statement for a selection, with the operation's name for the listener. */
+    private record Query(String operation, String text, Map<String, Object> values) {}
+
+    private static Query query(Selection selection) {
+        if (selection instanceof Selection.HeadOnly) {
+            return new Query("read.head", HEAD, Map.of());
+        } else if (selection instanceof Selection.All) {
+            return new Query("read.all", ALL, Map.of());
+        } else if (selection instanceof Selection.ChangedSince changed) {
+            return new Query("read.changes", CHANGES, Map.of("since", changed.version()));
+        } else if (selection instanceof Selection.ById byId) {
+            UUID[] ids = byId.segmentIds().toArray(UUID[]::new);
+            return new Query("read.ids", BY_ID, Map.of("segmentIds", ids));
+        } else if (selection instanceof Selection.Holding holding) {
+            long offset = Math.max(-1, holding.offset());
+            return new Query(
+                    "read.holding", holding.finishedOnly() ? FINISHED_HOLDING : HOLDING, Map.of("offset", offset));
+        } else if (selection instanceof Selection.WithTxnIndex page) {
+            Selection.Position after = page.after() == null ? START : page.after();
+            Map<String, Object> values = Map.of(
+                    "offset", Math.max(-1, page.offset()),
+                    "afterOffset", after.startOffset(),
+                    "afterId", after.segmentId(),
+                    "limit", page.limit());
+            return new Query("read.txn-index", WITH_TXN_INDEX, values);
+        }
+        throw new IllegalArgumentException("unknown selection " + selection);
     }
 
-    /**
-     * Reads all live segments, in a transaction. Without one, the driver holds all rows in memory instead of fetching
-     * them in portions.
-     */
-    public void all(Connection connection, PartitionKey key, Consumer<PartitionRow> rows) throws SQLException {
-        connection.setAutoCommit(false);
-        try (PreparedStatement statement = all.prepare(connection, values(key, ANY_VERSION))) {
-            statement.setFetchSize(PORTION);
-            read(statement, rows);
-            connection.commit();
-        } finally {
-            // Also ends the transaction if it is still open.
-            connection.setAutoCommit(true);
+    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+        Query query = query(selection);
+        Request request = Request.read(query.operation(), key);
+        Session.Work<PartitionHead> work = session -> {
+            Sql sql = session.sql(query.text()).bind(key).bind("since", ANY_VERSION);
+            query.values().forEach(sql::bind);
+            AtomicReference<PartitionHead> head = new AtomicReference<>();
+            sql.forEach(row -> {
+                if (row.getObject("head_version") != null) {
+                    head.set(checked(row, Rows::head));
+                } else {
+                    segments.accept(checked(row, Rows::segment));
+                }
+            });
+            return Objects.requireNonNullElse(head.get(), PartitionHead.NEW);
+        };
+        // Without a transaction, the driver would hold all rows of the partition in memory.
+        return selection instanceof Selection.All ? database.transaction(request, work) : database.run(request, work);
+    }
+
+    private static <T> T checked(ResultSet row, Sql.RowMapper<T> mapper) throws SQLException {
+        try {
+            return mapper.map(row);
+        } catch (IllegalArgumentException e) {
+            throw new StoreException.Corrupt(
+                    "a row of the catalogue is inconsistent: " + e.getMessage() + "; run 'shelfmark check'", e);
         }
     }
 
-    public void changes(Connection connection, PartitionKey key, long since, Consumer<PartitionRow> rows)
-            throws SQLException {
-        query(connection, changes, values(key, since), rows);
-    }
-
-    public void byId(Connection connection, PartitionKey key, UUID[] segmentIds, Consumer<PartitionRow> rows)
-            throws SQLException {
-        Map<String, Object> values = values(key, ANY_VERSION);
-        values.put("segmentIds", segmentIds);
-        query(connection, byId, values, rows);
-    }
-
-    public void holding(
-            Connection connection, PartitionKey key, long offset, boolean finishedOnly, Consumer<PartitionRow> rows)
-            throws SQLException {
-        Map<String, Object> values = values(key, ANY_VERSION);
-        values.put("offset", offset);
-        query(connection, finishedOnly ? finishedHolding : holding, values, rows);
-    }
-
-    public void withTxnIndex(
-            Connection connection,
-            PartitionKey key,
-            long offset,
-            long afterOffset,
-            UUID afterId,
-            int limit,
-            Consumer<PartitionRow> rows)
-            throws SQLException {
-        Map<String, Object> values = values(key, ANY_VERSION);
-        values.put("offset", offset);
-        values.put("afterOffset", afterOffset);
-        values.put("afterId", afterId);
-        values.put("limit", limit);
-        query(connection, withTxnIndex, values, rows);
-    }
-
-    public Map<PartitionKey, Long> versions(Connection connection, String clusterId, List<PartitionKey> keys)
-            throws SQLException {
-        Map<String, Object> values = Map.of(
-                "clusterId", clusterId,
-                "topicIds", keys.stream().map(PartitionKey::topicId).toArray(UUID[]::new),
-                "partitions", keys.stream().mapToInt(PartitionKey::partition).toArray());
-        Map<PartitionKey, Long> found = new HashMap<>();
-        try (PreparedStatement statement = versions.prepare(connection, values);
-                ResultSet row = statement.executeQuery()) {
-            while (row.next()) {
-                found.put(keys.get(row.getInt(1) - 1), row.getLong(2));
-            }
-        }
-        return found;
-    }
-
-    private static Map<String, Object> values(PartitionKey key, long since) {
-        Map<String, Object> values = new HashMap<>();
-        values.put("clusterId", key.clusterId());
-        values.put("topicId", key.topicId());
-        values.put("partition", key.partition());
-        values.put("since", since);
-        return values;
-    }
-
-    private static void query(
-            Connection connection, NamedStatement query, Map<String, Object> values, Consumer<PartitionRow> rows)
-            throws SQLException {
-        try (PreparedStatement statement = query.prepare(connection, values)) {
-            read(statement, rows);
-        }
-    }
-
-    private static void read(PreparedStatement statement, Consumer<PartitionRow> rows) throws SQLException {
-        try (ResultSet row = statement.executeQuery()) {
-            while (row.next()) {
-                rows.accept(PartitionRowMapper.row(row));
-            }
-        }
+    public Map<PartitionKey, Long> versions(String clusterId, List<PartitionKey> keys) {
+        return database.run(Request.read("read.versions", clusterId), session -> {
+            Map<PartitionKey, Long> found = new HashMap<>();
+            Columns.arrays(session.sql(VERSIONS).bind("clusterId", clusterId), keys)
+                    .ids("topicIds", PartitionKey::topicId)
+                    .ints("partitions", PartitionKey::partition)
+                    .sql()
+                    .forEach(row -> found.put(keys.get(row.getInt(1) - 1), row.getLong(2)));
+            return found;
+        });
     }
 }

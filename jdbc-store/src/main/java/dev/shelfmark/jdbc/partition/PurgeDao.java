@@ -1,11 +1,7 @@
 package dev.shelfmark.jdbc.partition;
 
-import dev.shelfmark.jdbc.connection.NamedStatement;
-import dev.shelfmark.jdbc.connection.SchemaName;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
-import java.util.Map;
+import dev.shelfmark.jdbc.connection.Database;
+import dev.shelfmark.jdbc.connection.Request;
 
 /** Deletes expired rows. Brokers that purge at the same time share the work. */
 public final class PurgeDao {
@@ -55,37 +51,35 @@ public final class PurgeDao {
             """.replace("{table}", table);
     }
 
-    private final NamedStatement purge;
-    private final NamedStatement purgeChanges;
-    private final NamedStatement purgeGroups;
+    private final Database database;
+    private final long retentionMillis;
 
-    public PurgeDao(SchemaName schema) {
-        purge = NamedStatement.of(schema, PURGE);
-        purgeChanges = NamedStatement.of(schema, PURGE_CHANGES);
-        purgeGroups = NamedStatement.of(schema, PURGE_GROUPS);
+    /** @param retentionMillis for how long the rows of deleted segments are kept */
+    public PurgeDao(Database database, long retentionMillis) {
+        this.database = database;
+        this.retentionMillis = retentionMillis;
     }
 
     /** Deletes rows of deleted segments and returns their number. */
-    public int purge(Connection connection, String clusterId, long retentionMillis, int limit) throws SQLException {
-        Map<String, Object> values = Map.of("clusterId", clusterId, "retentionMillis", retentionMillis, "limit", limit);
-        try (PreparedStatement statement = purge.prepare(connection, values)) {
-            return statement.executeUpdate();
-        }
+    public int purgeDeleted(String clusterId, int limit) {
+        // Declared as a read, because an unknown outcome does no harm: the next purge deletes whatever is left.
+        return database.update(
+                Request.read("purge", clusterId),
+                session -> session.sql(PURGE)
+                        .bind("clusterId", clusterId)
+                        .bind("retentionMillis", retentionMillis)
+                        .bind("limit", limit));
     }
 
-    /** Deletes expired changes and returns their number. */
-    public int purgeChanges(Connection connection, int limit) throws SQLException {
-        return purge(connection, purgeChanges, limit);
+    /** Deletes expired rows of the history and returns their number. */
+    public int purgeHistory(int limit) {
+        int purged = purgeHistory(PURGE_CHANGES, limit);
+        return purged < limit ? purged + purgeHistory(PURGE_GROUPS, limit - purged) : purged;
     }
 
-    /** Deletes expired rows of commits with several changes, and returns their number. */
-    public int purgeGroups(Connection connection, int limit) throws SQLException {
-        return purge(connection, purgeGroups, limit);
-    }
-
-    private static int purge(Connection connection, NamedStatement text, int limit) throws SQLException {
-        try (PreparedStatement statement = text.prepare(connection, Map.of("limit", limit))) {
-            return statement.executeUpdate();
-        }
+    private int purgeHistory(String statement, int limit) {
+        return database.update(
+                Request.read("purge.history", ""),
+                session -> session.sql(statement).bind("limit", limit));
     }
 }

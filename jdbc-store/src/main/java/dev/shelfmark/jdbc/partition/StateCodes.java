@@ -4,6 +4,8 @@ import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterState;
+import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,12 +16,12 @@ public final class StateCodes {
 
     private StateCodes() {}
 
-    public static @Nullable Short code(PartitionDeletion deletion) {
+    public static @Nullable Integer code(PartitionDeletion deletion) {
         return switch (deletion) {
             case NONE -> null;
-            case DELETE_PARTITION_MARKED -> (short) 0;
-            case DELETE_PARTITION_STARTED -> (short) 1;
-            case DELETE_PARTITION_FINISHED -> (short) 2;
+            case DELETE_PARTITION_MARKED -> 0;
+            case DELETE_PARTITION_STARTED -> 1;
+            case DELETE_PARTITION_FINISHED -> 2;
         };
     }
 
@@ -35,42 +37,24 @@ public final class StateCodes {
         };
     }
 
-    public static String word(ClusterState state) {
-        return switch (state) {
-            case IMPORTING -> "importing";
-            case DRAINING_TO_READY -> "draining_to_ready";
-            case READY -> "ready";
-            case DRAINING_TO_BRIDGED -> "draining_to_bridged";
-            case BRIDGED -> "bridged";
-            case RESTORING -> "restoring";
-        };
+    /** Returns the name in lower case. Renaming a constant therefore changes the schema. */
+    public static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
     }
 
     public static ClusterState clusterState(String word) {
-        return switch (word) {
-            case "importing" -> ClusterState.IMPORTING;
-            case "draining_to_ready" -> ClusterState.DRAINING_TO_READY;
-            case "ready" -> ClusterState.READY;
-            case "draining_to_bridged" -> ClusterState.DRAINING_TO_BRIDGED;
-            case "bridged" -> ClusterState.BRIDGED;
-            case "restoring" -> ClusterState.RESTORING;
-            default -> throw unknown("cluster state", word);
-        };
-    }
-
-    public static String word(BrokerHeartbeat.Mode mode) {
-        return switch (mode) {
-            case CATALOGUE -> "catalogue";
-            case BRIDGE -> "bridge";
-        };
+        return constant(ClusterState.values(), "cluster state", word);
     }
 
     public static BrokerHeartbeat.Mode mode(String word) {
-        return switch (word) {
-            case "catalogue" -> BrokerHeartbeat.Mode.CATALOGUE;
-            case "bridge" -> BrokerHeartbeat.Mode.BRIDGE;
-            default -> throw unknown("broker's mode", word);
-        };
+        return constant(BrokerHeartbeat.Mode.values(), "broker's mode", word);
+    }
+
+    private static <E extends Enum<E>> E constant(E[] known, String what, String word) {
+        return Stream.of(known)
+                .filter(constant -> word(constant).equals(word))
+                .findFirst()
+                .orElseThrow(() -> unknown(what, word));
     }
 
     private static StoreException unknown(String what, Object value) {

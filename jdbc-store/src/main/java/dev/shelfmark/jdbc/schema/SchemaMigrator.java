@@ -4,23 +4,17 @@ import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.connection.SchemaName;
+import dev.shelfmark.jdbc.connection.Session;
 import dev.shelfmark.jdbc.connection.SqlErrors;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import javax.sql.DataSource;
+import java.util.stream.Stream;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 import org.flywaydb.core.api.MigrationInfo;
 import org.flywaydb.core.api.exception.FlywayValidateException;
-import org.jdbi.v3.core.ConnectionException;
 
 /**
  * Migrates the schema with Flyway, which uses its own migrations, history table and class loader here. It never repairs
@@ -49,19 +43,23 @@ public final class SchemaMigrator {
             "catalogue_id",
             "broker_progress");
 
-    private final DataSource dataSource;
+    private static final String LOCK = """
+            select set_config('lock_timeout', :timeout, true),
+                   pg_advisory_xact_lock(hashtext('shelfmark'), hashtext(:schemaName))""";
+
+    private static final String EXISTING_TABLES =
+            "select tablename from pg_catalog.pg_tables where schemaname = :schemaName order by tablename";
+
+    private final SchemaVersion version = SchemaVersion.CURRENT;
+    private final Database database;
     private final SchemaName schema;
-    private final SchemaVersion version;
-    private final Duration timeout;
     private final Flyway flyway;
 
-    public SchemaMigrator(DataSource dataSource, SchemaName schema, SchemaVersion version, Duration timeout) {
-        this.dataSource = dataSource;
-        this.schema = schema;
-        this.version = version;
-        this.timeout = timeout;
+    public SchemaMigrator(Database database) {
+        this.database = database;
+        this.schema = database.config().schema();
         this.flyway = Flyway.configure(SchemaMigrator.class.getClassLoader())
-                .dataSource(dataSource)
+                .dataSource(database.dataSource())
                 .locations("classpath:dev/shelfmark/jdbc/schema/migration")
                 .failOnMissingLocations(true)
                 .validateMigrationNaming(true)
@@ -78,33 +76,35 @@ public final class SchemaMigrator {
     }
 
     public SchemaStatus status() {
-        return guarded(Request.read("schema", schema.name()), () -> {
-            int found = found();
-            List<String> pending = new ArrayList<>();
-            for (MigrationInfo migration : flyway.info().pending()) {
-                pending.add(line(migration));
-            }
-            return new SchemaStatus(found, version.supported(), pending);
-        });
+        return guarded(
+                Request.read("schema", schema.name()),
+                session -> new SchemaStatus(found(session), version.supported(), pending()));
     }
 
     /** Migrates the schema. Returns a line for each migration that was applied. */
     public List<String> migrate() {
-        return guarded(Request.ownersChange("migration", schema.name()), () -> {
-            try (Connection lock = Database.connect(dataSource)) {
-                lock.setAutoCommit(false);
-                awaitOthers(lock);
-                return migrateAlone();
+        return guarded(Request.ownersChange("migration", schema.name()), lock -> {
+            lock.connection().setAutoCommit(false);
+            awaitOthers(lock);
+            int found = database.connected(this::found);
+            if (found > version.supported()) {
+                throw version.newer(found, schema);
             }
+            List<String> pending = pending();
+            // Also called if nothing is pending: it then still validates the history.
+            flyway.migrate();
+            return pending;
         });
     }
 
-    private void awaitOthers(Connection lock) throws SQLException {
-        try (PreparedStatement statement = lock.prepareStatement(
-                "select set_config('lock_timeout', ?, true), pg_advisory_xact_lock(hashtext('shelfmark'), hashtext(?))")) {
-            statement.setString(1, timeout.toMillis() + "ms");
-            statement.setString(2, schema.name());
-            statement.execute();
+    private void awaitOthers(Session lock) throws SQLException {
+        String timeout =
+                database.config().duration(JdbcStoreConfig.MIGRATION_TIMEOUT).toMillis() + "ms";
+        try {
+            lock.sql(LOCK)
+                    .bind("timeout", timeout)
+                    .bind("schemaName", schema.name())
+                    .forEach(row -> {});
         } catch (SQLException e) {
             if (SqlErrors.timedOut(e)) {
                 throw new StoreException.Unavailable(
@@ -117,15 +117,8 @@ public final class SchemaMigrator {
         }
     }
 
-    private List<String> migrateAlone() throws SQLException {
-        int found = found();
-        if (found > version.supported()) {
-            throw version.newer(found, schema);
-        }
-        List<MigrationInfo> pending = Arrays.asList(flyway.info().pending());
-        // Also called if nothing is pending: it then still validates the history.
-        flyway.migrate();
-        return pending.stream().map(SchemaMigrator::line).toList();
+    private List<String> pending() {
+        return Stream.of(flyway.info().pending()).map(SchemaMigrator::line).toList();
     }
 
     private static String line(MigrationInfo migration) {
@@ -136,33 +129,23 @@ public final class SchemaMigrator {
     }
 
     /** Returns the current version, or 0 if there are no tables. Refuses a schema that contains other tables. */
-    private int found() throws SQLException {
-        try (Connection connection = Database.connect(dataSource)) {
-            List<String> tables = new ArrayList<>();
-            try (PreparedStatement statement = connection.prepareStatement(
-                    "select tablename from pg_catalog.pg_tables where schemaname = ? order by tablename")) {
-                statement.setString(1, schema.name());
-                try (ResultSet rows = statement.executeQuery()) {
-                    while (rows.next()) {
-                        tables.add(rows.getString(1));
-                    }
-                }
+    private int found(Session session) throws SQLException {
+        List<String> tables =
+                session.sql(EXISTING_TABLES).bind("schemaName", schema.name()).list(row -> row.getString(1));
+        if (tables.contains(HISTORY)) {
+            int found = StartupChecks.version(session);
+            if (found == version.supported()) {
+                requireAll(tables);
             }
-            if (tables.contains(HISTORY)) {
-                int found = history(connection);
-                if (found == version.supported()) {
-                    requireAll(tables);
-                }
-                return found;
-            }
-            if (tables.isEmpty()) {
-                return 0;
-            }
-            throw new StoreException.SchemaMismatch(
-                    "the schema " + schema.name() + " holds tables that are not Shelfmark's ("
-                            + String.join(", ", tables) + "): choose another name with " + JdbcStoreConfig.SCHEMA,
-                    null);
+            return found;
         }
+        if (tables.isEmpty()) {
+            return 0;
+        }
+        throw new StoreException.SchemaMismatch(
+                "the schema " + schema.name() + " holds tables that are not Shelfmark's (" + String.join(", ", tables)
+                        + "): choose another name with " + JdbcStoreConfig.SCHEMA,
+                null);
     }
 
     private void requireAll(List<String> tables) {
@@ -177,29 +160,16 @@ public final class SchemaMigrator {
         }
     }
 
-    private int history(Connection connection) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement("select coalesce(max(version::int), 0) from "
-                        + schema.quoted() + '.' + HISTORY + " where success and version is not null");
-                ResultSet rows = statement.executeQuery()) {
-            rows.next();
-            return rows.getInt(1);
-        }
-    }
-
-    private interface Step<T> {
-        T run() throws SQLException;
-    }
-
-    private <T> T guarded(Request request, Step<T> step) {
+    private <T> T guarded(Request request, Session.Work<T> work) {
         try {
-            return step.run();
+            return database.connected(work);
         } catch (FlywayValidateException e) {
             throw new StoreException.SchemaMismatch(
                     "the history of the schema " + schema.name() + " is not that of this build's migrations: "
                             + e.getMessage(),
                     e);
-        } catch (FlywayException | ConnectionException | SQLException e) {
-            throw SqlErrors.translate(request, e, dataSource.toString(), JdbcStoreConfig.MIGRATION_TIMEOUT);
+        } catch (FlywayException | SQLException e) {
+            throw SqlErrors.translate(request, e, database.dataSource().toString(), JdbcStoreConfig.MIGRATION_TIMEOUT);
         }
     }
 }

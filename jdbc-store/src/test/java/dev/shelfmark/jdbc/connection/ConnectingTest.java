@@ -34,7 +34,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.jdbi.v3.core.ConnectionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -364,7 +363,7 @@ final class ConnectingTest {
             Throwable refusal = catchThrowable(() -> StatementPooling.refuseUnlessSafe(connection));
             assertThat(SqlErrors.translate(
                             Request.read("verify", ""),
-                            new ConnectionException((SQLException) refusal),
+                            new ConnectFailure((SQLException) refusal),
                             "here",
                             JdbcStoreConfig.STATEMENT_TIMEOUT))
                     .isInstanceOf(StoreException.Unavailable.class)

@@ -35,8 +35,10 @@ final class JdbcStoreConfigTest {
     void defaultsSuffice() {
         JdbcStoreConfig config = parse();
         assertThat(config.schema().name()).isEqualTo("shelfmark");
-        assertThat(config.socketTimeout()).isGreaterThan(config.statementTimeout());
-        assertThat(config.statementTimeout()).isGreaterThan(config.lockTimeout());
+        assertThat(config.duration(JdbcStoreConfig.SOCKET_TIMEOUT))
+                .isGreaterThan(config.duration(JdbcStoreConfig.STATEMENT_TIMEOUT));
+        assertThat(config.duration(JdbcStoreConfig.STATEMENT_TIMEOUT))
+                .isGreaterThan(config.duration(JdbcStoreConfig.LOCK_TIMEOUT));
     }
 
     @Test
@@ -178,8 +180,9 @@ final class JdbcStoreConfigTest {
     void migrationsHaveTheirOwnLimitsUnlessTheServerIsToldNone() {
         JdbcStoreConfig limited =
                 parse(JdbcStoreConfig.MIGRATION_TIMEOUT, "90000").forMigrations();
-        assertThat(limited.statementTimeout()).hasSeconds(90);
-        assertThat(limited.idleInTransactionTimeout()).hasSeconds(120);
+        assertThat(limited.duration(JdbcStoreConfig.STATEMENT_TIMEOUT)).hasSeconds(90);
+        assertThat(limited.duration(JdbcStoreConfig.IDLE_IN_TRANSACTION_TIMEOUT))
+                .hasSeconds(120);
 
         JdbcStoreConfig limitless = parse(
                         JdbcStoreConfig.STATEMENT_TIMEOUT,
@@ -190,7 +193,7 @@ final class JdbcStoreConfigTest {
                         "0")
                 .forMigrations();
         assertThat(limitless.limitless()).isTrue();
-        assertThat(limitless.socketTimeout()).hasSeconds(630);
+        assertThat(limitless.duration(JdbcStoreConfig.SOCKET_TIMEOUT)).hasSeconds(630);
     }
 
     /** As after a comma too many. */

@@ -1,20 +1,17 @@
 package dev.shelfmark.jdbc.partition;
 
 import dev.shelfmark.jdbc.fixture.TestDatabase;
-import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jdbi.v3.sqlobject.statement.SqlQuery;
 
 /**
  * What PostgreSQL does to run a statement: its plan, after it was run and what it did was taken back.
@@ -77,15 +74,6 @@ record Explained(List<String> lines) {
         } finally {
             connection.rollback();
         }
-    }
-
-    /** The text of a method of a Jdbi interface. */
-    static String sql(Class<?> dao, String name) {
-        Method method = Arrays.stream(dao.getDeclaredMethods())
-                .filter(declared -> declared.getName().equals(name))
-                .findFirst()
-                .orElseThrow();
-        return method.getAnnotation(SqlQuery.class).value();
     }
 
     /** How many pages the whole statement looked at. */

@@ -8,7 +8,7 @@ import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.PostgresDataSource;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
-import dev.shelfmark.jdbc.listing.ListingDao;
+import dev.shelfmark.jdbc.listing.JdbcListing;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -34,10 +34,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class QueryPlanTest {
 
     /** The parameters of {@link CommitDao#COMMIT} that have one element for each segment. */
-    private static final Set<String> ONE_A_SEGMENT = SegmentArrays.ALL.columns().stream()
-            .map(Columns.Column::name)
-            .filter(name -> !name.equals("segmentId"))
-            .collect(Collectors.toSet());
+    private static final Set<String> ONE_A_SEGMENT = Set.of(
+            "segmentId",
+            "startOffset",
+            "endOffset",
+            "maxTimestamp",
+            "eventTimestamp",
+            "segmentVersion",
+            "finishedVersion",
+            "size",
+            "brokerId",
+            "state",
+            "live",
+            "txnIndexEmpty",
+            "leaderEpochs",
+            "epochStartOffsets",
+            "customMetadata");
 
     private final TestDatabase database = TestServer.shared().database();
 
@@ -251,13 +263,8 @@ final class QueryPlanTest {
     @ValueSource(booleans = {false, true})
     void pagesOfAHistory(boolean generic) {
         for (String after : new String[] {"1000", "15000", "29999", "61234", "89990"}) {
-            Explained explained = explain(
-                    Explained.sql(ListingDao.class, "history"),
-                    generic,
-                    "afterVersion",
-                    after + "::bigint",
-                    "limit",
-                    "101::int");
+            Explained explained =
+                    explain(JdbcListing.HISTORY, generic, "afterVersion", after + "::bigint", "limit", "101::int");
             assertThat(explained.toString()).contains("state_change_pkey", "state_change_group_pkey");
             assertThat(explained.pages()).as(explained.toString()).isLessThan(150);
         }
@@ -296,7 +303,7 @@ final class QueryPlanTest {
     @ValueSource(booleans = {false, true})
     void aPageTakesNoMoreGroupsApartThanItShows(boolean generic) {
         Explained explained = explain(
-                Explained.sql(ListingDao.class, "history"),
+                JdbcListing.HISTORY,
                 generic,
                 "topicId",
                 "'00000000-0000-0000-0000-00000000000d'::uuid",
@@ -431,35 +438,36 @@ final class QueryPlanTest {
             "changeSegment", from + "gen_random_uuid()" + to + "::uuid" + array,
             "changeBroker", from + "1" + to + "::int" + array,
             "changeFrom", from + "null" + to + "::int" + array,
-            "changeTo", from + "1" + to + "::int" + array
+            "changeTo", from + "1" + to + "::int" + array,
+            "changeReason", from + "null" + to + "::text" + array
         };
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void pagesOfAListing(boolean generic) {
-        for (String method : new String[] {"live", "deleted"}) {
+        for (String kept : List.of("live", "deleted")) {
             for (String offset : new String[] {"-1", "2500000", "4999000"}) {
                 Explained explained = explain(
-                        Explained.sql(ListingDao.class, method),
+                        kept.equals("live") ? JdbcListing.LIVE : JdbcListing.DELETED,
                         generic,
-                        "afterOffset",
+                        "afterNumber",
                         offset + "::bigint",
                         "afterId",
                         "'00000000-0000-0000-0000-000000000000'::uuid",
                         "limit",
                         "101::int");
-                assertThat(explained.toString()).contains("segment_" + method + "_start");
+                assertThat(explained.toString()).contains("segment_" + kept + "_start");
                 assertThat(explained.pages()).as(explained.toString()).isLessThan(150);
             }
         }
         Explained partitions = explain(
-                Explained.sql(ListingDao.class, "partitions"),
+                JdbcListing.PARTITIONS,
                 generic,
-                "afterTopic",
+                "afterId",
                 "'00000000-0000-0000-0000-000000000900'::uuid",
-                "afterPartition",
-                "0::int",
+                "afterNumber",
+                "0::bigint",
                 "limit",
                 "101::int");
         assertThat(partitions.pages()).as(partitions.toString()).isLessThan(120);

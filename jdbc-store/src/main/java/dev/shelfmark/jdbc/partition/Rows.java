@@ -1,61 +1,92 @@
 package dev.shelfmark.jdbc.partition;
 
 import dev.shelfmark.store.CustomMetadata;
+import dev.shelfmark.store.DeletionReason;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.StateChange;
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.RecordedChange;
 import java.sql.Array;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.Arrays;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the rows of {@link PartitionDao}. A row without a segment id is a head. */
-public final class PartitionRowMapper {
+/** Converts rows to records. An inconsistent row throws {@link IllegalArgumentException}. */
+public final class Rows {
 
-    private PartitionRowMapper() {}
+    private Rows() {}
 
-    /**
-     * Reads the current row.
-     *
-     * @throws StoreException.Corrupt if the row is inconsistent
-     */
-    static PartitionRow row(ResultSet row) throws SQLException {
-        UUID segmentId = row.getObject("segment_id", UUID.class);
-        try {
-            return segmentId == null ? head(row) : new PartitionRow.Segment(segment(segmentId, row));
-        } catch (IllegalArgumentException e) {
-            throw new StoreException.Corrupt(
-                    "a row of the catalogue is inconsistent: " + e.getMessage() + "; run 'shelfmark check'", e);
-        }
+    public static PartitionKey key(String clusterId, ResultSet row) throws SQLException {
+        return new PartitionKey(clusterId, row.getObject("topic_id", UUID.class), row.getInt("partition"));
     }
 
-    private static PartitionRow head(ResultSet row) throws SQLException {
+    public static Instant instant(ResultSet row, String column) throws SQLException {
+        return row.getObject(column, OffsetDateTime.class).toInstant();
+    }
+
+    public static PartitionSummary summary(ResultSet row) throws SQLException {
+        return new PartitionSummary(
+                key(row.getString("cluster_id"), row),
+                row.getString("topic_name"),
+                row.getLong("version"),
+                row.getLong("live_segments"),
+                row.getLong("max_offset_span"),
+                StateCodes.partitionDeletion(row.getObject("deletion", Integer.class)));
+    }
+
+    static PartitionHead head(ResultSet row) throws SQLException {
         Integer[] epochs = array(row.getArray("highest_epochs"), new Integer[0]);
         Long[] offsets = array(row.getArray("highest_offsets"), new Long[0]);
         TreeMap<Integer, Long> highestOffsets = new TreeMap<>();
         for (int i = 0; i < epochs.length; i++) {
             highestOffsets.put(epochs[i], offsets[i]);
         }
-        return new PartitionRow.Head(new PartitionHead(
+        return new PartitionHead(
                 row.getLong("head_version"),
                 row.getString("topic_name"),
                 row.getLong("live_segments"),
                 row.getLong("max_offset_span"),
                 StateCodes.partitionDeletion(row.getObject("deletion", Integer.class)),
-                highestOffsets));
+                highestOffsets);
     }
 
-    /**
-     * Reads the segment in the current row.
-     *
-     * @throws IllegalArgumentException if the row is inconsistent
-     */
-    public static SegmentRecord segment(UUID segmentId, ResultSet row) throws SQLException {
+    public static RecordedChange change(ResultSet row) throws SQLException {
+        long version = row.getLong("version");
+        UUID segmentId = row.getObject("segment_id", UUID.class);
+        Integer from = row.getObject("from_state", Integer.class);
+        int to = row.getInt("to_state");
+        int brokerId = row.getInt("broker_id");
+        long eventTimestampMs = row.getLong("event_timestamp_ms");
+        String reason = row.getString("reason");
+        StateChange change = segmentId == null
+                ? new StateChange.OfPartition(
+                        version,
+                        StateCodes.partitionDeletion(from),
+                        StateCodes.partitionDeletion(to),
+                        brokerId,
+                        eventTimestampMs)
+                : new StateChange.OfSegment(
+                        version,
+                        segmentId,
+                        from == null ? null : SegmentState.ofCode(from),
+                        SegmentState.ofCode(to),
+                        brokerId,
+                        eventTimestampMs,
+                        reason == null ? null : DeletionReason.valueOf(reason));
+        return new RecordedChange(change, instant(row, "recorded_at"));
+    }
+
+    public static SegmentRecord segment(ResultSet row) throws SQLException {
+        UUID segmentId = row.getObject("segment_id", UUID.class);
         return SegmentRecord.builder(
                         segmentId, row.getLong("start_offset"), row.getLong("end_offset"), leaderEpochs(row))
                 .state(SegmentState.ofCode(row.getInt("state")))

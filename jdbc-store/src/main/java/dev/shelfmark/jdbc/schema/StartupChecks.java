@@ -1,0 +1,192 @@
+package dev.shelfmark.jdbc.schema;
+
+import dev.shelfmark.jdbc.connection.Database;
+import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
+import dev.shelfmark.jdbc.connection.Request;
+import dev.shelfmark.jdbc.connection.SchemaName;
+import dev.shelfmark.jdbc.connection.Session;
+import dev.shelfmark.jdbc.connection.Sql;
+import dev.shelfmark.store.StoreException;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks the schema, the role and the server before a store is used. */
+public final class StartupChecks {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StartupChecks.class);
+    private static final Request VERIFY = Request.read("verify", "");
+
+    private static final String VERSION = """
+            select coalesce(max(version::int), 0)
+            from <schema>.schema_history
+            where success and version is not null
+            """;
+
+    /** The tables in which row-level security may hide rows from this role; null for none. */
+    private static final String HIDDEN = """
+            select string_agg(table_name, ', ' order by table_name)
+            from unnest(array['cluster', 'topic_partition', 'segment', 'epoch_highest_offset']) as needed (table_name)
+            where row_security_active(cast(format('%I.%I', cast(:schemaName as text), table_name) as regclass))
+            """;
+
+    private static final String SERVER = """
+            select pg_is_in_recovery() as in_recovery,
+                   current_setting('transaction_read_only')::boolean as read_only,
+                   current_setting('synchronous_commit') as synchronous_commit,
+                   (1000 * extract(epoch from current_setting('statement_timeout')::interval))::bigint as statement_timeout_ms,
+                   has_table_privilege(format('%I.cluster', cast(:schemaName as text)), 'update') as owner,
+                   current_user as role,
+                   (select string_agg(privilege || ' on ' || table_name, ', ' order by table_name, privilege)
+                    from (values
+                      ('cluster', 'select'),
+                      ('topic_partition', 'select'), ('topic_partition', 'insert'), ('topic_partition', 'update'),
+                      ('segment', 'select'), ('segment', 'insert'), ('segment', 'update'), ('segment', 'delete'),
+                      ('epoch_highest_offset', 'select'), ('epoch_highest_offset', 'insert'),
+                      ('epoch_highest_offset', 'update'),
+                      ('state_change', 'select'), ('state_change', 'insert'), ('state_change', 'delete'),
+                      ('state_change_group', 'select'), ('state_change_group', 'insert'), ('state_change_group', 'delete'),
+                      ('state_change', 'update (expires_at)'), ('state_change_group', 'update (expires_at)'),
+                      ('broker_heartbeat', 'select'), ('broker_heartbeat', 'insert'), ('broker_heartbeat', 'update'),
+                      ('catalogue_id', 'select'), ('catalogue_id', 'insert'),
+                      ('broker_progress', 'select'), ('broker_progress', 'insert'), ('broker_progress', 'update')
+                    ) as needed (table_name, privilege)
+                    cross join lateral format('%I.%I', cast(:schemaName as text), table_name) as qualified
+                    where not case privilege
+                                when 'update (expires_at)'
+                                then has_column_privilege(cast(qualified as regclass), 'expires_at', 'update')
+                                else has_table_privilege(cast(qualified as regclass), privilege)
+                              end) as missing,
+                   (""" + HIDDEN + ") as hidden";
+
+    /**
+     * The state of the server, and the rights of the current role.
+     *
+     * @param owner whether the role may change the state of a cluster, as the schema's owner may
+     * @param missing privileges that a broker needs and this role lacks, such as {@code delete on segment}; null for none
+     * @param hidden tables in which a policy hides rows from this role; null for none
+     */
+    private record ServerStatus(
+            boolean inRecovery,
+            boolean readOnly,
+            String synchronousCommit,
+            long statementTimeoutMillis,
+            String role,
+            boolean owner,
+            @Nullable String missing,
+            @Nullable String hidden) {
+
+        static ServerStatus of(ResultSet row) throws SQLException {
+            return new ServerStatus(
+                    row.getBoolean("in_recovery"),
+                    row.getBoolean("read_only"),
+                    row.getString("synchronous_commit"),
+                    row.getLong("statement_timeout_ms"),
+                    row.getString("role"),
+                    row.getBoolean("owner"),
+                    row.getString("missing"),
+                    row.getString("hidden"));
+        }
+    }
+
+    private final Database database;
+    private final SchemaName schema;
+
+    public StartupChecks(Database database) {
+        this.database = database;
+        this.schema = database.config().schema();
+    }
+
+    /** Returns the schema version, or 0 for none. Needs only the right to read the migration history. */
+    static int version(Session session) throws SQLException {
+        return session.sql(VERSION).one(row -> row.getInt(1));
+    }
+
+    /** Throws unless this build can work with the schema's version. */
+    public void requireVersion() {
+        SchemaVersion.CURRENT.require(database.run(VERIFY, StartupChecks::version), schema);
+    }
+
+    /** Also throws unless this role sees every row. */
+    public void requireReadable() {
+        requireVersion();
+        refuseHidden(query(HIDDEN, row -> Optional.ofNullable(row.getString(1))).orElse(null));
+    }
+
+    /** Also throws unless this role has a broker's rights on a primary. Warns about risky settings. */
+    public void requireWritable(boolean broker) {
+        requireVersion();
+        ServerStatus server = query(SERVER, ServerStatus::of);
+        if (server.inRecovery() || server.readOnly()) {
+            throw new StoreException.Unavailable(
+                    "the server is " + (server.inRecovery() ? "a standby" : "read-only") + ": " + JdbcStoreConfig.URL
+                            + " must lead to the primary",
+                    null);
+        }
+        if (server.missing() != null && server.missing().contains("insert on segment, update on segment")) {
+            throw new StoreException.AccessDenied(
+                    "the role " + server.role() + " may only read the catalogue, as an auditor's does: "
+                            + (broker
+                                    ? "use the broker's role in " + JdbcStoreConfig.USER
+                                    : "log in as the owner (--user)"),
+                    null);
+        }
+        if (server.missing() != null) {
+            throw new StoreException.AccessDenied(
+                    "the role " + server.role() + " lacks " + server.missing() + " in the schema " + schema.name()
+                            + ": set " + JdbcStoreConfig.GRANT_BROKER
+                            + " and run 'shelfmark upgrade-schema' as the owner",
+                    null);
+        }
+        refuseHidden(server.hidden());
+        warn(server, broker);
+    }
+
+    private void warn(ServerStatus server, boolean broker) {
+        if (broker && server.owner()) {
+            LOG.warn(
+                    "The role {} has the owner's rights, so whoever reads this broker's settings can open, close or drop the"
+                            + " catalogue: use the broker's role in {}",
+                    server.role(),
+                    JdbcStoreConfig.USER);
+        }
+        if (server.synchronousCommit().equals("off")) {
+            LOG.warn(
+                    "synchronous_commit is off for the role {}: PostgreSQL then acknowledges changes of the catalogue that a"
+                            + " crash of the server can take back, while the segments that they name stay or are gone. Set it to on.",
+                    server.role());
+        }
+        long statementTimeoutMillis =
+                database.config().duration(JdbcStoreConfig.STATEMENT_TIMEOUT).toMillis();
+        if (statementTimeoutMillis > 0 && server.statementTimeoutMillis() != statementTimeoutMillis) {
+            LOG.warn(
+                    "{} is {}, but the server's statement_timeout for the role {} is {} ms: a pooler has dropped the connection's"
+                            + " options, and {} and {} with it. Set the three limits on the role, and these settings to 0.",
+                    JdbcStoreConfig.STATEMENT_TIMEOUT,
+                    statementTimeoutMillis,
+                    server.role(),
+                    server.statementTimeoutMillis(),
+                    JdbcStoreConfig.LOCK_TIMEOUT,
+                    JdbcStoreConfig.IDLE_IN_TRANSACTION_TIMEOUT);
+        }
+    }
+
+    private <T> T query(String text, Sql.RowMapper<T> mapper) {
+        return database.run(
+                VERIFY,
+                session -> session.sql(text).bind("schemaName", schema.name()).one(mapper));
+    }
+
+    private void refuseHidden(@Nullable String tables) {
+        if (tables != null) {
+            throw new StoreException.AccessDenied(
+                    "row-level security may hide rows of " + tables + " in the schema " + schema.name()
+                            + ", which would then seem to be missing: switch it off"
+                            + " (alter table … disable row level security)",
+                    null);
+        }
+    }
+}
