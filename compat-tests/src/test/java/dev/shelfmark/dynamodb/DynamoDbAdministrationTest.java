@@ -262,14 +262,16 @@ final class DynamoDbAdministrationTest {
                 dynamoDb.store(dynamoDb.context(StoreListener.NONE, Map.of(DynamoDbStoreConfig.TABLE, table)));
         store.verify();
 
-        client.putItem(request -> request.tableName(table).item(new TableSchema(2, 1).toItem()));
+        client.putItem(request ->
+                request.tableName(table).item(new TableSchema(2, 1).toItem().attributes()));
         store.verify();
         assertThat(administration.schema().current()).isEqualTo(2);
         assertThatThrownBy(administration::migrate)
                 .isInstanceOf(StoreException.SchemaMismatch.class)
                 .hasMessageContaining("newer build");
 
-        client.putItem(request -> request.tableName(table).item(new TableSchema(2, 2).toItem()));
+        client.putItem(request ->
+                request.tableName(table).item(new TableSchema(2, 2).toItem().attributes()));
         assertThatThrownBy(store::verify)
                 .isInstanceOf(StoreException.SchemaMismatch.class)
                 .hasMessageContaining("upgrade Shelfmark");

@@ -3,6 +3,7 @@ package dev.shelfmark.dynamodb;
 import dev.shelfmark.compat.dynamodb.DynamoDbServer;
 import dev.shelfmark.dynamodb.connection.DynamoDbClients;
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
+import dev.shelfmark.dynamodb.connection.DynamoDbTable;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreContext;
@@ -48,26 +49,22 @@ final class DynamoDbFixture implements AutoCloseable {
     }
 
     CatalogueStore store(StoreContext context, ExecutionInterceptor... interceptors) {
-        DynamoDbStoreConfig config = new DynamoDbStoreConfig(context.config());
         CatalogueStore store =
-                DynamoDbCatalogueStore.open(config, context, DynamoDbClients.of(config, "test", interceptors));
+                new DynamoDbCatalogueStore(new DynamoDbTable(context, interceptors), context.retention());
         return closing(store, store::close);
     }
 
     CatalogueListing listing(ExecutionInterceptor... interceptors) {
         StoreContext context = context(StoreListener.NONE, Map.of());
-        DynamoDbStoreConfig config = new DynamoDbStoreConfig(context.config());
-        CatalogueListing listing = DynamoDbCatalogueStore.open(
-                        config, context, DynamoDbClients.of(config, "test", interceptors))
-                .listing();
+        CatalogueListing listing =
+                new DynamoDbCatalogueStore(new DynamoDbTable(context, interceptors), context.retention()).listing();
         return closing(listing, listing::close);
     }
 
     DynamoDbAdministration administration(Map<String, String> more, ExecutionInterceptor... interceptors) {
         StoreContext context = context(StoreListener.NONE, more);
-        DynamoDbStoreConfig config = new DynamoDbStoreConfig(context.config());
         DynamoDbAdministration administration =
-                DynamoDbAdministration.open(config, context, DynamoDbClients.of(config, "test", interceptors));
+                new DynamoDbAdministration(new DynamoDbTable(context, interceptors), context.retention());
         return closing(administration, administration::close);
     }
 

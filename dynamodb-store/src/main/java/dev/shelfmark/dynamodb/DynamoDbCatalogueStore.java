@@ -1,20 +1,14 @@
 package dev.shelfmark.dynamodb;
 
 import dev.shelfmark.dynamodb.cluster.ClusterTable;
-import dev.shelfmark.dynamodb.cluster.HeartbeatTable;
 import dev.shelfmark.dynamodb.cluster.ProgressTable;
-import dev.shelfmark.dynamodb.connection.DynamoDbClients;
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
-import dev.shelfmark.dynamodb.connection.Requests;
-import dev.shelfmark.dynamodb.connection.Transactions;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.listing.DynamoDbListing;
-import dev.shelfmark.dynamodb.partition.ChangeActions;
 import dev.shelfmark.dynamodb.partition.FullyVisibleVersions;
 import dev.shelfmark.dynamodb.partition.PartitionReader;
-import dev.shelfmark.dynamodb.partition.TransactionalCommit;
-import dev.shelfmark.dynamodb.schema.RightsProbe;
+import dev.shelfmark.dynamodb.partition.PartitionWriter;
 import dev.shelfmark.dynamodb.schema.TableSchema;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
@@ -22,9 +16,9 @@ import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
-import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
@@ -32,8 +26,6 @@ import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.net.URI;
-import java.time.Clock;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -43,55 +35,38 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
 
     private final DynamoDbTable table;
     private final FullyVisibleVersions known = new FullyVisibleVersions();
-    private final TransactionalCommit writer;
+    private final PartitionWriter writer;
     private final ClusterTable clusters;
-    private final HeartbeatTable heartbeats;
     private final ProgressTable progress;
-    private final String address;
-    private final Duration callTimeout;
-    private final Duration loadTimeout;
 
-    private DynamoDbCatalogueStore(DynamoDbTable table, DynamoDbStoreConfig config, TransactionalCommit writer) {
+    DynamoDbCatalogueStore(DynamoDbTable table, Retention retention) {
         this.table = table;
-        this.writer = writer;
+        this.writer = new PartitionWriter(table, retention);
         this.clusters = new ClusterTable(table);
-        this.heartbeats = new HeartbeatTable(table);
         this.progress = new ProgressTable(table);
-        this.address = config.endpoint().map(URI::toString).orElse(config.region()) + "/" + config.table();
-        this.callTimeout = config.duration(DynamoDbStoreConfig.CALL_TIMEOUT);
-        this.loadTimeout = config.duration(DynamoDbStoreConfig.LOAD_TIMEOUT);
-    }
-
-    static DynamoDbCatalogueStore open(DynamoDbStoreConfig config, StoreContext context, DynamoDbClients clients) {
-        DynamoDbTable table = new DynamoDbTable(config.table(), new Requests(clients, config, context.listener()));
-        ChangeActions actions = new ChangeActions(table.name(), Clock.systemUTC(), context.retention());
-        TransactionalCommit writer = new TransactionalCommit(new Transactions(table.requests()), actions);
-        return new DynamoDbCatalogueStore(table, config, writer);
     }
 
     @Override
     public void verify() {
         known.forget();
-        Deadline deadline = Deadline.in(callTimeout);
-        TableSchema.require(table, deadline);
-        RightsProbe.send(table, deadline);
+        TableSchema.requireWritable(table);
     }
 
     @Override
     public Optional<ClusterRecord> cluster(String clusterId) {
-        return clusters.get(clusterId, Deadline.in(callTimeout));
+        return clusters.get(clusterId);
     }
 
     @Override
     public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         boolean large = selection instanceof Selection.All || selection instanceof Selection.ChangedSince;
-        return new PartitionReader(table, known, key, Deadline.in(large ? loadTimeout : callTimeout))
-                .read(selection, segments);
+        Deadline deadline = table.deadline(large ? DynamoDbStoreConfig.LOAD_TIMEOUT : DynamoDbStoreConfig.CALL_TIMEOUT);
+        return new PartitionReader(table, known, key, deadline).read(selection, segments);
     }
 
     @Override
     public CommitResult commit(PartitionKey key, PartitionCommit commit) {
-        CommitResult result = writer.commit(key, commit, Deadline.in(callTimeout));
+        CommitResult result = writer.commit(key, commit);
         if (result instanceof CommitResult.Committed) {
             known.add(key, commit.head().version());
         }
@@ -100,7 +75,7 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
 
     @Override
     public int maxSegmentsPerCommit() {
-        return TransactionalCommit.MAX_SEGMENTS;
+        return PartitionWriter.MAX_SEGMENTS;
     }
 
     /** Returns 0: DynamoDB's time to live removes the records. */
@@ -119,37 +94,38 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
 
     @Override
     public void heartbeat(BrokerHeartbeat beat) {
-        heartbeats.put(beat, Deadline.in(callTimeout));
+        clusters.put(beat);
     }
 
     @Override
     public Optional<CatalogueProgress> progress(String clusterId) {
-        return progress.find(clusterId, Deadline.in(callTimeout));
+        return progress.find(clusterId);
     }
 
     @Override
     public void begin(String clusterId, String catalogueId) {
-        boolean unused = progress.putId(clusterId, null, catalogueId, Set.of(), Deadline.in(callTimeout));
+        boolean unused = progress.putId(clusterId, null, catalogueId, Set.of());
     }
 
     @Override
     public void putProgress(String clusterId, BrokerProgress of) {
-        progress.put(clusterId, of, Deadline.in(callTimeout));
+        progress.put(clusterId, of);
     }
 
     @Override
     public void putPresence(String clusterId, int brokerId, Presence presence) {
-        progress.put(clusterId, brokerId, presence, Deadline.in(callTimeout));
+        progress.put(clusterId, brokerId, presence);
     }
 
     @Override
     public String address() {
-        return address;
+        DynamoDbStoreConfig config = table.config();
+        return config.endpoint().map(URI::toString).orElse(config.region()) + "/" + config.table();
     }
 
     @Override
     public CatalogueListing listing() {
-        return new DynamoDbListing(this, table, callTimeout);
+        return new DynamoDbListing(this, table);
     }
 
     @Override

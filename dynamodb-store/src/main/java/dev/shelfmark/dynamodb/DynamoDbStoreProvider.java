@@ -1,7 +1,7 @@
 package dev.shelfmark.dynamodb;
 
-import dev.shelfmark.dynamodb.connection.DynamoDbClients;
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
+import dev.shelfmark.dynamodb.connection.DynamoDbTable;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreProvider;
@@ -10,9 +10,6 @@ import org.apache.kafka.common.config.ConfigDef;
 
 /** Provides the DynamoDB store under the name {@code dynamodb}. */
 public final class DynamoDbStoreProvider implements StoreProvider {
-
-    /** Called by {@link java.util.ServiceLoader}. */
-    public DynamoDbStoreProvider() {}
 
     @Override
     public String name() {
@@ -26,13 +23,11 @@ public final class DynamoDbStoreProvider implements StoreProvider {
 
     @Override
     public CatalogueStore open(StoreContext context) {
-        DynamoDbStoreConfig config = new DynamoDbStoreConfig(context.config());
-        return DynamoDbCatalogueStore.open(config, context, DynamoDbClients.of(config, context.applicationName()));
+        return new DynamoDbCatalogueStore(new DynamoDbTable(context), context.retention());
     }
 
     @Override
     public StoreAdministration administration(StoreContext context) {
-        DynamoDbStoreConfig config = new DynamoDbStoreConfig(context.config());
-        return DynamoDbAdministration.open(config, context, DynamoDbClients.of(config, context.applicationName()));
+        return new DynamoDbAdministration(new DynamoDbTable(context), context.retention());
     }
 }

@@ -3,7 +3,7 @@ package dev.shelfmark.dynamodb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.shelfmark.dynamodb.items.ClusterItem;
+import dev.shelfmark.dynamodb.cluster.ClusterTable;
 import dev.shelfmark.dynamodb.items.HeadItem;
 import dev.shelfmark.dynamodb.items.HighestItem;
 import dev.shelfmark.dynamodb.items.Item;
@@ -43,8 +43,7 @@ final class ItemsTest {
         Random random = new Random(state.name().hashCode());
         for (int i = 0; i < 200; i++) {
             SegmentRecord segment = segment(random, state);
-            assertThat(SegmentItem.parse(new Item(SegmentItem.of(PARTITION, segment, 5))))
-                    .isEqualTo(segment);
+            assertThat(SegmentItem.parse(SegmentItem.of(PARTITION, segment, 5))).isEqualTo(segment);
         }
     }
 
@@ -52,7 +51,8 @@ final class ItemsTest {
     @EnumSource(SegmentState.class)
     void onlyLiveSegmentsAreInTheLiveIndexesAndOnlyDeletedOnesExpire(SegmentState state) {
         SegmentRecord segment = segment(new Random(1), state);
-        Map<String, AttributeValue> item = SegmentItem.of(PARTITION, segment, 1_767_830_400);
+        Map<String, AttributeValue> item =
+                SegmentItem.of(PARTITION, segment, 1_767_830_400).attributes();
 
         assertThat(item.containsKey(ItemKeys.POSITION)).isEqualTo(state.live());
         assertThat(item.containsKey(ItemKeys.TXN_POSITION)).isEqualTo(segment.finished() && !segment.txnIndexEmpty());
@@ -64,7 +64,7 @@ final class ItemsTest {
         for (Set<UUID> deleted : Set.of(Set.<UUID>of(), Set.of(new UUID(-1, 2), new UUID(3, -4)))) {
             HeadItem head = new HeadItem(
                     12, "orders", 9, 999, PartitionDeletion.DELETE_PARTITION_MARKED, "id", 11, 1, 2, deleted);
-            assertThat(HeadItem.parse(new Item(head.toItem(PARTITION)))).isEqualTo(head);
+            assertThat(HeadItem.parse(head.toItem(PARTITION))).isEqualTo(head);
         }
     }
 
@@ -77,7 +77,7 @@ final class ItemsTest {
                 Instant.parse("2026-01-01T00:00:00.123456789Z"),
                 "anna",
                 "");
-        assertThat(ClusterItem.parse(new Item(ClusterItem.of(cluster)))).isEqualTo(cluster);
+        assertThat(ClusterTable.cluster(ClusterTable.item(cluster))).isEqualTo(cluster);
     }
 
     @Test
@@ -103,8 +103,9 @@ final class ItemsTest {
     @ParameterizedTest
     @ValueSource(strings = {"startOffset", "leaderEpochs", "state", "txnIndexEmpty", "version"})
     void aMissingAttributeIsCorruptAndNamed(String name) {
-        Map<String, AttributeValue> item =
-                SegmentItem.of(PARTITION, segment(new Random(1), SegmentState.COPY_SEGMENT_FINISHED), 0);
+        Map<String, AttributeValue> item = SegmentItem.of(
+                        PARTITION, segment(new Random(1), SegmentState.COPY_SEGMENT_FINISHED), 0)
+                .attributes();
         item.remove(name);
         assertThatThrownBy(() -> SegmentItem.parse(new Item(item)))
                 .isInstanceOf(StoreException.Corrupt.class)
@@ -117,19 +118,21 @@ final class ItemsTest {
     @Test
     void contradictionsAreCorrupt() {
         SegmentRecord segment = segment(new Random(1), SegmentState.COPY_SEGMENT_FINISHED);
-        Map<String, AttributeValue> item = SegmentItem.of(PARTITION, segment, 0);
+        Map<String, AttributeValue> item = SegmentItem.of(PARTITION, segment, 0).attributes();
         item.put("endOffset", AttributeValue.fromN("-1"));
         assertThatThrownBy(() -> SegmentItem.parse(new Item(item))).isInstanceOf(StoreException.Corrupt.class);
 
-        Map<String, AttributeValue> size = SegmentItem.of(PARTITION, segment, 0);
+        Map<String, AttributeValue> size = SegmentItem.of(PARTITION, segment, 0).attributes();
         size.put("sizeInBytes", AttributeValue.fromN("3000000000"));
         assertThatThrownBy(() -> SegmentItem.parse(new Item(size))).isInstanceOf(StoreException.Corrupt.class);
 
-        Map<String, AttributeValue> noEpochs = SegmentItem.of(PARTITION, segment, 0);
+        Map<String, AttributeValue> noEpochs =
+                SegmentItem.of(PARTITION, segment, 0).attributes();
         noEpochs.put("leaderEpochs", AttributeValue.fromM(Map.of()));
         assertThatThrownBy(() -> SegmentItem.parse(new Item(noEpochs))).isInstanceOf(StoreException.Corrupt.class);
 
-        Map<String, AttributeValue> badId = SegmentItem.of(PARTITION, segment, 0);
+        Map<String, AttributeValue> badId =
+                SegmentItem.of(PARTITION, segment, 0).attributes();
         badId.put(ItemKeys.SK, AttributeValue.fromS("SEGMENT#nonsense"));
         assertThatThrownBy(() -> SegmentItem.parse(new Item(badId))).isInstanceOf(StoreException.Corrupt.class);
     }

@@ -2,23 +2,43 @@ package dev.shelfmark.dynamodb.cluster;
 
 import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
-import dev.shelfmark.dynamodb.connection.Requests.Answer;
-import dev.shelfmark.dynamodb.items.ClusterItem;
+import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
-import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.dynamodb.items.Query;
+import dev.shelfmark.dynamodb.items.Write;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
-import java.util.ArrayList;
+import dev.shelfmark.store.cluster.ClusterState;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
-import software.amazon.awssdk.services.dynamodb.model.ConditionalCheckFailedException;
-import software.amazon.awssdk.services.dynamodb.model.PutItemRequest;
-import software.amazon.awssdk.services.dynamodb.model.PutItemResponse;
-import software.amazon.awssdk.services.dynamodb.model.ReturnConsumedCapacity;
-import software.amazon.awssdk.services.dynamodb.model.ReturnValuesOnConditionCheckFailure;
 
-/** The cluster records. */
+/**
+ * Cluster records and brokers' heartbeats.
+ *
+ * <pre>
+ * pk         "clusters"
+ * sk         "lkc-1", the cluster's id
+ * state      "READY"
+ * revision   3
+ * changedAt  "2026-01-01T00:00:00Z"
+ * changedBy  "anna@example.org"
+ * note       ""
+ *
+ * pk                    "brokers#lkc-1"
+ * sk                    "0000000003", the broker's id
+ * incarnation           "1b4e28ba-2fa1-11d2-883f-0016d3cca427"
+ * beats                 17
+ * mode                  "BRIDGE"
+ * pluginVersion         "1.0.0"
+ * acknowledged          "IMPORTING", missing before the first
+ * acknowledgedRevision  4
+ * leaseMs               15000
+ * at                    "2026-01-01T00:00:00Z"
+ * waitingFor            ""
+ * </pre>
+ */
 public final class ClusterTable {
 
     private final DynamoDbTable table;
@@ -27,22 +47,14 @@ public final class ClusterTable {
         this.table = table;
     }
 
-    public Optional<ClusterRecord> get(String clusterId, Deadline deadline) {
-        return table.get(
-                        Call.reading("cluster", "record of cluster " + clusterId, deadline),
-                        ItemKeys.CLUSTERS,
-                        ItemKeys.cluster(clusterId))
-                .map(ClusterItem::parse);
+    public Optional<ClusterRecord> get(String clusterId) {
+        Call call = table.reading("cluster", "record of cluster " + clusterId);
+        return table.get(call, ItemKeys.CLUSTERS, ItemKeys.cluster(clusterId)).map(ClusterTable::cluster);
     }
 
-    public List<ClusterRecord> list(Deadline deadline) {
-        List<ClusterRecord> clusters = new ArrayList<>();
-        table.query(
-                Call.reading("clusters", "list of clusters", deadline),
-                request -> request.keyConditionExpression("pk = :pk")
-                        .expressionAttributeValues(Map.of(":pk", AttributeValue.fromS(ItemKeys.CLUSTERS))),
-                item -> clusters.add(ClusterItem.parse(item)));
-        return clusters;
+    public List<ClusterRecord> list() {
+        List<Item> items = table.list(table.reading("clusters", "list of clusters"), new Query(ItemKeys.CLUSTERS));
+        return items.stream().map(ClusterTable::cluster).toList();
     }
 
     /**
@@ -50,32 +62,75 @@ public final class ClusterTable {
      * attempt got no answer, the condition may have failed because that attempt was applied; the item that DynamoDB
      * returns shows this.
      */
-    public boolean put(ClusterRecord next, Deadline deadline) {
-        Map<String, AttributeValue> item = ClusterItem.of(next);
-        PutItemRequest.Builder request = PutItemRequest.builder()
-                .tableName(table.name())
-                .item(item)
-                .returnValuesOnConditionCheckFailure(ReturnValuesOnConditionCheckFailure.ALL_OLD)
-                .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL);
-        if (next.revision() == 1) {
-            request.conditionExpression("attribute_not_exists(" + ItemKeys.PK + ")");
-        } else {
-            request.conditionExpression(ClusterItem.REVISION + " = :expected")
-                    .expressionAttributeValues(
-                            Map.of(":expected", AttributeValue.fromN(Long.toString(next.revision() - 1))));
-        }
-        Call call = Call.changing("cluster.put", "record of cluster " + next.clusterId(), deadline);
-        return table.requests().send(call, (client, limits, mayBeApplied) -> {
-            try {
-                PutItemResponse response =
-                        client.putItem(request.overrideConfiguration(limits).build());
-                Double units = response.consumedCapacity() == null
-                        ? null
-                        : response.consumedCapacity().capacityUnits();
-                return new Answer<>(true, 1, 0, units == null ? 0 : units);
-            } catch (ConditionalCheckFailedException e) {
-                return new Answer<>(mayBeApplied && e.hasItem() && e.item().equals(item));
-            }
-        });
+    public boolean put(ClusterRecord next) {
+        Item item = item(next);
+        Write put = next.revision() == 1
+                ? Write.put(item).ifAbsent()
+                : Write.put(item).onlyIf("#revision = ?", next.revision() - 1);
+        Call call = table.changing("cluster.put", "record of cluster " + next.clusterId());
+        return table.writes().alone(call, put, true, (found, mayBeApplied) -> mayBeApplied && found.equals(item));
+    }
+
+    /** The condition that a cluster is in a state. */
+    public static Write inState(String clusterId, ClusterState state) {
+        return Write.check(Item.of(ItemKeys.CLUSTERS, ItemKeys.cluster(clusterId)))
+                .onlyIf("#state = ?", state);
+    }
+
+    public static Item item(ClusterRecord cluster) {
+        return Item.of(ItemKeys.CLUSTERS, ItemKeys.cluster(cluster.clusterId()))
+                .with("state", cluster.state())
+                .with("revision", cluster.revision())
+                .with("changedAt", cluster.changedAt().toString())
+                .with("changedBy", cluster.changedBy())
+                .with("note", cluster.note());
+    }
+
+    public static ClusterRecord cluster(Item item) {
+        return item.parse(() -> new ClusterRecord(
+                item.sortKey(),
+                item.constant("state", ClusterState.class),
+                item.number("revision"),
+                Instant.parse(item.text("changedAt")),
+                item.text("changedBy"),
+                item.text("note")));
+    }
+
+    /** Replaces the broker's previous heartbeat. */
+    public void put(BrokerHeartbeat beat) {
+        Item item = Item.of(ItemKeys.brokers(beat.clusterId()), ItemKeys.broker(beat.brokerId()))
+                .with("incarnation", beat.incarnation())
+                .with("beats", beat.beats())
+                .with("mode", beat.mode())
+                // Not "version", which is the sort key of a local index: heartbeats do not belong in it.
+                .with("pluginVersion", beat.version())
+                .with("acknowledged", beat.acknowledged())
+                .with("acknowledgedRevision", beat.acknowledgedRevision())
+                .with("leaseMs", beat.lease().toMillis())
+                .with("at", beat.at().toString())
+                .with("waitingFor", beat.waitingFor());
+        String about = "heartbeat of broker " + beat.brokerId() + " of cluster " + beat.clusterId();
+        table.writes().transaction(table.changing("heartbeat", about), Write.put(item));
+    }
+
+    public List<BrokerHeartbeat> heartbeats(String clusterId) {
+        Call call = table.reading("heartbeats", "heartbeats of cluster " + clusterId);
+        List<Item> items = table.list(call, new Query(ItemKeys.brokers(clusterId)));
+        return items.stream().map(item -> heartbeat(clusterId, item)).toList();
+    }
+
+    private static BrokerHeartbeat heartbeat(String clusterId, Item item) {
+        return item.parse(() -> new BrokerHeartbeat(
+                clusterId,
+                Integer.parseInt(item.sortKey()),
+                item.text("incarnation"),
+                item.number("beats"),
+                item.constant("mode", BrokerHeartbeat.Mode.class),
+                item.text("pluginVersion"),
+                item.has("acknowledged") ? item.constant("acknowledged", ClusterState.class) : null,
+                item.number("acknowledgedRevision"),
+                Duration.ofMillis(item.number("leaseMs")),
+                Instant.parse(item.text("at")),
+                item.text("waitingFor")));
     }
 }

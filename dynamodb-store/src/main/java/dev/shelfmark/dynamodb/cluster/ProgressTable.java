@@ -2,28 +2,20 @@ package dev.shelfmark.dynamodb.cluster;
 
 import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
-import dev.shelfmark.dynamodb.connection.Transactions;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
-import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.dynamodb.items.Query;
+import dev.shelfmark.dynamodb.items.Write;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
-import software.amazon.awssdk.services.dynamodb.model.CancellationReason;
-import software.amazon.awssdk.services.dynamodb.model.Put;
-import software.amazon.awssdk.services.dynamodb.model.TransactWriteItem;
 
 /**
  * The ids of catalogues, and brokers' progress.
@@ -62,21 +54,17 @@ public final class ProgressTable {
     }
 
     /** Reads the catalogue's id and all brokers' progress with one strongly consistent query. */
-    public Optional<CatalogueProgress> find(String clusterId, Deadline deadline) {
-        List<Item> items = new ArrayList<>();
-        table.query(
-                Call.reading("progress", "progress of cluster " + clusterId, deadline),
-                request -> request.keyConditionExpression("pk = :pk")
-                        .expressionAttributeValues(Map.of(":pk", AttributeValue.fromS(ItemKeys.progress(clusterId)))),
-                items::add);
+    public Optional<CatalogueProgress> find(String clusterId) {
+        Call call = table.reading("progress", "progress of cluster " + clusterId);
         Item catalogue = null;
         NavigableMap<Integer, BrokerProgress> brokers = new TreeMap<>();
-        for (Item item : items) {
+        for (Item item : table.list(call, new Query(ItemKeys.progress(clusterId)))) {
             if (item.sortKey().equals(CATALOGUE)) {
                 catalogue = item;
             } else {
+                BrokerProgress broker = item.parse(() -> broker(item));
                 // Those with a presence follow the others.
-                brokers.merge(brokerId(item), broker(item), ProgressTable::join);
+                brokers.merge(broker.brokerId(), broker, ProgressTable::join);
             }
         }
         return catalogue == null
@@ -89,32 +77,16 @@ public final class ProgressTable {
         return new BrokerProgress(progress.brokerId(), progress.counter(), progress.regression(), present.presence());
     }
 
-    private static int brokerId(Item item) {
-        String key = item.sortKey();
-        try {
-            return Integer.parseInt(key.startsWith(PRESENCE_PREFIX) ? key.substring(PRESENCE_PREFIX.length()) : key);
-        } catch (NumberFormatException e) {
-            throw item.corrupt(e);
-        }
-    }
-
     private static BrokerProgress broker(Item item) {
+        int brokerId = Integer.parseInt(item.sortKey().replace(PRESENCE_PREFIX, ""));
         if (item.sortKey().startsWith(PRESENCE_PREFIX)) {
-            return new BrokerProgress(
-                    brokerId(item),
-                    0,
-                    BrokerProgress.Regression.NONE,
-                    new Presence(item.text(PROCESS), item.text(ASKED_BY)));
+            Presence presence = new Presence(item.text(PROCESS), item.text(ASKED_BY));
+            return new BrokerProgress(brokerId, 0, BrokerProgress.Regression.NONE, presence);
         }
-        try {
-            return new BrokerProgress(
-                    brokerId(item),
-                    item.number(COUNTER),
-                    new BrokerProgress.Regression(
-                            item.text(REGRESSED_ID), ids(item.text(SEEN_IDS)), item.text(REASON)));
-        } catch (IllegalArgumentException e) {
-            throw item.corrupt(e);
-        }
+        return new BrokerProgress(
+                brokerId,
+                item.number(COUNTER),
+                new BrokerProgress.Regression(item.text(REGRESSED_ID), ids(item.text(SEEN_IDS)), item.text(REASON)));
     }
 
     /**
@@ -123,77 +95,32 @@ public final class ProgressTable {
      * @param current the id that it must have now; null for none
      * @return false if it has another id
      */
-    public boolean putId(
-            String clusterId, @Nullable String current, String id, Set<String> replaces, Deadline deadline) {
-        Map<String, AttributeValue> item = new HashMap<>(ItemKeys.of(ItemKeys.progress(clusterId), CATALOGUE));
-        item.put(ID, AttributeValue.fromS(id));
-        item.put(REPLACES, AttributeValue.fromS(text(replaces)));
-        Put.Builder put = Put.builder().tableName(table.name()).item(item);
-        if (current == null) {
-            put.conditionExpression("attribute_not_exists(" + ItemKeys.PK + ")");
-        } else {
-            put.conditionExpression("#id = :current")
-                    .expressionAttributeNames(Map.of("#id", ID))
-                    .expressionAttributeValues(Map.of(":current", AttributeValue.fromS(current)));
-        }
-        return send(Call.changing("progress.id", "id of the catalogue of cluster " + clusterId, deadline), put.build());
+    public boolean putId(String clusterId, @Nullable String current, String id, Set<String> replaces) {
+        Write put = Write.put(
+                Item.of(ItemKeys.progress(clusterId), CATALOGUE).with(ID, id).with(REPLACES, text(replaces)));
+        Call call = table.changing("progress.id", "id of the catalogue of cluster " + clusterId);
+        return table.writes().transaction(call, current == null ? put.ifAbsent() : put.onlyIf("#id = ?", current));
     }
 
     /** Replaces a broker's progress, unless its counter is higher. */
-    public void put(String clusterId, BrokerProgress progress, Deadline deadline) {
-        Map<String, AttributeValue> item =
-                new HashMap<>(ItemKeys.of(ItemKeys.progress(clusterId), ItemKeys.broker(progress.brokerId())));
-        item.put(COUNTER, AttributeValue.fromN(Long.toString(progress.counter())));
-        item.put(REGRESSED_ID, AttributeValue.fromS(progress.regression().catalogueId()));
-        item.put(SEEN_IDS, AttributeValue.fromS(text(progress.regression().seenIds())));
-        item.put(REASON, AttributeValue.fromS(progress.regression().reason()));
-        boolean unused = send(
-                Call.changing(
-                        "progress.put",
-                        "progress of broker " + progress.brokerId() + " of cluster " + clusterId,
-                        deadline),
-                Put.builder()
-                        .tableName(table.name())
-                        .item(item)
-                        .conditionExpression("attribute_not_exists(#counter) or #counter <= :counter")
-                        .expressionAttributeNames(Map.of("#counter", COUNTER))
-                        .expressionAttributeValues(Map.of(":counter", item.get(COUNTER)))
-                        .build());
+    public void put(String clusterId, BrokerProgress progress) {
+        Item item = Item.of(ItemKeys.progress(clusterId), ItemKeys.broker(progress.brokerId()))
+                .with(COUNTER, progress.counter())
+                .with(REGRESSED_ID, progress.regression().catalogueId())
+                .with(SEEN_IDS, text(progress.regression().seenIds()))
+                .with(REASON, progress.regression().reason());
+        Write put = Write.put(item).onlyIf("attribute_not_exists(#counter) or #counter <= ?", progress.counter());
+        String about = "progress of broker " + progress.brokerId() + " of cluster " + clusterId;
+        table.writes().transaction(table.changing("progress.put", about), put);
     }
 
     /** Replaces a broker's presence. */
-    public void put(String clusterId, int brokerId, Presence presence, Deadline deadline) {
-        Map<String, AttributeValue> item =
-                new HashMap<>(ItemKeys.of(ItemKeys.progress(clusterId), PRESENCE_PREFIX + ItemKeys.broker(brokerId)));
-        item.put(PROCESS, AttributeValue.fromS(presence.process()));
-        item.put(ASKED_BY, AttributeValue.fromS(presence.askedBy()));
-        boolean unused = send(
-                Call.changing(
-                        "progress.presence", "presence of broker " + brokerId + " of cluster " + clusterId, deadline),
-                Put.builder().tableName(table.name()).item(item).build());
-    }
-
-    /**
-     * Puts an item if its condition holds, and returns whether it did. Uses a transaction, because brokers may put
-     * items only in transactions.
-     */
-    private boolean send(Call call, Put put) {
-        return new Transactions(table.requests())
-                .send(
-                        call,
-                        UUID.randomUUID().toString(),
-                        List.of(TransactWriteItem.builder().put(put).build()),
-                        true,
-                        (reasons, cancelled, mayBeApplied) -> {
-                            if (reasons.stream().anyMatch(ProgressTable::conditionFailed)) {
-                                return false;
-                            }
-                            throw cancelled;
-                        });
-    }
-
-    private static boolean conditionFailed(CancellationReason reason) {
-        return "ConditionalCheckFailed".equals(reason.code());
+    public void put(String clusterId, int brokerId, Presence presence) {
+        Item item = Item.of(ItemKeys.progress(clusterId), PRESENCE_PREFIX + ItemKeys.broker(brokerId))
+                .with(PROCESS, presence.process())
+                .with(ASKED_BY, presence.askedBy());
+        String about = "presence of broker " + brokerId + " of cluster " + clusterId;
+        table.writes().transaction(table.changing("progress.presence", about), Write.put(item));
     }
 
     private static String text(Set<String> ids) {

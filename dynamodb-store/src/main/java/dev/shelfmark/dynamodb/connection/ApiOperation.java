@@ -40,7 +40,6 @@ public record ApiOperation(String sdkName, Scope scope, Set<Role> callers, Set<S
                     OWNER,
                     Set.of("dynamodb:ConditionCheckItem", "dynamodb:DeleteItem")),
             of("PutItem", TABLE, OWNER),
-            of("DeleteItem", TABLE, OWNER),
             of("BatchWriteItem", TABLE, OWNER),
             of("CreateTable", TABLE, OWNER),
             of("UpdateTable", TABLE, OWNER),

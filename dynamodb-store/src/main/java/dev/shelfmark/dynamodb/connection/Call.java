@@ -15,8 +15,4 @@ public record Call(String operation, String about, boolean changes, Deadline dea
     public static Call reading(String operation, String about, Deadline deadline) {
         return new Call(operation, about, false, deadline);
     }
-
-    public static Call changing(String operation, String about, Deadline deadline) {
-        return new Call(operation, about, true, deadline);
-    }
 }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
 import software.amazon.awssdk.core.client.config.SdkAdvancedClientOption;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
@@ -36,24 +37,16 @@ public final class DynamoDbClients implements AutoCloseable {
     private final SdkHttpClient http;
     private final DynamoDbCredentials credentials;
     private final DynamoDbClient client;
-    private final CallTimers timers;
-
-    private DynamoDbClients(
-            SdkHttpClient http, DynamoDbCredentials credentials, DynamoDbClient client, CallTimers timers) {
-        this.timers = timers;
-        this.http = http;
-        this.credentials = credentials;
-        this.client = client;
-    }
+    private final CallTimers timers = new CallTimers();
 
     public static DynamoDbClients of(
             DynamoDbStoreConfig config, String applicationName, ExecutionInterceptor... interceptors) {
-        return PluginClassLoader.call(() -> connect(config, printable(applicationName), List.of(interceptors)));
+        return withPluginLoader(() -> new DynamoDbClients(config, printable(applicationName), List.of(interceptors)));
     }
 
-    private static DynamoDbClients connect(
+    private DynamoDbClients(
             DynamoDbStoreConfig config, String applicationName, List<ExecutionInterceptor> interceptors) {
-        SdkHttpClient http = Apache5HttpClient.builder()
+        http = Apache5HttpClient.builder()
                 .maxConnections(config.number(MAX_CONNECTIONS))
                 .connectionAcquisitionTimeout(config.duration(REQUEST_TIMEOUT))
                 .connectionTimeout(config.duration(CONNECT_TIMEOUT))
@@ -61,13 +54,12 @@ public final class DynamoDbClients implements AutoCloseable {
                 .connectionMaxIdleTime(IDLE)
                 .tcpKeepAlive(true)
                 .build();
-        CallTimers timers = new CallTimers();
         ClientOverrideConfiguration.Builder limits = ClientOverrideConfiguration.builder()
                 .scheduledExecutorService(timers)
                 .apiCallTimeout(config.duration(REQUEST_TIMEOUT))
                 .retryStrategy(DefaultRetryStrategy.doNotRetry())
                 .putAdvancedOption(SdkAdvancedClientOption.USER_AGENT_SUFFIX, applicationName);
-        DynamoDbCredentials credentials = new DynamoDbCredentials(config, applicationName, http, limits.build());
+        credentials = new DynamoDbCredentials(config, applicationName, http, limits.build());
         // Interceptors receive responses in reverse order.
         List<ExecutionInterceptor> all = new ArrayList<>(List.of(new EmptyResponseInterceptor()));
         all.addAll(interceptors);
@@ -77,7 +69,7 @@ public final class DynamoDbClients implements AutoCloseable {
                 .httpClient(http)
                 .overrideConfiguration(limits.executionInterceptors(all).build());
         config.endpoint().ifPresent(builder::endpointOverride);
-        return new DynamoDbClients(http, credentials, builder.build(), timers);
+        client = builder.build();
     }
 
     public DynamoDbClient client() {
@@ -86,7 +78,22 @@ public final class DynamoDbClients implements AutoCloseable {
 
     /** Makes a call with the plugin's class loader, and preserves interrupts. */
     <T> T call(Function<DynamoDbClient, T> call) {
-        return timers.keepingInterrupts(() -> PluginClassLoader.call(() -> call.apply(client)));
+        return timers.keepingInterrupts(() -> withPluginLoader(() -> call.apply(client)));
+    }
+
+    /**
+     * The SDK finds some of its parts, such as the one for web identities, through the thread's class loader. On a
+     * broker that may be Kafka's, which has no SDK.
+     */
+    private static <T> T withPluginLoader(Supplier<T> call) {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        thread.setContextClassLoader(DynamoDbClients.class.getClassLoader());
+        try {
+            return call.get();
+        } finally {
+            thread.setContextClassLoader(before);
+        }
     }
 
     /** Returns the name as role sessions and user agents allow it. */

@@ -36,10 +36,23 @@ final class DynamoDbCredentials implements AutoCloseable {
     DynamoDbCredentials(
             DynamoDbStoreConfig config, String sessionName, SdkHttpClient http, ClientOverrideConfiguration limits) {
         AwsCredentialsProvider own = own(config, sessionName);
-        Optional<String> role = config.text(ROLE_ARN)
-                .filter(arn -> config.text(WEB_IDENTITY_TOKEN_FILE).isEmpty());
-        this.provider = role.map(arn -> assumed(config, arn, sessionName, own, http, limits))
-                .orElse(own);
+        String role = config.text(ROLE_ARN).orElse(null);
+        if (role == null || config.text(WEB_IDENTITY_TOKEN_FILE).isPresent()) {
+            provider = own;
+            return;
+        }
+        StsClient sts = closing(StsClient.builder()
+                .region(Region.of(config.region()))
+                .credentialsProvider(own)
+                .httpClient(http)
+                .overrideConfiguration(limits)
+                .build());
+        provider = closing(StsAssumeRoleCredentialsProvider.builder()
+                .stsClient(sts)
+                .refreshRequest(request -> request.roleArn(role)
+                        .roleSessionName(sessionName)
+                        .externalId(config.text(ROLE_EXTERNAL_ID).orElse(null)))
+                .build());
     }
 
     /** Returns a provider whose failures are {@link CredentialsException}s. */
@@ -72,31 +85,10 @@ final class DynamoDbCredentials implements AutoCloseable {
         return closing(DefaultCredentialsProvider.builder().build());
     }
 
-    private AwsCredentialsProvider assumed(
-            DynamoDbStoreConfig config,
-            String role,
-            String sessionName,
-            AwsCredentialsProvider own,
-            SdkHttpClient http,
-            ClientOverrideConfiguration limits) {
-        StsClient sts = closing(StsClient.builder()
-                .region(Region.of(config.region()))
-                .credentialsProvider(own)
-                .httpClient(http)
-                .overrideConfiguration(limits)
-                .build());
-        return closing(StsAssumeRoleCredentialsProvider.builder()
-                .stsClient(sts)
-                .refreshRequest(request -> request.roleArn(role)
-                        .roleSessionName(sessionName)
-                        .externalId(config.text(ROLE_EXTERNAL_ID).orElse(null)))
-                .build());
-    }
-
     private static AwsCredentials fixed(DynamoDbStoreConfig config) {
         String id = config.text(ACCESS_KEY_ID).orElseThrow();
-        String secret = config.secret(SECRET_ACCESS_KEY).orElseThrow();
-        return config.secret(SESSION_TOKEN)
+        String secret = config.text(SECRET_ACCESS_KEY).orElseThrow();
+        return config.text(SESSION_TOKEN)
                 .<AwsCredentials>map(token -> AwsSessionCredentials.create(id, secret, token))
                 .orElseGet(() -> AwsBasicCredentials.create(id, secret));
     }

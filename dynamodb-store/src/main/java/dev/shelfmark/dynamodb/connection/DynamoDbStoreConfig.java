@@ -99,7 +99,8 @@ public final class DynamoDbStoreConfig {
     public DynamoDbStoreConfig(Map<String, Object> values) {
         this.values = values;
         endpoint();
-        requireTogether(ACCESS_KEY_ID, SECRET_ACCESS_KEY);
+        requireWith(ACCESS_KEY_ID, SECRET_ACCESS_KEY);
+        requireWith(SECRET_ACCESS_KEY, ACCESS_KEY_ID);
         requireWith(SESSION_TOKEN, ACCESS_KEY_ID);
         requireWith(WEB_IDENTITY_TOKEN_FILE, ROLE_ARN);
         requireWith(ROLE_EXTERNAL_ID, ROLE_ARN);
@@ -146,13 +147,10 @@ public final class DynamoDbStoreConfig {
         }
     }
 
-    /** Returns a text setting; empty if it is blank. */
-    public Optional<String> text(String name) {
-        return Optional.of((String) value(name)).filter(text -> !text.isBlank());
-    }
-
-    Optional<String> secret(String name) {
-        return Optional.of(((Password) value(name)).value()).filter(text -> !text.isEmpty());
+    /** Returns a text or a secret; empty if it is blank. */
+    Optional<String> text(String name) {
+        String text = value(name) instanceof Password secret ? secret.value() : (String) value(name);
+        return text.isBlank() ? Optional.empty() : Optional.of(text);
     }
 
     public Duration duration(String name) {
@@ -167,25 +165,14 @@ public final class DynamoDbStoreConfig {
         return Objects.requireNonNull(values.get(name), name);
     }
 
-    private boolean given(String name) {
-        return value(name) instanceof Password
-                ? secret(name).isPresent()
-                : text(name).isPresent();
-    }
-
-    private void requireTogether(String one, String other) {
-        requireWith(one, other);
-        requireWith(other, one);
-    }
-
     private void requireWith(String one, String other) {
-        if (given(one) && !given(other)) {
+        if (text(one).isPresent() && text(other).isEmpty()) {
             throw new ConfigException("'" + one + "' is set without '" + other + "': set both, or neither");
         }
     }
 
     private void requireApart(String one, String other) {
-        if (given(one) && given(other)) {
+        if (text(one).isPresent() && text(other).isPresent()) {
             throw new ConfigException(
                     "'" + one + "' and '" + other + "' are both set: choose one way to get credentials");
         }

@@ -3,6 +3,9 @@ package dev.shelfmark.dynamodb.connection;
 import dev.shelfmark.dynamodb.connection.Requests.Answer;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
+import dev.shelfmark.dynamodb.items.Query;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,22 +13,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BatchGetItemResponse;
 import software.amazon.awssdk.services.dynamodb.model.BatchWriteItemResponse;
 import software.amazon.awssdk.services.dynamodb.model.ConsumedCapacity;
 import software.amazon.awssdk.services.dynamodb.model.GetItemResponse;
 import software.amazon.awssdk.services.dynamodb.model.KeysAndAttributes;
-import software.amazon.awssdk.services.dynamodb.model.QueryRequest;
 import software.amazon.awssdk.services.dynamodb.model.QueryResponse;
 import software.amazon.awssdk.services.dynamodb.model.ReturnConsumedCapacity;
 import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
 
 /**
- * Reads items of the table, and deletes them without conditions. Every read is strongly consistent and reports the
- * capacity that it consumed.
+ * The table: reads its items, and deletes them without conditions; {@link Writes} makes all other changes. Every read
+ * is strongly consistent and reports the capacity that it consumed.
  */
 public final class DynamoDbTable {
 
@@ -35,12 +39,20 @@ public final class DynamoDbTable {
     /** DynamoDB's limit on the writes in one BatchWriteItem. */
     private static final int WRITE_BATCH = 25;
 
+    private final DynamoDbStoreConfig config;
     private final String name;
     private final Requests requests;
 
-    public DynamoDbTable(String name, Requests requests) {
-        this.name = name;
-        this.requests = requests;
+    /** Creates the client without connecting. Closing {@link #requests} closes it. */
+    public DynamoDbTable(StoreContext context, ExecutionInterceptor... interceptors) {
+        this.config = new DynamoDbStoreConfig(context.config());
+        this.name = config.table();
+        DynamoDbClients clients = DynamoDbClients.of(config, context.applicationName(), interceptors);
+        this.requests = new Requests(clients, config, context.listener());
+    }
+
+    public DynamoDbStoreConfig config() {
+        return config;
     }
 
     public String name() {
@@ -49,6 +61,25 @@ public final class DynamoDbTable {
 
     public Requests requests() {
         return requests;
+    }
+
+    public Writes writes() {
+        return new Writes(name, requests);
+    }
+
+    /** Starts the time limit that a setting defines. */
+    public Deadline deadline(String setting) {
+        return Deadline.in(config.duration(setting));
+    }
+
+    /** Describes a read, and starts its time limit. */
+    public Call reading(String operation, String about) {
+        return Call.reading(operation, about, deadline(DynamoDbStoreConfig.CALL_TIMEOUT));
+    }
+
+    /** Describes a change, and starts its time limit. */
+    public Call changing(String operation, String about) {
+        return new Call(operation, about, true, deadline(DynamoDbStoreConfig.CALL_TIMEOUT));
     }
 
     public Optional<Item> get(Call call, String pk, String sk) {
@@ -63,18 +94,20 @@ public final class DynamoDbTable {
         });
     }
 
-    /**
-     * Passes on every item that a query finds, page by page.
-     *
-     * @param query sets the conditions; the table, consistency and paging are added here
-     */
-    public void query(Call call, Consumer<QueryRequest.Builder> query, Consumer<Item> items) {
+    /** Passes on every item that a query finds, page by page. */
+    public void query(Call call, Query query, Consumer<Item> items) {
         Map<String, AttributeValue> last = Map.of();
         do {
-            QueryResponse page = page(call, query, last);
-            page.items().forEach(item -> items.accept(new Item(item)));
-            last = page.lastEvaluatedKey();
+            Part page = part(call, query, last);
+            page.items().forEach(items);
+            last = page.last();
         } while (!last.isEmpty());
+    }
+
+    public List<Item> list(Call call, Query query) {
+        List<Item> found = new ArrayList<>();
+        query(call, query, found::add);
+        return found;
     }
 
     /**
@@ -93,95 +126,68 @@ public final class DynamoDbTable {
         }
     }
 
-    /**
-     * Returns one page of a query's result.
-     *
-     * @param limit how many items the query examines at most, before it filters them
-     * @param after the key after which the page begins; empty for the first page
-     */
-    public Part part(Call call, int limit, Map<String, AttributeValue> after, Consumer<QueryRequest.Builder> query) {
-        QueryResponse page = page(call, query.andThen(request -> request.limit(limit)), after);
-        return new Part(page.items().stream().map(Item::new).toList(), page.lastEvaluatedKey());
+    /** Returns the page of a query's result that begins after a key, or the first one if the key is empty. */
+    public Part part(Call call, Query query, Map<String, AttributeValue> after) {
+        return requests.send(call, (client, limits, unused) -> {
+            QueryResponse response = client.query(query.request()
+                    .tableName(name)
+                    .exclusiveStartKey(after.isEmpty() ? null : after)
+                    .consistentRead(true)
+                    .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL)
+                    .overrideConfiguration(limits)
+                    .build());
+            Part page = new Part(response.items().stream().map(Item::new).toList(), response.lastEvaluatedKey());
+            return new Answer<>(page, response.scannedCount(), units(response.consumedCapacity()), 0);
+        });
     }
 
     /** Returns the first items that a query finds, in its order, and at most {@code limit}. */
-    public List<Item> first(Call call, int limit, Consumer<QueryRequest.Builder> query) {
+    public List<Item> first(Call call, int limit, Query query) {
         List<Item> found = new ArrayList<>();
         Map<String, AttributeValue> last = Map.of();
         do {
             // The limit applies before the filter, so a page can be empty although more follow.
-            QueryResponse page = page(call, query.andThen(request -> request.limit(limit)), last);
-            page.items().forEach(item -> found.add(new Item(item)));
-            last = page.lastEvaluatedKey();
+            Part page = part(call, query.limit(limit), last);
+            found.addAll(page.items());
+            last = page.last();
         } while (!last.isEmpty() && found.size() < limit);
         return found.subList(0, Math.min(limit, found.size()));
-    }
-
-    private QueryResponse page(Call call, Consumer<QueryRequest.Builder> query, Map<String, AttributeValue> after) {
-        return requests.send(call, (client, limits, unused) -> {
-            QueryRequest.Builder request = QueryRequest.builder();
-            query.accept(request);
-            request.tableName(name)
-                    .consistentRead(true)
-                    .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL)
-                    .overrideConfiguration(limits);
-            if (!after.isEmpty()) {
-                request.exclusiveStartKey(after);
-            }
-            QueryResponse response = client.query(request.build());
-            return new Answer<>(response, response.scannedCount(), units(response.consumedCapacity()), 0);
-        });
-    }
-
-    /** Returns the items that exist for these keys, in no particular order. */
-    public List<Item> batch(Call call, String pk, Collection<String> sortKeys) {
-        return batch(call, sortKeys.stream().map(sk -> ItemKeys.of(pk, sk)).toList());
     }
 
     /** Returns the items that exist for these keys, in no particular order. */
     public List<Item> batch(Call call, List<Map<String, AttributeValue>> keys) {
         List<Item> found = new ArrayList<>();
-        for (int from = 0; from < keys.size(); from += BATCH) {
-            List<Map<String, AttributeValue>> open = keys.subList(from, Math.min(from + BATCH, keys.size()));
-            for (int attempts = 0; !open.isEmpty(); attempts++) {
-                pauseBeforeRest(call, attempts);
-                open = part(call, open, found);
-            }
-        }
+        inBatches(call, keys, BATCH, batch -> {
+            var wanted =
+                    KeysAndAttributes.builder().keys(batch).consistentRead(true).build();
+            BatchGetItemResponse response = requests.send(call, (client, limits, unused) -> {
+                BatchGetItemResponse part = client.batchGetItem(request -> request.requestItems(Map.of(name, wanted))
+                        .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL)
+                        .overrideConfiguration(limits));
+                return new Answer<>(part, ofOurs(part.responses()).count(), units(part.consumedCapacity()), 0);
+            });
+            ofOurs(response.responses()).forEach(item -> found.add(new Item(item)));
+            return response.unprocessedKeys().values().stream()
+                    .flatMap(rest -> rest.keys().stream())
+                    .toList();
+        });
         return found;
     }
 
-    /** Waits before DynamoDB is sent the keys again that it did not process for lack of throughput. */
-    private void pauseBeforeRest(Call call, int attempts) {
-        if (attempts > 0 && !requests.pause(call.deadline(), attempts)) {
-            throw new StoreException.Unavailable(
-                    call.about() + " in DynamoDB table " + name
-                            + ": some keys were not processed for lack of throughput; check the table's throttling metrics and limits",
-                    null);
+    /** Sends batches. {@code send} returns what was not processed for lack of throughput, which is sent again. */
+    private <T> void inBatches(Call call, List<T> all, int size, UnaryOperator<List<T>> send) {
+        for (int from = 0; from < all.size(); from += size) {
+            List<T> open = all.subList(from, Math.min(from + size, all.size()));
+            for (int attempts = 0; !open.isEmpty(); attempts++) {
+                if (attempts > 0 && !requests.pause(call.deadline(), attempts)) {
+                    throw new StoreException.Unavailable(
+                            call.about() + " in DynamoDB table " + name
+                                    + ": some keys were not processed for lack of throughput; check the table's throttling metrics and limits",
+                            null);
+                }
+                open = send.apply(open);
+            }
         }
-    }
-
-    /** Adds the items that are found, and returns the keys that were not processed. */
-    private List<Map<String, AttributeValue>> part(
-            Call call, List<Map<String, AttributeValue>> keys, List<Item> found) {
-        BatchGetItemResponse response = requests.send(call, (client, limits, unused) -> {
-            BatchGetItemResponse part = client.batchGetItem(request -> request.requestItems(Map.of(
-                            name,
-                            KeysAndAttributes.builder()
-                                    .keys(keys)
-                                    .consistentRead(true)
-                                    .build()))
-                    .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL)
-                    .overrideConfiguration(limits));
-            double units = part.consumedCapacity().stream()
-                    .mapToDouble(DynamoDbTable::units)
-                    .sum();
-            return new Answer<>(part, ofOurs(part.responses()).count(), units, 0);
-        });
-        ofOurs(response.responses()).forEach(item -> found.add(new Item(item)));
-        return response.unprocessedKeys().values().stream()
-                .flatMap(rest -> rest.keys().stream())
-                .toList();
     }
 
     /**
@@ -199,13 +205,7 @@ public final class DynamoDbTable {
                         .deleteRequest(deletion -> deletion.key(ItemKeys.of(pk, sk)))
                         .build())
                 .toList();
-        for (int from = 0; from < deletions.size(); from += WRITE_BATCH) {
-            List<WriteRequest> open = deletions.subList(from, Math.min(from + WRITE_BATCH, deletions.size()));
-            for (int attempts = 0; !open.isEmpty(); attempts++) {
-                pauseBeforeRest(call, attempts);
-                open = write(call, open);
-            }
-        }
+        inBatches(call, deletions, WRITE_BATCH, batch -> write(call, batch));
     }
 
     private List<WriteRequest> write(Call call, List<WriteRequest> writes) {
@@ -213,16 +213,17 @@ public final class DynamoDbTable {
             BatchWriteItemResponse part = client.batchWriteItem(request -> request.requestItems(Map.of(name, writes))
                     .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL)
                     .overrideConfiguration(limits));
-            double units = part.consumedCapacity().stream()
-                    .mapToDouble(DynamoDbTable::units)
-                    .sum();
             List<WriteRequest> rest = ofOurs(part.unprocessedItems()).toList();
-            return new Answer<>(rest, writes.size() - rest.size(), 0, units);
+            return new Answer<>(rest, writes.size() - rest.size(), 0, units(part.consumedCapacity()));
         });
     }
 
+    private static double units(List<ConsumedCapacity> consumed) {
+        return consumed.stream().mapToDouble(DynamoDbTable::units).sum();
+    }
+
     /** The capacity units of a request that only reads or only writes. */
-    private static double units(ConsumedCapacity consumed) {
+    static double units(ConsumedCapacity consumed) {
         return consumed == null || consumed.capacityUnits() == null ? 0 : consumed.capacityUnits();
     }
 }

@@ -33,7 +33,7 @@ final class EmptyResponseInterceptor implements ExecutionInterceptor {
             content.unread(first);
             return content;
         } catch (IOException e) {
-            throw SdkClientException.create("an answer that can't be read", e);
+            throw SdkClientException.create("an answer that cannot be read", e);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.dynamodb.connection;
 
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
@@ -32,27 +33,21 @@ record Failure(Kind kind, String code) {
 
     enum Kind {
         /** Throttled, or in conflict with another transaction: nothing was applied. */
-        BUSY(true),
+        BUSY,
         /** The request never reached DynamoDB. */
-        NOT_SENT(true),
+        NOT_SENT,
         /** The answer was lost, or DynamoDB had an internal error: the request may have been applied. */
-        UNCLEAR(true),
+        UNCLEAR,
         /** This machine's clock and DynamoDB's differ too much. The SDK corrects the difference from the response. */
-        CLOCK(true),
+        CLOCK,
         /** A right is missing, or the credentials are invalid. */
-        DENIED(false),
+        DENIED,
         /** The table does not exist. */
-        NO_TABLE(false),
+        NO_TABLE,
         /** DynamoDB will never accept this request. */
-        INVALID(false),
+        INVALID,
         /** The thread was interrupted while it waited for the answer. */
-        INTERRUPTED(false);
-
-        private final boolean worthRepeating;
-
-        Kind(boolean worthRepeating) {
-            this.worthRepeating = worthRepeating;
-        }
+        INTERRUPTED
     }
 
     private static final Set<String> DENIALS = Set.of(
@@ -78,10 +73,8 @@ record Failure(Kind kind, String code) {
 
     private static final Set<String> NEVER_TAKEN = Set.of("ItemCollectionSizeLimitExceeded", "ValidationError");
 
-    static final String INTERRUPTED_CODE = "Interrupted";
-
     boolean worthRepeating() {
-        return kind.worthRepeating;
+        return kind == Kind.BUSY || kind == Kind.NOT_SENT || kind == Kind.UNCLEAR || kind == Kind.CLOCK;
     }
 
     static Failure of(Throwable thrown) {
@@ -95,7 +88,7 @@ record Failure(Kind kind, String code) {
         if (find(thrown, AbortedException.class) != null
                 || find(thrown, SdkInterruptedException.class) != null
                 || find(thrown, InterruptedException.class) != null) {
-            return new Failure(Kind.INTERRUPTED, INTERRUPTED_CODE);
+            return new Failure(Kind.INTERRUPTED, "Interrupted");
         }
         for (Class<? extends Throwable> before : List.of(
                 ConnectException.class,
@@ -164,7 +157,7 @@ record Failure(Kind kind, String code) {
             String code = refused instanceof AwsServiceException aws ? code(aws) : "Credentials";
             return new Failure(later ? Kind.NOT_SENT : Kind.DENIED, code);
         }
-        boolean unreachable = find(credentials, java.io.IOException.class) != null;
+        boolean unreachable = find(credentials, IOException.class) != null;
         return new Failure(unreachable ? Kind.NOT_SENT : Kind.DENIED, "Credentials");
     }
 

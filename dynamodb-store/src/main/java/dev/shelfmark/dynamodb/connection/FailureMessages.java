@@ -8,15 +8,9 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
 
 /** Translates a failed attempt into a {@link StoreException}, whose message says what to do next. */
-record FailureMessages(String table, String region) {
+record FailureMessages(String table, String region, Function<Call, String> tableStatus) {
 
-    StoreException exception(
-            Call call,
-            Failure failure,
-            boolean mayBeApplied,
-            int attempts,
-            Throwable cause,
-            Function<Call, String> tableStatus) {
+    StoreException exception(Call call, Failure failure, boolean mayBeApplied, int attempts, Throwable cause) {
         String what = "DynamoDB table " + table + " (" + region + "): ";
         String code = failure.code() + " for the " + call.about();
         if (failure.kind() == Failure.Kind.INVALID) {
@@ -37,7 +31,7 @@ record FailureMessages(String table, String region) {
             case CLOCK ->
                 new StoreException.AccessDenied(
                         what + "refused (" + code + "): this machine's clock is off; set it right", cause);
-            case NO_TABLE -> noTable(call, what, cause, tableStatus);
+            case NO_TABLE -> noTable(call, what, cause);
             case INTERRUPTED -> new StoreException.Unavailable(what + "the thread was interrupted", cause);
             case BUSY ->
                 new StoreException.Unavailable(
@@ -84,7 +78,7 @@ record FailureMessages(String table, String region) {
     }
 
     /** A missing table causes the same error as one that is still being created, so this asks for its status. */
-    private static StoreException noTable(Call call, String what, Throwable cause, Function<Call, String> tableStatus) {
+    private StoreException noTable(Call call, String what, Throwable cause) {
         String missing = what
                 + "there is no such table; run 'shelfmark upgrade-schema', or check dynamodb.table and dynamodb.region";
         try {

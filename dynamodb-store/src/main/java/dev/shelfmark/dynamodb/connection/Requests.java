@@ -32,7 +32,7 @@ public final class Requests implements AutoCloseable {
         this.clients = clients;
         this.requestTimeout = config.duration(DynamoDbStoreConfig.REQUEST_TIMEOUT);
         this.maxAttempts = config.number(DynamoDbStoreConfig.MAX_ATTEMPTS);
-        this.messages = new FailureMessages(config.table(), config.region());
+        this.messages = new FailureMessages(config.table(), config.region(), this::tableStatus);
         this.listener = listener;
     }
 
@@ -77,7 +77,7 @@ public final class Requests implements AutoCloseable {
             mayBeApplied |= call.changes()
                     && (failure.kind() == Failure.Kind.UNCLEAR || failure.kind() == Failure.Kind.INTERRUPTED);
             if (!failure.worthRepeating() || attempts >= maxAttempts || !pause(call.deadline(), attempts)) {
-                throw messages.exception(call, failure, mayBeApplied, attempts, thrown, this::tableStatus);
+                throw messages.exception(call, failure, mayBeApplied, attempts, thrown);
             }
             listener.retried(call.operation(), failure.code());
         }

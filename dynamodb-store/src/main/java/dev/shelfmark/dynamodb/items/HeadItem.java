@@ -4,14 +4,10 @@ import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import java.nio.ByteBuffer;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.UUID;
-import software.amazon.awssdk.core.SdkBytes;
-import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
  * The item of a partition's head, with the extent of the commit that wrote it. DynamoDB shows the items of a
@@ -52,7 +48,7 @@ public record HeadItem(
         int highest,
         Set<UUID> deleted) {
 
-    public static final String CURRENT_VERSION = "currentVersion";
+    private static final String CURRENT_VERSION = "currentVersion";
 
     /** The head of a partition that was never written. */
     public static final HeadItem NEW = new HeadItem(0, "", 0, 0, PartitionDeletion.NONE, "", 0, 0, 0, Set.of());
@@ -82,21 +78,18 @@ public record HeadItem(
                 change.gone());
     }
 
-    public Map<String, AttributeValue> toItem(String partition) {
-        Map<String, AttributeValue> item = new HashMap<>(ItemKeys.of(partition, ItemKeys.HEAD));
-        item.put(CURRENT_VERSION, number(version));
-        item.put(TOPIC_NAME, AttributeValue.fromS(topicName));
-        item.put(LIVE_SEGMENTS, number(liveSegments));
-        item.put(MAX_OFFSET_SPAN, number(maxOffsetSpan));
-        item.put(DELETION, AttributeValue.fromS(deletion.name()));
-        item.put(LAST_COMMIT, AttributeValue.fromS(lastCommit));
-        item.put(FROM, number(from));
-        item.put(LIVE, number(live));
-        item.put(HIGHEST, number(highest));
-        if (!deleted.isEmpty()) {
-            item.put(DELETED, AttributeValue.fromB(SdkBytes.fromByteArray(concatenated(deleted))));
-        }
-        return item;
+    public Item toItem(String partition) {
+        return Item.of(partition, ItemKeys.HEAD)
+                .with(CURRENT_VERSION, version)
+                .with(TOPIC_NAME, topicName)
+                .with(LIVE_SEGMENTS, liveSegments)
+                .with(MAX_OFFSET_SPAN, maxOffsetSpan)
+                .with(DELETION, deletion)
+                .with(LAST_COMMIT, lastCommit)
+                .with(FROM, from)
+                .with(LIVE, live)
+                .with(HIGHEST, highest)
+                .with(DELETED, deleted.isEmpty() ? null : concatenated(deleted));
     }
 
     public static HeadItem parse(Item item) {
@@ -142,9 +135,5 @@ public record HeadItem(
             ids.add(new UUID(rest.getLong(), rest.getLong()));
         }
         return ids;
-    }
-
-    private static AttributeValue number(long value) {
-        return AttributeValue.fromN(Long.toString(value));
     }
 }

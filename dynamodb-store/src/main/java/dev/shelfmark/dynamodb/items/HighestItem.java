@@ -4,11 +4,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
-import software.amazon.awssdk.services.dynamodb.model.Put;
-import software.amazon.awssdk.services.dynamodb.model.TransactWriteItem;
-import software.amazon.awssdk.services.dynamodb.model.Update;
 
 /**
  * Highest offsets by leader epoch, in one item for every 64 epochs. Such an item usually stays below the 1 KB that
@@ -46,58 +41,18 @@ public final class HighestItem {
         return buckets.size() <= maxActions ? buckets : Map.of(ItemKeys.highestAt(version), raised);
     }
 
-    public static TransactWriteItem write(
-            String table, String partition, String sortKey, long version, Map<Integer, Long> raised) {
-        if (sortKey.equals(ItemKeys.highestAt(version))) {
-            Map<String, AttributeValue> item = new HashMap<>(ItemKeys.of(partition, sortKey));
-            item.put(ItemKeys.VERSION, number(version));
-            raised.forEach((epoch, offset) -> item.put(epoch.toString(), number(offset)));
-            return TransactWriteItem.builder()
-                    .put(Put.builder().tableName(table).item(item).build())
-                    .build();
-        }
-        Map<String, String> names = new HashMap<>(Map.of("#version", ItemKeys.VERSION));
-        Map<String, AttributeValue> values = new HashMap<>(Map.of(":version", number(version)));
-        raised.forEach((epoch, offset) -> {
-            names.put("#" + suffix(epoch), epoch.toString());
-            values.put(":" + suffix(epoch), number(offset));
-        });
-        String epochs = raised.keySet().stream()
-                .map(epoch -> ", #" + suffix(epoch) + " = :" + suffix(epoch))
-                .collect(Collectors.joining());
-        Update update = Update.builder()
-                .tableName(table)
-                .key(ItemKeys.of(partition, sortKey))
-                .updateExpression("SET #version = :version" + epochs)
-                .expressionAttributeNames(names)
-                .expressionAttributeValues(values)
-                .build();
-        return TransactWriteItem.builder().update(update).build();
+    public static Write write(String partition, String sortKey, long version, Map<Integer, Long> raised) {
+        Item item = Item.of(partition, sortKey).with(ItemKeys.VERSION, version);
+        raised.forEach((epoch, offset) -> item.with(epoch.toString(), offset));
+        return sortKey.equals(ItemKeys.highestAt(version)) ? Write.put(item) : Write.update(item);
     }
 
     /** Merges the epochs of an item into the highest offsets that are known. */
     public static void mergeInto(NavigableMap<Integer, Long> highest, Item item) {
         item.attributes().forEach((name, value) -> {
             if (!name.equals(ItemKeys.PK) && !name.equals(ItemKeys.SK) && !name.equals(ItemKeys.VERSION)) {
-                highest.merge(epoch(item, name), item.number(name, value.n()), Math::max);
+                highest.merge(item.parse(() -> Integer.parseInt(name)), item.number(name), Math::max);
             }
         });
-    }
-
-    private static int epoch(Item item, String name) {
-        try {
-            return Integer.parseInt(name);
-        } catch (NumberFormatException e) {
-            throw item.corrupt(name, "is not a leader epoch", e);
-        }
-    }
-
-    /** Placeholders must not contain a minus sign. */
-    private static String suffix(int epoch) {
-        return epoch < 0 ? "n" + Integer.toUnsignedString(epoch) : "e" + epoch;
-    }
-
-    private static AttributeValue number(long value) {
-        return AttributeValue.fromN(Long.toString(value));
     }
 }

@@ -7,10 +7,8 @@ import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.RecordedChange;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
@@ -51,38 +49,28 @@ public final class HistoryItem {
      * @param changes at least one
      * @param expiresAt when the item expires, in seconds since 1970
      */
-    public static Map<String, AttributeValue> of(
-            String history, long version, List<StateChange> changes, Instant recordedAt, long expiresAt) {
-        Map<String, AttributeValue> item = new HashMap<>(ItemKeys.of(history, ItemKeys.changed(version)));
-        item.put(RECORDED_AT, number(recordedAt.toEpochMilli()));
-        item.put(ItemKeys.EXPIRES_AT, number(expiresAt));
-        item.put(
-                CHANGES,
-                AttributeValue.fromL(changes.stream()
-                        .map(change -> AttributeValue.fromM(attributes(change)))
-                        .toList()));
-        return item;
+    public static Item of(String history, long version, List<StateChange> changes, long expiresAt) {
+        List<AttributeValue> values = changes.stream().map(HistoryItem::value).toList();
+        return Item.of(history, ItemKeys.changed(version))
+                .with(RECORDED_AT, System.currentTimeMillis())
+                .with(ItemKeys.EXPIRES_AT, expiresAt)
+                .with(CHANGES, AttributeValue.fromL(values));
     }
 
-    private static Map<String, AttributeValue> attributes(StateChange change) {
-        Map<String, AttributeValue> attributes = new HashMap<>();
-        attributes.put(CHANGE_VERSION, number(change.version()));
-        attributes.put(BROKER, number(change.brokerId()));
-        attributes.put(AT, number(change.eventTimestampMs()));
+    private static AttributeValue value(StateChange change) {
+        Item item = new Item(new HashMap<>())
+                .with(CHANGE_VERSION, change.version())
+                .with(BROKER, change.brokerId())
+                .with(AT, change.eventTimestampMs());
         if (change instanceof StateChange.OfSegment ofSegment) {
-            attributes.put(SEGMENT, AttributeValue.fromS(TextualId.of(ofSegment.segmentId())));
-            if (ofSegment.from() != null) {
-                attributes.put(FROM, AttributeValue.fromS(ofSegment.from().name()));
-            }
-            attributes.put(TO, AttributeValue.fromS(ofSegment.to().name()));
-            if (ofSegment.reason() != null) {
-                attributes.put(REASON, AttributeValue.fromS(ofSegment.reason().name()));
-            }
+            item.with(SEGMENT, TextualId.of(ofSegment.segmentId()))
+                    .with(FROM, ofSegment.from())
+                    .with(TO, ofSegment.to())
+                    .with(REASON, ofSegment.reason());
         } else if (change instanceof StateChange.OfPartition ofPartition) {
-            attributes.put(FROM, AttributeValue.fromS(ofPartition.from().name()));
-            attributes.put(TO, AttributeValue.fromS(ofPartition.to().name()));
+            item.with(FROM, ofPartition.from()).with(TO, ofPartition.to());
         }
-        return attributes;
+        return AttributeValue.fromM(item.attributes());
     }
 
     /** Whether the item has expired. DynamoDB may take days to remove it. */
@@ -93,40 +81,26 @@ public final class HistoryItem {
     /** Returns the changes in an item, by version. */
     public static List<RecordedChange> parse(Item item) {
         Instant recordedAt = Instant.ofEpochMilli(item.number(RECORDED_AT));
-        List<RecordedChange> changes = new ArrayList<>();
-        for (AttributeValue value : item.list(CHANGES)) {
-            changes.add(new RecordedChange(change(item, value), recordedAt));
-        }
-        return changes;
+        return item.items(CHANGES).stream()
+                .map(change -> new RecordedChange(item.parse(() -> change(change)), recordedAt))
+                .toList();
     }
 
-    private static StateChange change(Item item, AttributeValue value) {
-        if (!value.hasM()) {
-            throw item.corrupt(CHANGES, "holds something that is no change", null);
-        }
-        Item change = item.within(value.m());
-        try {
-            return change.has(SEGMENT)
-                    ? new StateChange.OfSegment(
-                            change.number(CHANGE_VERSION),
-                            TextualId.parse(change.text(SEGMENT)),
-                            change.has(FROM) ? change.constant(FROM, SegmentState.class) : null,
-                            change.constant(TO, SegmentState.class),
-                            change.integer(BROKER),
-                            change.number(AT),
-                            change.has(REASON) ? change.constant(REASON, DeletionReason.class) : null)
-                    : new StateChange.OfPartition(
-                            change.number(CHANGE_VERSION),
-                            change.constant(FROM, PartitionDeletion.class),
-                            change.constant(TO, PartitionDeletion.class),
-                            change.integer(BROKER),
-                            change.number(AT));
-        } catch (IllegalArgumentException e) {
-            throw item.corrupt(e);
-        }
-    }
-
-    private static AttributeValue number(long value) {
-        return AttributeValue.fromN(Long.toString(value));
+    private static StateChange change(Item change) {
+        return change.has(SEGMENT)
+                ? new StateChange.OfSegment(
+                        change.number(CHANGE_VERSION),
+                        TextualId.parse(change.text(SEGMENT)),
+                        change.has(FROM) ? change.constant(FROM, SegmentState.class) : null,
+                        change.constant(TO, SegmentState.class),
+                        change.integer(BROKER),
+                        change.number(AT),
+                        change.has(REASON) ? change.constant(REASON, DeletionReason.class) : null)
+                : new StateChange.OfPartition(
+                        change.number(CHANGE_VERSION),
+                        change.constant(FROM, PartitionDeletion.class),
+                        change.constant(TO, PartitionDeletion.class),
+                        change.integer(BROKER),
+                        change.number(AT));
     }
 }

@@ -1,18 +1,51 @@
 package dev.shelfmark.dynamodb.items;
 
 import dev.shelfmark.store.StoreException;
+import java.time.DateTimeException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
- * An item as read from the table. A missing attribute, or one of another type, throws {@link StoreException.Corrupt}
- * with a message that names it.
+ * An item of the table. Reading a missing attribute, or one of another type, throws {@link StoreException.Corrupt} with
+ * a message that names it.
  */
 public record Item(Map<String, AttributeValue> attributes) {
+
+    /** Begins an item to write. */
+    public static Item of(String pk, String sk) {
+        return new Item(new HashMap<>(ItemKeys.of(pk, sk)));
+    }
+
+    /** Sets an attribute, unless the value is null, and returns this item. */
+    public Item with(String name, @Nullable Object value) {
+        if (value != null) {
+            attributes.put(name, value(value));
+        }
+        return this;
+    }
+
+    /** Converts a text, a number, a boolean, bytes, or a constant (by its name). */
+    static AttributeValue value(Object value) {
+        if (value instanceof String text) {
+            return AttributeValue.fromS(text);
+        } else if (value instanceof Enum<?> constant) {
+            return AttributeValue.fromS(constant.name());
+        } else if (value instanceof Number) {
+            return AttributeValue.fromN(value.toString());
+        } else if (value instanceof Boolean flag) {
+            return AttributeValue.fromBool(flag);
+        } else if (value instanceof byte[] bytes) {
+            return AttributeValue.fromB(SdkBytes.fromByteArray(bytes));
+        }
+        return (AttributeValue) value;
+    }
 
     public String sortKey() {
         return text(ItemKeys.SK);
@@ -23,11 +56,7 @@ public record Item(Map<String, AttributeValue> attributes) {
     }
 
     public String text(String name) {
-        String text = attribute(name).s();
-        if (text == null) {
-            throw corrupt(name, "is not text", null);
-        }
-        return text;
+        return typed(name, attribute(name).s(), "text");
     }
 
     public long number(String name) {
@@ -43,43 +72,36 @@ public record Item(Map<String, AttributeValue> attributes) {
     }
 
     boolean flag(String name) {
-        Boolean flag = attribute(name).bool();
-        if (flag == null) {
-            throw corrupt(name, "is not a boolean", null);
-        }
-        return flag;
+        return typed(name, attribute(name).bool(), "a boolean");
     }
 
     public Optional<byte[]> bytes(String name) {
-        if (!has(name)) {
-            return Optional.empty();
-        }
-        if (attribute(name).b() == null) {
-            throw corrupt(name, "is not binary", null);
-        }
-        return Optional.of(attribute(name).b().asByteArray());
+        return has(name)
+                ? Optional.of(typed(name, attribute(name).b(), "binary").asByteArray())
+                : Optional.empty();
     }
 
     Map<String, AttributeValue> map(String name) {
-        if (!attribute(name).hasM()) {
-            throw corrupt(name, "is not a map", null);
-        }
-        return attribute(name).m();
+        return typed(name, attribute(name).hasM() ? attribute(name).m() : null, "a map");
     }
 
-    List<AttributeValue> list(String name) {
-        if (!attribute(name).hasL()) {
-            throw corrupt(name, "is not a list", null);
+    /** Returns a list of maps as items. They get this item's key, for their error messages. */
+    List<Item> items(String name) {
+        List<Item> items = new ArrayList<>();
+        for (AttributeValue value :
+                typed(name, attribute(name).hasL() ? attribute(name).l() : null, "a list")) {
+            Item inner = of(text(ItemKeys.PK), sortKey());
+            inner.attributes.putAll(typed(name, value.hasM() ? value.m() : null, "a list of maps"));
+            items.add(inner);
         }
-        return attribute(name).l();
+        return items;
     }
 
-    /** Returns a map in this item as an item of its own. Its error messages name this item. */
-    Item within(Map<String, AttributeValue> map) {
-        Map<String, AttributeValue> named = new HashMap<>(map);
-        named.put(ItemKeys.PK, attribute(ItemKeys.PK));
-        named.put(ItemKeys.SK, attribute(ItemKeys.SK));
-        return new Item(named);
+    private <T> T typed(String name, @Nullable T value, String type) {
+        if (value == null) {
+            throw corrupt(name, "is not " + type, null);
+        }
+        return value;
     }
 
     /** Returns the constant with the name in an attribute. Throws if this build does not know it. */
@@ -106,11 +128,15 @@ public record Item(Map<String, AttributeValue> attributes) {
                 cause);
     }
 
-    /** Returns the exception for an item whose attributes contradict each other. */
-    public StoreException.Corrupt corrupt(Throwable cause) {
-        return new StoreException.Corrupt(
-                "item " + key() + " is inconsistent: " + cause.getMessage() + "; inspect it before you change anything",
-                cause);
+    /** Makes a record from this item, and reports values that the record refuses as corrupt. */
+    public <T> T parse(Supplier<T> parser) {
+        try {
+            return parser.get();
+        } catch (IllegalArgumentException | DateTimeException e) {
+            throw new StoreException.Corrupt(
+                    "item " + key() + " is inconsistent: " + e.getMessage() + "; inspect it before you change anything",
+                    e);
+        }
     }
 
     private String key() {

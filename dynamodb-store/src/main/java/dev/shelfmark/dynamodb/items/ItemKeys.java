@@ -58,20 +58,25 @@ public final class ItemKeys {
     /** In seconds since 1970, for DynamoDB's time to live. */
     public static final String EXPIRES_AT = "expiresAt";
 
-    public static final String CHANGES_INDEX = "changes";
-    public static final String LIVE_INDEX = "live";
-    public static final String FINISHED_INDEX = "finished";
-    public static final String TXN_INDEX = "txn-index";
+    /** The local indexes, each with the attribute that is its sort key. */
+    public enum Index {
+        CHANGES("changes", VERSION),
+        LIVE("live", POSITION),
+        FINISHED("finished", FINISHED_POSITION),
+        TXN("txn-index", TXN_POSITION);
+
+        public final String indexName;
+        public final String sortKey;
+
+        Index(String indexName, String sortKey) {
+            this.indexName = indexName;
+            this.sortKey = sortKey;
+        }
+    }
 
     public static final String SHELFMARK = "shelfmark";
     public static final String SCHEMA = "schema";
     public static final String CLUSTERS = "clusters";
-    static final String BROKERS_PREFIX = "brokers#";
-    static final String PROGRESS_PREFIX = "progress#";
-    static final String REGISTRY_PREFIX = "registry#";
-    static final String IMPORT_PREFIX = "import#";
-    static final String PARTITION_PREFIX = "partition#";
-    static final String HISTORY_PREFIX = "history#";
     public static final String CLAIM = "CLAIM";
     public static final String CHECKPOINT_PREFIX = "CHECKPOINT#";
     public static final String HEAD = "HEAD";
@@ -100,12 +105,12 @@ public final class ItemKeys {
 
     public static String partition(PartitionKey key) {
         cluster(key.clusterId());
-        return PARTITION_PREFIX + key;
+        return "partition#" + key;
     }
 
     public static String history(PartitionKey key) {
         cluster(key.clusterId());
-        return HISTORY_PREFIX + key;
+        return "history#" + key;
     }
 
     /** Returns a version as text that sorts like the number. */
@@ -114,7 +119,7 @@ public final class ItemKeys {
     }
 
     public static String brokers(String clusterId) {
-        return BROKERS_PREFIX + cluster(clusterId);
+        return "brokers#" + cluster(clusterId);
     }
 
     public static String broker(int brokerId) {
@@ -122,11 +127,11 @@ public final class ItemKeys {
     }
 
     public static String progress(String clusterId) {
-        return PROGRESS_PREFIX + cluster(clusterId);
+        return "progress#" + cluster(clusterId);
     }
 
     public static String registry(String clusterId) {
-        return REGISTRY_PREFIX + clusterId;
+        return "registry#" + clusterId;
     }
 
     public static String registered(PartitionKey key) {
@@ -150,7 +155,7 @@ public final class ItemKeys {
     }
 
     public static String imports(String clusterId) {
-        return IMPORT_PREFIX + cluster(clusterId);
+        return "import#" + cluster(clusterId);
     }
 
     public static String checkpoint(int source) {

@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
@@ -61,67 +60,54 @@ public final class SegmentItem {
      *
      * @param expiresAt when the item expires if the segment is deleted, in seconds since 1970
      */
-    public static Map<String, AttributeValue> of(String partition, SegmentRecord segment, long expiresAt) {
-        Map<String, AttributeValue> item = new HashMap<>(ItemKeys.of(partition, ItemKeys.segment(segment.segmentId())));
-        item.put(START_OFFSET, number(segment.startOffset()));
-        item.put(END_OFFSET, number(segment.endOffset()));
-        item.put(LEADER_EPOCHS, AttributeValue.fromM(epochs(segment.leaderEpochs())));
-        item.put(STATE, AttributeValue.fromS(segment.state().name()));
-        item.put(MAX_TIMESTAMP, number(segment.maxTimestampMs()));
-        item.put(SIZE, number(segment.sizeInBytes()));
-        item.put(TXN_INDEX_EMPTY, AttributeValue.fromBool(segment.txnIndexEmpty()));
-        if (segment.customMetadata() != null) {
-            item.put(
-                    CUSTOM_METADATA,
-                    AttributeValue.fromB(
-                            SdkBytes.fromByteArray(segment.customMetadata().bytes())));
-        }
-        item.put(BROKER, number(segment.brokerId()));
-        item.put(EVENT_TIMESTAMP, number(segment.eventTimestampMs()));
-        item.put(ItemKeys.VERSION, number(segment.version()));
-        item.put(FINISHED_VERSION, number(segment.finishedVersion()));
-        if (!segment.state().live()) {
-            item.put(ItemKeys.EXPIRES_AT, number(expiresAt));
-            return item;
-        }
-        AttributeValue position = AttributeValue.fromS(ItemKeys.position(segment));
-        item.put(ItemKeys.POSITION, position);
-        if (segment.finished()) {
-            item.put(ItemKeys.FINISHED_POSITION, position);
-        }
-        if (segment.finished() && !segment.txnIndexEmpty()) {
-            item.put(ItemKeys.TXN_POSITION, position);
-        }
-        return item;
+    public static Item of(String partition, SegmentRecord segment, long expiresAt) {
+        CustomMetadata custom = segment.customMetadata();
+        String position = ItemKeys.position(segment);
+        return Item.of(partition, ItemKeys.segment(segment.segmentId()))
+                .with(START_OFFSET, segment.startOffset())
+                .with(END_OFFSET, segment.endOffset())
+                .with(LEADER_EPOCHS, AttributeValue.fromM(epochs(segment.leaderEpochs())))
+                .with(STATE, segment.state())
+                .with(MAX_TIMESTAMP, segment.maxTimestampMs())
+                .with(SIZE, segment.sizeInBytes())
+                .with(TXN_INDEX_EMPTY, segment.txnIndexEmpty())
+                .with(CUSTOM_METADATA, custom == null ? null : custom.bytes())
+                .with(BROKER, segment.brokerId())
+                .with(EVENT_TIMESTAMP, segment.eventTimestampMs())
+                .with(ItemKeys.VERSION, segment.version())
+                .with(FINISHED_VERSION, segment.finishedVersion())
+                .with(ItemKeys.EXPIRES_AT, segment.state().live() ? null : expiresAt)
+                .with(ItemKeys.POSITION, segment.state().live() ? position : null)
+                .with(ItemKeys.FINISHED_POSITION, segment.finished() ? position : null)
+                .with(ItemKeys.TXN_POSITION, segment.finished() && !segment.txnIndexEmpty() ? position : null);
     }
 
     public static SegmentRecord parse(Item item) {
-        try {
-            return SegmentRecord.builder(id(item), item.number(START_OFFSET), item.number(END_OFFSET), epochs(item))
-                    .state(item.constant(STATE, SegmentState.class))
-                    .maxTimestampMs(item.number(MAX_TIMESTAMP))
-                    .sizeInBytes(item.integer(SIZE))
-                    .txnIndexEmpty(item.flag(TXN_INDEX_EMPTY))
-                    .customMetadata(
-                            item.bytes(CUSTOM_METADATA).map(CustomMetadata::of).orElse(null))
-                    .brokerId(item.integer(BROKER))
-                    .eventTimestampMs(item.number(EVENT_TIMESTAMP))
-                    .version(item.number(ItemKeys.VERSION))
-                    .finishedVersion(item.number(FINISHED_VERSION))
-                    .build();
-        } catch (IllegalArgumentException e) {
-            throw item.corrupt(e);
-        }
+        UUID id = item.parse(() -> TextualId.parse(id(item)));
+        return item.parse(() -> SegmentRecord.builder(
+                        id, item.number(START_OFFSET), item.number(END_OFFSET), epochs(item))
+                .state(item.constant(STATE, SegmentState.class))
+                .maxTimestampMs(item.number(MAX_TIMESTAMP))
+                .sizeInBytes(item.integer(SIZE))
+                .txnIndexEmpty(item.flag(TXN_INDEX_EMPTY))
+                .customMetadata(
+                        item.bytes(CUSTOM_METADATA).map(CustomMetadata::of).orElse(null))
+                .brokerId(item.integer(BROKER))
+                .eventTimestampMs(item.number(EVENT_TIMESTAMP))
+                .version(item.number(ItemKeys.VERSION))
+                .finishedVersion(item.number(FINISHED_VERSION))
+                .build());
     }
 
-    private static UUID id(Item item) {
-        return TextualId.parse(item.sortKey().substring(ItemKeys.SEGMENT_PREFIX.length()));
+    /** The segment's id in its textual form. */
+    public static String id(Item item) {
+        return item.sortKey().substring(ItemKeys.SEGMENT_PREFIX.length());
     }
 
     private static Map<String, AttributeValue> epochs(LeaderEpochs epochs) {
         Map<String, AttributeValue> map = new HashMap<>();
         for (int i = 0; i < epochs.size(); i++) {
-            map.put(Integer.toString(epochs.epoch(i)), number(epochs.startOffset(i)));
+            map.put(Integer.toString(epochs.epoch(i)), Item.value(epochs.startOffset(i)));
         }
         return map;
     }
@@ -131,9 +117,5 @@ public final class SegmentItem {
         item.map(LEADER_EPOCHS)
                 .forEach((epoch, start) -> epochs.put(Integer.parseInt(epoch), item.number(LEADER_EPOCHS, start.n())));
         return LeaderEpochs.of(epochs);
-    }
-
-    private static AttributeValue number(long value) {
-        return AttributeValue.fromN(Long.toString(value));
     }
 }

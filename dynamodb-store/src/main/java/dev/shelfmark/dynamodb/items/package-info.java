@@ -1,4 +1,4 @@
-/** The items of the table: their keys and attributes, and the conversion from and to records. */
+/** The items of the table, their conversion from and to records, and descriptions of queries and writes. */
 @NullMarked
 package dev.shelfmark.dynamodb.items;
 

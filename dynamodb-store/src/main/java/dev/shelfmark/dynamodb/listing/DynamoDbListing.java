@@ -7,9 +7,10 @@ import dev.shelfmark.dynamodb.items.HeadItem;
 import dev.shelfmark.dynamodb.items.HistoryItem;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
+import dev.shelfmark.dynamodb.items.ItemKeys.Index;
+import dev.shelfmark.dynamodb.items.Query;
 import dev.shelfmark.dynamodb.items.SegmentItem;
 import dev.shelfmark.dynamodb.schema.TableSchema;
-import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
@@ -21,7 +22,6 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.cluster.ClusterRecord;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +31,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
-import software.amazon.awssdk.services.dynamodb.model.QueryRequest;
 
 /**
  * Listings on DynamoDB, without a scan of the table. Partitions come from the registry, and their heads are read in
@@ -51,37 +50,27 @@ public final class DynamoDbListing implements CatalogueListing {
 
     private final CatalogueStore store;
     private final DynamoDbTable table;
-    private final ClusterTable clusters;
-    private final Duration callTimeout;
 
-    public DynamoDbListing(CatalogueStore store, DynamoDbTable table, Duration callTimeout) {
+    public DynamoDbListing(CatalogueStore store, DynamoDbTable table) {
         this.store = store;
         this.table = table;
-        this.clusters = new ClusterTable(table);
-        this.callTimeout = callTimeout;
     }
 
     @Override
     public void verify() {
-        TableSchema.require(table, Deadline.in(callTimeout));
+        TableSchema.require(table);
     }
 
     @Override
     public List<ClusterRecord> clusters() {
-        return clusters.list(Deadline.in(callTimeout));
+        return new ClusterTable(table).list();
     }
 
     @Override
     public Page<PartitionSummary> partitions(String clusterId, @Nullable String after, int limit) {
         String registry = ItemKeys.registry(ItemKeys.cluster(clusterId));
-        Call call = Call.reading(
-                "list.partitions", "listing of the partitions of cluster " + clusterId, Deadline.in(callTimeout));
-        DynamoDbTable.Part part = table.part(
-                call,
-                size(limit),
-                after == null ? Map.of() : ItemKeys.of(registry, after),
-                request -> request.keyConditionExpression("pk = :pk")
-                        .expressionAttributeValues(Map.of(":pk", AttributeValue.fromS(registry))));
+        Call call = table.reading("list.partitions", "listing of the partitions of cluster " + clusterId);
+        DynamoDbTable.Part part = table.part(call, new Query(registry).limit(size(limit)), start(registry, after));
         return new Page<>(summaries(call, clusterId, part.items()), part.next(ItemKeys.SK));
     }
 
@@ -131,40 +120,23 @@ public final class DynamoDbListing implements CatalogueListing {
     @Override
     public Page<SegmentRecord> segments(PartitionKey key, Kept kept, @Nullable String after, int limit) {
         String partition = ItemKeys.partition(key);
-        Call call = Call.reading("list.segments", "listing of the segments of " + key, Deadline.in(callTimeout));
-        DynamoDbTable.Part part = kept == Kept.LIVE
-                ? table.part(call, size(limit), Map.of(), live(partition, after == null ? "" : after))
-                : table.part(
-                        call,
-                        size(limit),
-                        after == null ? Map.of() : ItemKeys.of(partition, after),
-                        deleted(partition));
+        Call call = table.reading("list.segments", "listing of the segments of " + key);
+        Query query = new Query(partition).limit(size(limit));
+        if (kept == Kept.LIVE) {
+            // A key cannot be empty, and every position begins with a digit, which sorts after a space.
+            query.index(Index.LIVE).where("#position > ?", after == null ? " " : after);
+        } else {
+            // Whatever the index of live segments lacks, so that a segment in any state is in one of the two listings.
+            query.where("begins_with(sk, ?)", ItemKeys.SEGMENT_PREFIX).filter("attribute_not_exists(#position)");
+        }
+        DynamoDbTable.Part part = table.part(call, query, start(partition, kept == Kept.LIVE ? null : after));
         List<Listed<SegmentRecord>> segments = new ArrayList<>();
-        part.items().forEach(item -> segments.add(listed(id(item), item, SegmentItem::parse)));
+        part.items().forEach(item -> segments.add(listed(SegmentItem.id(item), item, SegmentItem::parse)));
         return new Page<>(segments, part.next(kept == Kept.LIVE ? ItemKeys.POSITION : ItemKeys.SK));
     }
 
-    private static Consumer<QueryRequest.Builder> live(String partition, String after) {
-        return request -> request.indexName(ItemKeys.LIVE_INDEX)
-                .keyConditionExpression("pk = :pk AND #position > :after")
-                .expressionAttributeNames(Map.of("#position", ItemKeys.POSITION))
-                .expressionAttributeValues(Map.of(
-                        ":pk", AttributeValue.fromS(partition),
-                        // A key cannot be empty, and every position begins with a digit, which sorts after a space.
-                        ":after", AttributeValue.fromS(after.isEmpty() ? " " : after)));
-    }
-
-    /**
-     * Selects what is missing in the index of live segments, so that each segment is in one of the two listings,
-     * whatever its state.
-     */
-    private static Consumer<QueryRequest.Builder> deleted(String partition) {
-        return request -> request.keyConditionExpression("pk = :pk AND begins_with(sk, :segments)")
-                .filterExpression("attribute_not_exists(#position)")
-                .expressionAttributeNames(Map.of("#position", ItemKeys.POSITION))
-                .expressionAttributeValues(Map.of(
-                        ":pk", AttributeValue.fromS(partition),
-                        ":segments", AttributeValue.fromS(ItemKeys.SEGMENT_PREFIX)));
+    private static Map<String, AttributeValue> start(String pk, @Nullable String after) {
+        return after == null ? Map.of() : ItemKeys.of(pk, after);
     }
 
     /**
@@ -173,17 +145,10 @@ public final class DynamoDbListing implements CatalogueListing {
      */
     @Override
     public Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit) {
-        String history = ItemKeys.history(key);
         long afterVersion = after == null ? 0 : Long.parseLong(after);
-        Call call = Call.reading("list.history", "listing of the history of " + key, Deadline.in(callTimeout));
-        DynamoDbTable.Part part = table.part(
-                call,
-                size(limit),
-                Map.of(),
-                request -> request.keyConditionExpression("pk = :pk AND sk > :after")
-                        .expressionAttributeValues(Map.of(
-                                ":pk", AttributeValue.fromS(history),
-                                ":after", AttributeValue.fromS(ItemKeys.changed(afterVersion)))));
+        Call call = table.reading("list.history", "listing of the history of " + key);
+        Query query = new Query(ItemKeys.history(key)).where("sk > ?", ItemKeys.changed(afterVersion));
+        DynamoDbTable.Part part = table.part(call, query.limit(size(limit)), Map.of());
         List<Listed<RecordedChange>> changes = new ArrayList<>();
         long last = afterVersion;
         Instant now = Instant.now();
@@ -215,10 +180,6 @@ public final class DynamoDbListing implements CatalogueListing {
             long version = item.number(ItemKeys.SK, item.sortKey());
             return List.of(new Step(version, new Unreadable<>(Long.toString(version), String.valueOf(e.getMessage()))));
         }
-    }
-
-    private static String id(Item item) {
-        return item.sortKey().substring(ItemKeys.SEGMENT_PREFIX.length());
     }
 
     private static <T> Listed<T> listed(String id, Item item, Function<Item, T> parse) {

@@ -1,37 +1,51 @@
 package dev.shelfmark.dynamodb.load;
 
+import dev.shelfmark.dynamodb.cluster.ClusterTable;
 import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
 import dev.shelfmark.dynamodb.connection.Requests;
-import dev.shelfmark.dynamodb.connection.Transactions;
-import dev.shelfmark.dynamodb.items.ClusterItem;
+import dev.shelfmark.dynamodb.connection.Writes;
+import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.PartitionChange;
+import dev.shelfmark.dynamodb.items.Query;
+import dev.shelfmark.dynamodb.items.Write;
 import dev.shelfmark.dynamodb.partition.CancellationOutcome;
-import dev.shelfmark.dynamodb.partition.ChangeActions;
-import dev.shelfmark.dynamodb.partition.TransactionalCommit;
-import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.dynamodb.partition.PartitionWriter;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
+import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.Progress;
+import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.CancellationReason;
-import software.amazon.awssdk.services.dynamodb.model.ConditionCheck;
-import software.amazon.awssdk.services.dynamodb.model.TransactWriteItem;
 import software.amazon.awssdk.services.dynamodb.model.TransactionCanceledException;
 
 /**
  * Bulk loading on DynamoDB. Every transaction begins with two actions: one renews the claim if its token is still
  * valid, the other checks that the cluster is in the state that the claim is for. Small loads share a transaction.
+ *
+ * <pre>
+ * pk           "import#lkc-1"
+ * sk           "CLAIM"
+ * token        "1b4e28ba-2fa1-11d2-883f-0016d3cca427", the claim's own id, a condition of every change by its holder
+ * holder       "anna on host-1"
+ * heldUntilMs  1767225600000
+ * </pre>
+ *
+ * <p>A DynamoDB condition cannot read the server's clock, so the clock of the next claimant decides whether a claim has
+ * expired. If that clock is fast, the claim is taken over too early. This does no harm, because the token fences the
+ * former holder.
  */
 public final class DynamoDbBulkLoader implements BulkLoader {
 
@@ -42,56 +56,65 @@ public final class DynamoDbBulkLoader implements BulkLoader {
     private static final int MAX_SEGMENTS = 90;
 
     /** Leaves room for the other attributes of the segments, and for the partition's own items. */
-    private static final long MAX_BYTES = Transactions.FITTING_BYTES - 500_000;
+    private static final long MAX_BYTES = Writes.FITTING_BYTES - 500_000;
 
     private static final int OWN_ACTIONS = 2;
 
     private final DynamoDbTable table;
-    private final Transactions transactions;
-    private final ChangeActions changes;
-    private final ImportLock claim;
+    private final PartitionWriter writer;
     private final ImportProgress ledger;
     private final String clusterId;
     private final ClusterState during;
-    private final Duration callTimeout;
+    private final Duration term;
+    private final String token = UUID.randomUUID().toString();
 
+    /** Creates a loader that does not hold the claim yet. */
     public DynamoDbBulkLoader(
-            DynamoDbTable table,
-            ChangeActions changes,
-            ImportLock claim,
-            String clusterId,
-            ClusterState during,
-            Duration callTimeout) {
+            DynamoDbTable table, PartitionWriter writer, String clusterId, ClusterState during, Duration term) {
         this.table = table;
-        this.transactions = new Transactions(table.requests());
-        this.changes = changes;
-        this.claim = claim;
+        this.writer = writer;
         this.ledger = new ImportProgress(table, clusterId);
         this.clusterId = clusterId;
         this.during = during;
-        this.callTimeout = callTimeout;
+        this.term = term;
+    }
+
+    /** Takes the claim, unless someone else's is still valid. */
+    public LoadClaim claim(String holder) {
+        Write take = Write.put(renewedClaim().with("token", token).with("holder", holder))
+                .onlyIf(
+                        "attribute_not_exists(pk) OR #heldUntilMs < ? OR #token = ?",
+                        System.currentTimeMillis(),
+                        token);
+        Call call = table.changing("import.claim", "claim to import cluster " + clusterId);
+        return table.writes().alone(call, take, new LoadClaim.Granted(this), (other, unused) -> {
+            if (other.attributes().isEmpty()) {
+                throw new StoreException.Unavailable(call.about() + ": someone else holds it; try again", null);
+            }
+            return new LoadClaim.Held(other.text("holder"), Instant.ofEpochMilli(other.number("heldUntilMs")));
+        });
+    }
+
+    private Item renewedClaim() {
+        return Item.of(ItemKeys.imports(clusterId), ItemKeys.CLAIM)
+                .with("heldUntilMs", Instant.now().plus(term).toEpochMilli());
     }
 
     /** Reads the registry, which has an item for every partition that was ever written. */
     @Override
     public boolean empty() {
-        return table.first(
-                        Call.reading("import.read", "registry of cluster " + clusterId, Deadline.in(callTimeout)),
-                        1,
-                        request -> request.keyConditionExpression("pk = :pk")
-                                .expressionAttributeValues(
-                                        Map.of(":pk", AttributeValue.fromS(ItemKeys.registry(clusterId)))))
-                .isEmpty();
+        Call call = table.reading("import.read", "registry of cluster " + clusterId);
+        return table.first(call, 1, new Query(ItemKeys.registry(clusterId))).isEmpty();
     }
 
     @Override
     public Map<Integer, Checkpoint> checkpoints() {
-        return ledger.checkpoints(Deadline.in(callTimeout));
+        return ledger.checkpoints();
     }
 
     @Override
     public Map<PartitionKey, Progress> progress(int source) {
-        return ledger.progress(source, Deadline.in(callTimeout));
+        return ledger.progress(source);
     }
 
     @Override
@@ -129,8 +152,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
     private final class Batch {
 
         private final String commitId = UUID.randomUUID().toString();
-        private final Deadline deadline = Deadline.in(callTimeout);
-        private final List<TransactWriteItem> actions = new ArrayList<>(permission());
+        private final List<Write> actions = new ArrayList<>(permission());
         private final Set<PartitionKey> keys = new HashSet<>();
         private final List<PartitionChange> heads = new ArrayList<>();
         private final List<Integer> headActions = new ArrayList<>();
@@ -145,14 +167,14 @@ public final class DynamoDbBulkLoader implements BulkLoader {
                 return false;
             }
             PartitionChange change = PartitionChange.of(load);
-            int room = Transactions.MAX_ACTIONS - OWN_ACTIONS - 1;
-            List<TransactWriteItem> own = changes.of(change, commitId, room);
-            if (actions.size() + own.size() + 1 > Transactions.MAX_ACTIONS) {
+            int room = Writes.MAX_ACTIONS - OWN_ACTIONS - 1;
+            List<Write> own = writer.writes(change, commitId, room);
+            own.add(ledger.put(load));
+            if (actions.size() + own.size() > Writes.MAX_ACTIONS) {
                 return false;
             }
-            TransactWriteItem progress = ledger.put(load, deadline);
-            long more = Transactions.bytes(own) + Transactions.bytes(List.of(progress));
-            if (!heads.isEmpty() && bytes + more > Transactions.FITTING_BYTES) {
+            long more = own.stream().mapToLong(Write::bytes).sum();
+            if (!heads.isEmpty() && bytes + more > Writes.FITTING_BYTES) {
                 return false;
             }
             bytes += more;
@@ -160,7 +182,6 @@ public final class DynamoDbBulkLoader implements BulkLoader {
             heads.add(change);
             headActions.add(actions.size());
             actions.addAll(own);
-            actions.add(progress);
             return true;
         }
 
@@ -170,8 +191,8 @@ public final class DynamoDbBulkLoader implements BulkLoader {
             }
             String about =
                     "load of " + heads.get(0).key() + (heads.size() > 1 ? " and " + (heads.size() - 1) + " more" : "");
-            return transactions.send(
-                    Call.changing("import.load", about, deadline), commitId, actions, LoadResult.LOADED, this::judge);
+            Call call = table.changing("import.load", about);
+            return table.writes().transaction(call, commitId, actions, LoadResult.LOADED, this::judge);
         }
 
         private LoadResult judge(
@@ -185,7 +206,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
                     return LoadResult.LOADED;
                 }
                 if (verdict == CancellationOutcome.UNKNOWN) {
-                    throw TransactionalCommit.movedOn(heads.get(i).key(), cancelled);
+                    throw PartitionWriter.movedOn(heads.get(i).key(), cancelled);
                 }
                 conflict |= verdict == CancellationOutcome.CONFLICT;
             }
@@ -195,13 +216,12 @@ public final class DynamoDbBulkLoader implements BulkLoader {
 
     @Override
     public LoadResult checkpoint(int source, Checkpoint checkpoint) {
-        Deadline deadline = Deadline.in(callTimeout);
-        ledger.sweep(source, deadline);
-        List<TransactWriteItem> actions = new ArrayList<>(permission());
+        ledger.sweep(source);
+        List<Write> actions = new ArrayList<>(permission());
         actions.add(ledger.put(source, checkpoint));
         LoadResult result;
         try {
-            result = send("import.checkpoint", "checkpoint of source " + source, actions, deadline);
+            result = send("import.checkpoint", "checkpoint of source " + source, actions);
         } catch (StoreException.OutcomeUnknown e) {
             ledger.forgetCheckpoints();
             throw e;
@@ -214,35 +234,23 @@ public final class DynamoDbBulkLoader implements BulkLoader {
 
     @Override
     public LoadResult renew() {
-        return send("import.renew", "renewal of the claim", permission(), Deadline.in(callTimeout));
+        return send("import.renew", "renewal of the claim", permission());
     }
 
-    private LoadResult send(String operation, String what, List<TransactWriteItem> actions, Deadline deadline) {
-        return transactions.send(
-                Call.changing(operation, what + " to import cluster " + clusterId, deadline),
-                UUID.randomUUID().toString(),
-                actions,
-                LoadResult.LOADED,
-                (reasons, cancelled, unused) -> refusal(reasons, cancelled));
+    private LoadResult send(String operation, String what, List<Write> actions) {
+        Call call = table.changing(operation, what + " to import cluster " + clusterId);
+        Writes.Judge<LoadResult> judge = (reasons, cancelled, unused) -> refusal(reasons, cancelled);
+        return table.writes().transaction(call, UUID.randomUUID().toString(), actions, LoadResult.LOADED, judge);
     }
 
     /** The first two actions of each transaction: the claim, then the cluster's state. */
-    private List<TransactWriteItem> permission() {
-        ConditionCheck inState = ConditionCheck.builder()
-                .tableName(table.name())
-                .key(ItemKeys.of(ItemKeys.CLUSTERS, ItemKeys.cluster(clusterId)))
-                .conditionExpression("#state = :during")
-                .expressionAttributeNames(Map.of("#state", ClusterItem.STATE))
-                .expressionAttributeValues(Map.of(":during", AttributeValue.fromS(during.name())))
-                .build();
-        return List.of(
-                claim.renewal(),
-                TransactWriteItem.builder().conditionCheck(inState).build());
+    private List<Write> permission() {
+        Write renewal = Write.update(renewedClaim()).onlyIf("#token = ?", token);
+        return List.of(renewal, ClusterTable.inState(clusterId, during));
     }
 
     private static boolean permitted(List<CancellationReason> reasons) {
-        return reasons.subList(0, OWN_ACTIONS).stream()
-                .noneMatch(reason -> CancellationOutcome.CONDITION_FAILED.equals(reason.code()));
+        return reasons.subList(0, OWN_ACTIONS).stream().noneMatch(Writes::conditionFailed);
     }
 
     /**
@@ -253,13 +261,14 @@ public final class DynamoDbBulkLoader implements BulkLoader {
         if (reasons.size() < OWN_ACTIONS || permitted(reasons)) {
             throw cancelled;
         }
-        return CancellationOutcome.CONDITION_FAILED.equals(reasons.get(0).code())
-                ? LoadResult.CLAIM_LOST
-                : LoadResult.NOT_IMPORTING;
+        return Writes.conditionFailed(reasons.get(0)) ? LoadResult.CLAIM_LOST : LoadResult.NOT_IMPORTING;
     }
 
+    /** Releases the claim unless it has been lost. */
     @Override
     public void close() {
-        claim.release(Deadline.in(callTimeout));
+        Call call = table.changing("import.claim", "release of the claim to import cluster " + clusterId);
+        Write release = Write.delete(Item.of(ItemKeys.imports(clusterId), ItemKeys.CLAIM));
+        table.writes().transaction(call, release.onlyIf("#token = ?", token));
     }
 }

@@ -4,7 +4,8 @@ import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
-import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.dynamodb.items.Query;
+import dev.shelfmark.dynamodb.items.Write;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.BulkLoader.Progress;
@@ -24,10 +25,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
-import software.amazon.awssdk.core.SdkBytes;
-import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
-import software.amazon.awssdk.services.dynamodb.model.Put;
-import software.amazon.awssdk.services.dynamodb.model.TransactWriteItem;
 
 /**
  * How far sources and partitions were imported. A checkpoint discards the progress that it covers in one write, because
@@ -67,58 +64,53 @@ public final class ImportProgress {
         this.clusterId = clusterId;
     }
 
-    public Map<Integer, Checkpoint> checkpoints(Deadline deadline) {
+    public Map<Integer, Checkpoint> checkpoints() {
         Map<Integer, Checkpoint> checkpoints = new TreeMap<>();
-        query(ItemKeys.CHECKPOINT_PREFIX, ItemKeys.CHECKPOINT_PREFIX + LAST, deadline, item -> {
-            int source = source(item);
+        query(ItemKeys.CHECKPOINT_PREFIX, ItemKeys.CHECKPOINT_PREFIX + LAST, item -> {
+            int source = item.parse(() -> Integer.parseInt(lastKeyPart(item)));
             checkpointOffsets.put(source, item.number(NEXT_OFFSET));
             checkpoints.put(source, new Checkpoint(item.text(SOURCE_ID), item.number(NEXT_OFFSET), note(item)));
         });
         return checkpoints;
     }
 
-    Map<PartitionKey, Progress> progress(int source, Deadline deadline) {
+    Map<PartitionKey, Progress> progress(int source) {
         Map<PartitionKey, Progress> progress = new HashMap<>();
-        long checkpoint = checkpointOffset(source, deadline);
+        long checkpoint = checkpointOffset(source);
         // In the order of their checkpoints, so the last load of a partition is what stays.
-        query(ItemKeys.progress(source), ItemKeys.progress(source) + LAST, deadline, item -> {
+        query(ItemKeys.progress(source), ItemKeys.progress(source) + LAST, item -> {
             if (item.number(NEXT_OFFSET) > checkpoint) {
-                progress.put(partition(item), new Progress(item.number(NEXT_OFFSET), item.text(NOTE)));
+                PartitionKey key = item.parse(() -> ItemKeys.registered(clusterId, lastKeyPart(item)));
+                progress.put(key, new Progress(item.number(NEXT_OFFSET), item.text(NOTE)));
             }
         });
         return progress;
     }
 
-    TransactWriteItem put(PartitionLoad load, Deadline deadline) {
-        long checkpoint = checkpointOffset(load.source(), deadline);
-        Map<String, AttributeValue> item =
-                item(ItemKeys.progress(load.source(), checkpoint) + ItemKeys.registered(load.key()));
-        item.put(NEXT_OFFSET, number(load.progress().nextOffset()));
-        item.put(NOTE, AttributeValue.fromS(load.progress().note()));
-        return put(item);
+    Write put(PartitionLoad load) {
+        long checkpoint = checkpointOffset(load.source());
+        return Write.put(item(ItemKeys.progress(load.source(), checkpoint) + ItemKeys.registered(load.key()))
+                .with(NEXT_OFFSET, load.progress().nextOffset())
+                .with(NOTE, load.progress().note()));
     }
 
-    TransactWriteItem put(int source, Checkpoint checkpoint) {
-        Map<String, AttributeValue> item = item(ItemKeys.checkpoint(source));
-        item.put(SOURCE_ID, AttributeValue.fromS(checkpoint.sourceId()));
-        item.put(NEXT_OFFSET, number(checkpoint.nextOffset()));
-        putNote(item, checkpoint.note());
-        return put(item);
+    Write put(int source, Checkpoint checkpoint) {
+        Item item = item(ItemKeys.checkpoint(source))
+                .with(SOURCE_ID, checkpoint.sourceId())
+                .with(NEXT_OFFSET, checkpoint.nextOffset());
+        byte[] note = checkpoint.note().getBytes(StandardCharsets.UTF_8);
+        boolean plain = note.length <= LONGEST_PLAIN_NOTE;
+        return Write.put(plain ? item.with(NOTE, checkpoint.note()) : item.with(PACKED_NOTE, packed(note)));
     }
 
-    private static void putNote(Map<String, AttributeValue> item, String note) {
-        byte[] bytes = note.getBytes(StandardCharsets.UTF_8);
-        if (bytes.length <= LONGEST_PLAIN_NOTE) {
-            item.put(NOTE, AttributeValue.fromS(note));
-            return;
-        }
+    private static byte[] packed(byte[] bytes) {
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(packed)) {
             out.write(bytes);
         } catch (IOException e) {
             throw new UncheckedIOException("in memory", e);
         }
-        item.put(PACKED_NOTE, AttributeValue.fromB(SdkBytes.fromByteArray(packed.toByteArray())));
+        return packed.toByteArray();
     }
 
     private static String note(Item item) {
@@ -129,7 +121,7 @@ public final class ImportProgress {
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(packed))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
-            throw item.corrupt(PACKED_NOTE, "can't be unpacked", e);
+            throw item.corrupt(PACKED_NOTE, "cannot be unpacked", e);
         }
     }
 
@@ -147,71 +139,40 @@ public final class ImportProgress {
      * Deletes the progress that the last checkpoint discarded. Runs before the next checkpoint, so that a failure
      * leaves nothing half done.
      */
-    void sweep(int source, Deadline deadline) {
+    void sweep(int source) {
         List<String> forgotten = new ArrayList<>();
-        long checkpoint = checkpointOffset(source, deadline);
-        query(ItemKeys.progress(source), ItemKeys.progress(source, checkpoint), deadline, item -> {
+        long checkpoint = checkpointOffset(source);
+        query(ItemKeys.progress(source), ItemKeys.progress(source, checkpoint), item -> {
             if (item.number(NEXT_OFFSET) <= checkpoint) {
                 forgotten.add(item.sortKey());
             }
         });
-        table.delete(
-                Call.changing("import.sweep", "sweep of old progress of cluster " + clusterId, deadline),
-                ItemKeys.imports(clusterId),
-                forgotten);
+        Call call = table.changing("import.sweep", "sweep of old progress of cluster " + clusterId);
+        table.delete(call, ItemKeys.imports(clusterId), forgotten);
     }
 
-    private long checkpointOffset(int source, Deadline deadline) {
+    private long checkpointOffset(int source) {
         return checkpointOffsets.computeIfAbsent(
                 source,
-                unused -> table.get(
-                                Call.reading("import.read", "checkpoint of cluster " + clusterId, deadline),
-                                ItemKeys.imports(clusterId),
-                                ItemKeys.checkpoint(source))
+                unused -> table.get(reading(), ItemKeys.imports(clusterId), ItemKeys.checkpoint(source))
                         .map(item -> item.number(NEXT_OFFSET))
                         .orElse(0L));
     }
 
     /** Passes on the items whose sort keys are in a range, in their order. */
-    private void query(String from, String to, Deadline deadline, Consumer<Item> items) {
-        table.query(
-                Call.reading("import.read", "import of cluster " + clusterId, deadline),
-                request -> request.keyConditionExpression("pk = :pk AND sk BETWEEN :from AND :to")
-                        .expressionAttributeValues(Map.of(
-                                ":pk", AttributeValue.fromS(ItemKeys.imports(clusterId)),
-                                ":from", AttributeValue.fromS(from),
-                                ":to", AttributeValue.fromS(to))),
-                items);
+    private void query(String from, String to, Consumer<Item> items) {
+        table.query(reading(), new Query(ItemKeys.imports(clusterId)).where("sk BETWEEN ? AND ?", from, to), items);
     }
 
-    private static int source(Item item) {
-        try {
-            return Integer.parseInt(item.sortKey().substring(ItemKeys.CHECKPOINT_PREFIX.length()));
-        } catch (NumberFormatException e) {
-            throw item.corrupt(e);
-        }
+    private Call reading() {
+        return table.reading("import.read", "import of cluster " + clusterId);
     }
 
-    private PartitionKey partition(Item item) {
-        try {
-            return ItemKeys.registered(
-                    clusterId, item.sortKey().substring(item.sortKey().lastIndexOf('#') + 1));
-        } catch (IllegalArgumentException e) {
-            throw item.corrupt(e);
-        }
+    private static String lastKeyPart(Item item) {
+        return item.sortKey().substring(item.sortKey().lastIndexOf('#') + 1);
     }
 
-    private Map<String, AttributeValue> item(String sortKey) {
-        return new HashMap<>(ItemKeys.of(ItemKeys.imports(clusterId), sortKey));
-    }
-
-    private TransactWriteItem put(Map<String, AttributeValue> item) {
-        return TransactWriteItem.builder()
-                .put(Put.builder().tableName(table.name()).item(item).build())
-                .build();
-    }
-
-    private static AttributeValue number(long value) {
-        return AttributeValue.fromN(Long.toString(value));
+    private Item item(String sortKey) {
+        return Item.of(ItemKeys.imports(clusterId), sortKey);
     }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.dynamodb.partition;
 
+import dev.shelfmark.dynamodb.connection.Writes;
 import dev.shelfmark.dynamodb.items.HeadItem;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.PartitionChange;
@@ -29,11 +30,9 @@ public enum CancellationOutcome {
     /** An earlier attempt may have been applied. */
     UNKNOWN;
 
-    public static final String CONDITION_FAILED = "ConditionalCheckFailed";
-
     public static CancellationOutcome of(
             CancellationReason reason, PartitionChange change, String commitId, boolean mayBeApplied) {
-        if (!CONDITION_FAILED.equals(reason.code())) {
+        if (!Writes.conditionFailed(reason)) {
             return MET;
         }
         if (!reason.hasItem()) {

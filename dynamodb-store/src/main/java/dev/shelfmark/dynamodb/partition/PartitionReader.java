@@ -3,8 +3,11 @@ package dev.shelfmark.dynamodb.partition;
 import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
 import dev.shelfmark.dynamodb.items.HeadItem;
+import dev.shelfmark.dynamodb.items.HighestItem;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
+import dev.shelfmark.dynamodb.items.ItemKeys.Index;
+import dev.shelfmark.dynamodb.items.Query;
 import dev.shelfmark.dynamodb.items.SegmentItem;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionHead;
@@ -12,17 +15,14 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
  * Reads a partition as it was at one version, although its items are read one after another.
@@ -107,12 +107,8 @@ public final class PartitionReader {
         }
         Set<UUID> out = new HashSet<>();
         Consumer<SegmentRecord> noted = noting(start.head().deleted(), out, segments);
-        table.query(
-                call("read.all"),
-                request -> request.indexName(ItemKeys.LIVE_INDEX)
-                        .keyConditionExpression("pk = :pk")
-                        .expressionAttributeValues(Map.of(":pk", text(partition))),
-                item -> noted.accept(SegmentItem.parse(item)));
+        Query live = new Query(partition).index(Index.LIVE);
+        table.query(call("read.all"), live, item -> noted.accept(SegmentItem.parse(item)));
         return follow(start.head(), start.head().from(), start.highest(), noted, out);
     }
 
@@ -190,27 +186,23 @@ public final class PartitionReader {
 
     private List<Item> byId(Set<UUID> ids) {
         return table.batch(
-                call("read.ids"), partition, ids.stream().map(ItemKeys::segment).toList());
+                call("read.ids"),
+                ids.stream()
+                        .map(id -> ItemKeys.of(partition, ItemKeys.segment(id)))
+                        .toList());
     }
 
     private List<Item> holding(HeadItem head, long offset, boolean finishedOnly) {
-        String position = finishedOnly ? ItemKeys.FINISHED_POSITION : ItemKeys.POSITION;
-        List<Item> found = new ArrayList<>();
-        if (offset >= 0) {
-            table.query(
-                    call("read.holding"),
-                    request -> request.indexName(finishedOnly ? ItemKeys.FINISHED_INDEX : ItemKeys.LIVE_INDEX)
-                            .keyConditionExpression("pk = :pk AND #position BETWEEN :first AND :last")
-                            .filterExpression("endOffset >= :offset")
-                            .expressionAttributeNames(Map.of("#position", position))
-                            .expressionAttributeValues(Map.of(
-                                    ":pk", text(partition),
-                                    ":first", text(ItemKeys.before(offset - head.maxOffsetSpan())),
-                                    ":last", text(ItemKeys.after(offset)),
-                                    ":offset", number(offset))),
-                    found::add);
+        if (offset < 0) {
+            return List.of();
         }
-        return found;
+        Index index = finishedOnly ? Index.FINISHED : Index.LIVE;
+        String first = ItemKeys.before(offset - head.maxOffsetSpan());
+        Query query = new Query(partition)
+                .index(index)
+                .where("#" + index.sortKey + " BETWEEN ? AND ?", first, ItemKeys.after(offset))
+                .filter("#endOffset >= ?", offset);
+        return table.list(call("read.holding"), query);
     }
 
     private List<Item> withTxnIndex(HeadItem head, Selection.WithTxnIndex page) {
@@ -218,16 +210,11 @@ public final class PartitionReader {
         String after = page.after() == null
                 ? first
                 : ItemKeys.position(page.after().startOffset(), page.after().segmentId());
-        return table.first(
-                call("read.txn-index"),
-                page.limit(),
-                request -> request.indexName(ItemKeys.TXN_INDEX)
-                        .keyConditionExpression("pk = :pk AND txnPosition > :after")
-                        .filterExpression("endOffset >= :offset")
-                        .expressionAttributeValues(Map.of(
-                                ":pk", text(partition),
-                                ":after", text(first.compareTo(after) > 0 ? first : after),
-                                ":offset", number(page.offset()))));
+        Query query = new Query(partition)
+                .index(Index.TXN)
+                .where("#txnPosition > ?", first.compareTo(after) > 0 ? first : after)
+                .filter("#endOffset >= ?", page.offset());
+        return table.first(call("read.txn-index"), page.limit(), query);
     }
 
     private HeadItem head() {
@@ -236,26 +223,40 @@ public final class PartitionReader {
                 .orElse(HeadItem.NEW);
     }
 
+    /**
+     * A head and all highest offsets. They were read by one query, which does not mean at one version.
+     *
+     * @param head the head; {@link HeadItem#NEW} if there is none
+     * @param highest the highest offsets by epoch, in a map that may be changed
+     * @param whole whether the highest offsets are those at the head's version
+     */
+    private record HeadAndHighest(HeadItem head, NavigableMap<Integer, Long> highest, boolean whole) {}
+
     private HeadAndHighest headAndHighest() {
-        HeadAndHighest.Builder seen = new HeadAndHighest.Builder(head -> known.known(key, head));
-        table.query(
-                call("read.head"),
-                request -> request.keyConditionExpression("pk = :pk AND sk < :segments")
-                        .expressionAttributeValues(
-                                Map.of(":pk", text(partition), ":segments", text(ItemKeys.SEGMENT_PREFIX))),
-                seen::add);
-        return seen.build();
+        HeadItem head = HeadItem.NEW;
+        NavigableMap<Integer, Long> highest = new TreeMap<>();
+        int ofLastCommit = 0;
+        boolean later = false;
+        // The head sorts first.
+        for (Item item : table.list(call("read.head"), new Query(partition).where("sk < ?", ItemKeys.SEGMENT_PREFIX))) {
+            if (HighestItem.is(item)) {
+                long version = item.number(ItemKeys.VERSION);
+                later |= version > head.version();
+                if (version > head.from()) {
+                    ofLastCommit++;
+                }
+                HighestItem.mergeInto(highest, item);
+            } else {
+                head = known.known(key, HeadItem.parse(item));
+            }
+        }
+        return new HeadAndHighest(head, highest, !later && ofLastCommit == head.highest());
     }
 
     private CommitVisibility changes(HeadItem head, long since, Consumer<SegmentRecord> segments) {
         CommitVisibility changes = new CommitVisibility(head, segments);
-        table.query(
-                call("read.changes"),
-                request -> request.indexName(ItemKeys.CHANGES_INDEX)
-                        .keyConditionExpression("pk = :pk AND #version > :since")
-                        .expressionAttributeNames(Map.of("#version", ItemKeys.VERSION))
-                        .expressionAttributeValues(Map.of(":pk", text(partition), ":since", number(since))),
-                changes::add);
+        Query query = new Query(partition).index(Index.CHANGES).where("#version > ?", since);
+        table.query(call("read.changes"), query, changes::add);
         return changes;
     }
 
@@ -296,13 +297,5 @@ public final class PartitionReader {
 
     private Call call(String operation) {
         return Call.reading(operation, "read of " + key, deadline);
-    }
-
-    private static AttributeValue text(String text) {
-        return AttributeValue.fromS(text);
-    }
-
-    private static AttributeValue number(long number) {
-        return AttributeValue.fromN(Long.toString(number));
     }
 }

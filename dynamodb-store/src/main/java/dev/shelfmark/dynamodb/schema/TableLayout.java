@@ -1,10 +1,12 @@
 package dev.shelfmark.dynamodb.schema;
 
 import dev.shelfmark.dynamodb.items.ItemKeys;
+import dev.shelfmark.dynamodb.items.ItemKeys.Index;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
 import software.amazon.awssdk.services.dynamodb.model.CreateTableRequest;
@@ -22,16 +24,6 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
  */
 public final class TableLayout {
 
-    private static final Map<String, String> SORT_KEY_BY_INDEX = Map.of(
-            ItemKeys.CHANGES_INDEX,
-            ItemKeys.VERSION,
-            ItemKeys.LIVE_INDEX,
-            ItemKeys.POSITION,
-            ItemKeys.FINISHED_INDEX,
-            ItemKeys.FINISHED_POSITION,
-            ItemKeys.TXN_INDEX,
-            ItemKeys.TXN_POSITION);
-
     private static final List<AttributeDefinition> ATTRIBUTES = List.of(
             attribute(ItemKeys.PK, ScalarAttributeType.S),
             attribute(ItemKeys.SK, ScalarAttributeType.S),
@@ -48,9 +40,8 @@ public final class TableLayout {
                 .tableName(table)
                 .keySchema(keys(ItemKeys.SK))
                 .attributeDefinitions(ATTRIBUTES)
-                .localSecondaryIndexes(SORT_KEY_BY_INDEX.entrySet().stream()
-                        .map(index -> index(index.getKey(), index.getValue()))
-                        .toList())
+                .localSecondaryIndexes(
+                        Stream.of(Index.values()).map(TableLayout::index).toList())
                 .billingMode(BillingMode.PAY_PER_REQUEST)
                 .deletionProtectionEnabled(true)
                 .build();
@@ -69,14 +60,14 @@ public final class TableLayout {
                         LocalSecondaryIndexDescription::indexName, index -> Set.copyOf(index.keySchema())));
         return Set.copyOf(table.keySchema()).equals(Set.copyOf(keys(ItemKeys.SK)))
                 && Set.copyOf(table.attributeDefinitions()).containsAll(ATTRIBUTES)
-                && SORT_KEY_BY_INDEX.entrySet().stream()
-                        .allMatch(index -> Set.copyOf(keys(index.getValue())).equals(indexes.get(index.getKey())));
+                && Stream.of(Index.values())
+                        .allMatch(index -> Set.copyOf(keys(index.sortKey)).equals(indexes.get(index.indexName)));
     }
 
-    private static LocalSecondaryIndex index(String name, String sortKey) {
+    private static LocalSecondaryIndex index(Index index) {
         return LocalSecondaryIndex.builder()
-                .indexName(name)
-                .keySchema(keys(sortKey))
+                .indexName(index.indexName)
+                .keySchema(keys(index.sortKey))
                 .projection(projection -> projection.projectionType(ProjectionType.ALL))
                 .build();
     }

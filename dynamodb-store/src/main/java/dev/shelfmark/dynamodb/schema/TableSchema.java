@@ -2,13 +2,14 @@ package dev.shelfmark.dynamodb.schema;
 
 import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
+import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
-import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.dynamodb.items.ItemKeys.Index;
+import dev.shelfmark.dynamodb.items.Query;
+import dev.shelfmark.dynamodb.items.Write;
 import dev.shelfmark.store.StoreException;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
-import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
  * The version of the table's layout, from its schema item. If older builds can use a layout, the item names the oldest
@@ -31,17 +32,33 @@ public record TableSchema(int version, int oldestBuild) {
 
     public static final TableSchema CURRENT = new TableSchema(SUPPORTED, 1);
 
-    static final String SCHEMA_VERSION = "schemaVersion";
+    private static final String SCHEMA_VERSION = "schemaVersion";
     private static final String OLDEST_BUILD = "oldestBuild";
 
-    public static Optional<TableSchema> read(DynamoDbTable table, Deadline deadline) {
-        return table.get(Call.reading("schema", "schema version", deadline), ItemKeys.SHELFMARK, ItemKeys.SCHEMA)
+    static Optional<TableSchema> read(DynamoDbTable table, Call call) {
+        return table.get(call, ItemKeys.SHELFMARK, ItemKeys.SCHEMA)
                 .map(item -> new TableSchema(item.integer(SCHEMA_VERSION), item.integer(OLDEST_BUILD)));
     }
 
     /** Throws if the table is missing or empty, or has a layout that this build cannot use. */
-    public static void require(DynamoDbTable table, Deadline deadline) {
-        read(table, deadline)
+    public static void require(DynamoDbTable table) {
+        require(table, table.reading("schema", "schema version"));
+    }
+
+    /** Also throws unless the caller has a broker's rights. Changes nothing. */
+    public static void requireWritable(DynamoDbTable table) {
+        Call call = table.reading("verify", "check of rights");
+        require(table, Call.reading("schema", "schema version", call.deadline()));
+        table.batch(call, List.of(ItemKeys.of(ItemKeys.SHELFMARK, ItemKeys.SCHEMA)));
+        table.first(call, 1, new Query(ItemKeys.SHELFMARK).index(Index.LIVE));
+        // Both kinds of action that commits use, on a condition that is never met: DynamoDB checks rights first.
+        Write put = Write.put(Item.of(ItemKeys.SHELFMARK, "probe-put"));
+        Write update = Write.update(Item.of(ItemKeys.SHELFMARK, "probe-update").with("probe", true));
+        table.writes().transaction(call, put.onlyIf("attribute_exists(pk)"), update.onlyIf("attribute_exists(pk)"));
+    }
+
+    private static void require(DynamoDbTable table, Call call) {
+        read(table, call)
                 .orElseThrow(() -> new StoreException.SchemaMismatch(
                         "DynamoDB table " + table.name()
                                 + " holds no Shelfmark catalogue; run 'shelfmark upgrade-schema', or check"
@@ -50,18 +67,17 @@ public record TableSchema(int version, int oldestBuild) {
                 .ensureUsable(table.name());
     }
 
-    public Map<String, AttributeValue> toItem() {
-        Map<String, AttributeValue> item = new HashMap<>(ItemKeys.of(ItemKeys.SHELFMARK, ItemKeys.SCHEMA));
-        item.put(SCHEMA_VERSION, AttributeValue.fromN(Integer.toString(version)));
-        item.put(OLDEST_BUILD, AttributeValue.fromN(Integer.toString(oldestBuild)));
-        return item;
+    public Item toItem() {
+        return Item.of(ItemKeys.SHELFMARK, ItemKeys.SCHEMA)
+                .with(SCHEMA_VERSION, version)
+                .with(OLDEST_BUILD, oldestBuild);
     }
 
     private void ensureUsable(String table) {
         if (oldestBuild > SUPPORTED) {
             throw new StoreException.SchemaMismatch(
                     "DynamoDB table " + table + " is of schema version " + version + ", which this build (version "
-                            + SUPPORTED + ") can't work with; upgrade Shelfmark",
+                            + SUPPORTED + ") cannot work with; upgrade Shelfmark",
                     null);
         }
         if (version < OLDEST_SUPPORTED) {

@@ -1,0 +1,134 @@
+package dev.shelfmark.dynamodb.items;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.TransactWriteItem;
+
+/** One action of a transaction: a change or a check of one item, with an optional condition. */
+public final class Write {
+
+    private enum Kind {
+        PUT,
+        UPDATE,
+        DELETE,
+        CHECK
+    }
+
+    /** About how many bytes DynamoDB counts for each attribute, in addition to name and value. */
+    private static final int OVERHEAD = 4;
+
+    private final Kind kind;
+    private final Item item;
+    private final Placeholders placeholders = new Placeholders();
+    private final StringJoiner assignments = new StringJoiner(", ", "SET ", "");
+    private @Nullable String condition;
+
+    private Write(Kind kind, Item item) {
+        this.kind = kind;
+        this.item = item;
+    }
+
+    /** Replaces the whole item. If the condition fails, DynamoDB returns the item that it found. */
+    public static Write put(Item item) {
+        return new Write(Kind.PUT, item);
+    }
+
+    /** Sets this item's attributes, and keeps the others. */
+    public static Write update(Item item) {
+        Write update = new Write(Kind.UPDATE, item);
+        item.attributes().forEach((name, value) -> {
+            if (!name.equals(ItemKeys.PK) && !name.equals(ItemKeys.SK)) {
+                update.assignments.add(update.placeholders.expression("#" + name + " = ?", value));
+            }
+        });
+        return update;
+    }
+
+    public static Write delete(Item key) {
+        return new Write(Kind.DELETE, key);
+    }
+
+    public static Write check(Item key) {
+        return new Write(Kind.CHECK, key);
+    }
+
+    /** Sets the condition, in which {@code #name} is an attribute and {@code ?} a value. */
+    public Write onlyIf(String text, Object... values) {
+        condition = placeholders.expression(text, values);
+        return this;
+    }
+
+    public Write ifAbsent() {
+        return onlyIf("attribute_not_exists(pk)");
+    }
+
+    public TransactWriteItem action(String table) {
+        Map<String, AttributeValue> key = ItemKeys.of(item.text(ItemKeys.PK), item.sortKey());
+        Map<String, String> names = Placeholders.orNull(placeholders.names);
+        Map<String, AttributeValue> values = Placeholders.orNull(placeholders.values);
+        TransactWriteItem.Builder action = TransactWriteItem.builder();
+        switch (kind) {
+            case PUT ->
+                action.put(put -> put.tableName(table)
+                        .item(item.attributes())
+                        .returnValuesOnConditionCheckFailure(condition == null ? null : "ALL_OLD")
+                        .conditionExpression(condition)
+                        .expressionAttributeNames(names)
+                        .expressionAttributeValues(values));
+            case UPDATE ->
+                action.update(update -> update.tableName(table)
+                        .key(key)
+                        .updateExpression(assignments.toString())
+                        .conditionExpression(condition)
+                        .expressionAttributeNames(names)
+                        .expressionAttributeValues(values));
+            case DELETE ->
+                action.delete(delete -> delete.tableName(table)
+                        .key(key)
+                        .conditionExpression(condition)
+                        .expressionAttributeNames(names)
+                        .expressionAttributeValues(values));
+            case CHECK ->
+                action.conditionCheck(check -> check.tableName(table)
+                        .key(key)
+                        .conditionExpression(condition)
+                        .expressionAttributeNames(names)
+                        .expressionAttributeValues(values));
+        }
+        return action.build();
+    }
+
+    /** Estimates the item's size in bytes, rather too high than too low. */
+    public long bytes() {
+        return bytes(item.attributes());
+    }
+
+    private static long bytes(Map<String, AttributeValue> attributes) {
+        return attributes.entrySet().stream()
+                .mapToLong(each -> OVERHEAD + utf8Bytes(each.getKey()) + bytes(each.getValue()))
+                .sum();
+    }
+
+    private static long bytes(AttributeValue value) {
+        if (value.hasM()) {
+            return OVERHEAD + bytes(value.m());
+        } else if (value.hasL()) {
+            return OVERHEAD
+                    + value.l().stream()
+                            .mapToLong(each -> OVERHEAD + bytes(each))
+                            .sum();
+        } else if (value.b() != null) {
+            return value.b().asByteArrayUnsafe().length;
+        } else if (value.s() != null) {
+            return utf8Bytes(value.s());
+        }
+        return value.n() == null ? 1 : value.n().length() + 1L;
+    }
+
+    private static long utf8Bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8).length;
+    }
+}

@@ -1,0 +1,288 @@
+package dev.shelfmark.dynamodb.schema;
+
+import dev.shelfmark.dynamodb.connection.Call;
+import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
+import dev.shelfmark.dynamodb.connection.DynamoDbTable;
+import dev.shelfmark.dynamodb.connection.Requests.Answer;
+import dev.shelfmark.dynamodb.items.ItemKeys;
+import dev.shelfmark.dynamodb.items.Write;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.ContinuousBackupsDescription;
+import software.amazon.awssdk.services.dynamodb.model.CreateTableRequest;
+import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
+import software.amazon.awssdk.services.dynamodb.model.PointInTimeRecoveryStatus;
+import software.amazon.awssdk.services.dynamodb.model.ResourceInUseException;
+import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
+import software.amazon.awssdk.services.dynamodb.model.TableDescription;
+import software.amazon.awssdk.services.dynamodb.model.TableStatus;
+import software.amazon.awssdk.services.dynamodb.model.TimeToLiveDescription;
+import software.amazon.awssdk.services.dynamodb.model.TimeToLiveStatus;
+
+/**
+ * Creates and upgrades the table, as its owner. Each step is checked before it is made, so that the next run can finish
+ * an interrupted one, and a restored table gets the settings that a backup does not contain.
+ */
+public final class SchemaMigrator {
+
+    private static final Duration POLL = Duration.ofMillis(500);
+
+    /** A pause and time for the answer after it, which would otherwise look like a network failure. */
+    private static final Duration ANOTHER_POLL = POLL.multipliedBy(2);
+
+    private final DynamoDbTable items;
+    private final String table;
+    private final Deadline deadline;
+    private final String limit;
+
+    /** @param limit the setting that limits the time from now on */
+    public SchemaMigrator(DynamoDbTable items, String limit) {
+        this.items = items;
+        this.table = items.name();
+        this.deadline = items.deadline(limit);
+        this.limit = limit;
+    }
+
+    /** The endpoint does not know an operation that DynamoDB has. */
+    private static final class NotOffered extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private NotOffered(DynamoDbException cause) {
+            super(cause);
+        }
+    }
+
+    /** A setting that every table gets, with its name for people to read. */
+    private record Setting(String name, BooleanSupplier done, Runnable apply) {}
+
+    private List<Setting> settings() {
+        return List.of(
+                new Setting("removal of deleted segments by time to live", this::expires, this::letExpire),
+                new Setting("point-in-time recovery", this::recoversToPointInTime, this::recoverToPointInTime),
+                new Setting("deletion protection", this::isProtected, this::protect));
+    }
+
+    /** Returns a line for each step that was made. */
+    public List<String> migrate() {
+        List<String> done = new ArrayList<>();
+        if (describe().isEmpty()) {
+            create();
+            done.add("created table " + table + " in " + items.config().region() + ", billed on demand");
+        }
+        ensureFits(awaitActive());
+        if (version() == 0) {
+            // If the condition fails, someone else was faster, or our own first attempt was.
+            Write put = Write.put(TableSchema.CURRENT.toItem()).ifAbsent();
+            items.writes().alone(call("put-schema"), put, true, (found, unused) -> false);
+            done.add("wrote schema version " + TableSchema.SUPPORTED);
+        }
+        int version = version();
+        if (version > TableSchema.SUPPORTED) {
+            throw new StoreException.SchemaMismatch(
+                    "DynamoDB table " + table + " is of schema version " + version + ", this build of "
+                            + TableSchema.SUPPORTED + "; use a newer build",
+                    null);
+        }
+        applySettings(done);
+        return done;
+    }
+
+    /**
+     * Applies the settings that the table lacks. Reports settings that the endpoint does not offer only if something
+     * else was done; otherwise every run would repeat them.
+     */
+    private void applySettings(List<String> done) {
+        List<String> notOffered = new ArrayList<>();
+        for (Setting step : settings()) {
+            try {
+                if (!step.done().getAsBoolean()) {
+                    step.apply().run();
+                    done.add("enabled " + step.name());
+                }
+            } catch (NotOffered e) {
+                notOffered.add(
+                        "NOT enabled: " + step.name() + ". This endpoint does not offer it; an emulator may lack it");
+            }
+        }
+        if (!done.isEmpty()) {
+            done.addAll(notOffered);
+        }
+    }
+
+    public SchemaStatus status() {
+        Optional<TableDescription> description = describe();
+        if (description.isEmpty() || description.get().tableStatus() == TableStatus.CREATING) {
+            String step = description.isEmpty()
+                    ? "create table " + table + " in " + items.config().region()
+                    : "wait for table " + table + " to become active";
+            return new SchemaStatus(0, TableSchema.SUPPORTED, List.of(step));
+        }
+        ensureFits(description.get());
+        List<String> pending = new ArrayList<>();
+        int current = version();
+        if (current == 0) {
+            pending.add("write schema version " + TableSchema.SUPPORTED);
+        }
+        settings().stream().filter(SchemaMigrator::due).forEach(step -> pending.add("enable " + step.name()));
+        return new SchemaStatus(current, TableSchema.SUPPORTED, pending);
+    }
+
+    private static boolean due(Setting step) {
+        try {
+            return !step.done().getAsBoolean();
+        } catch (NotOffered e) {
+            return false;
+        }
+    }
+
+    private int version() {
+        return TableSchema.read(items, call("schema")).map(TableSchema::version).orElse(0);
+    }
+
+    private void ensureFits(TableDescription description) {
+        if (!TableLayout.fits(description)) {
+            throw new StoreException.SchemaMismatch(
+                    "DynamoDB table " + table + " is not Shelfmark's: its keys or local indexes are others;"
+                            + " name another one in " + DynamoDbStoreConfig.TABLE,
+                    null);
+        }
+    }
+
+    private Optional<TableDescription> describe() {
+        return ask("describe-table", (client, limits) -> {
+            try {
+                return Optional.of(
+                        client.describeTable(request -> request.tableName(table).overrideConfiguration(limits))
+                                .table());
+            } catch (ResourceNotFoundException e) {
+                return Optional.empty();
+            }
+        });
+    }
+
+    private void create() {
+        CreateTableRequest.Builder request = TableLayout.create(table).toBuilder();
+        ask("create-table", (client, limits) -> {
+            try {
+                return client.createTable(request.overrideConfiguration(limits).build());
+            } catch (ResourceInUseException alreadyCreated) {
+                // Someone else is creating the table, or our own first attempt did. The caller waits for it.
+                return alreadyCreated;
+            }
+        });
+    }
+
+    public TableDescription awaitActive() {
+        while (true) {
+            Optional<TableDescription> description = describe();
+            if (description.isPresent() && description.get().tableStatus() == TableStatus.ACTIVE) {
+                return description.get();
+            }
+            if (deadline.left(ANOTHER_POLL).compareTo(ANOTHER_POLL) < 0
+                    || items.requests().waitUnlessClosed(POLL)) {
+                throw new StoreException.Unavailable(
+                        "DynamoDB table " + table + " is "
+                                + description
+                                        .map(TableDescription::tableStatusAsString)
+                                        .orElse("not there yet")
+                                + "; waited as long as " + limit + " allows; run the command again to go on",
+                        null);
+            }
+        }
+    }
+
+    private boolean expires() {
+        TimeToLiveDescription ttl = ask(
+                "describe-time-to-live",
+                (client, limits) -> client.describeTimeToLive(
+                                request -> request.tableName(table).overrideConfiguration(limits))
+                        .timeToLiveDescription());
+        if (ttl == null
+                || !Set.of(TimeToLiveStatus.ENABLED, TimeToLiveStatus.ENABLING).contains(ttl.timeToLiveStatus())) {
+            return false;
+        }
+        if (!ItemKeys.EXPIRES_AT.equals(ttl.attributeName())) {
+            throw new StoreException.SchemaMismatch(
+                    "DynamoDB removes items of table " + table + " by the attribute " + ttl.attributeName()
+                            + ", not by "
+                            + ItemKeys.EXPIRES_AT
+                            + ": switch its time to live off, and run 'shelfmark upgrade-schema' once"
+                            + " DynamoDB takes another change of it",
+                    null);
+        }
+        return true;
+    }
+
+    private void letExpire() {
+        ask(
+                "update-time-to-live",
+                (client, limits) -> client.updateTimeToLive(request -> request.tableName(table)
+                        .timeToLiveSpecification(ttl -> ttl.enabled(true).attributeName(ItemKeys.EXPIRES_AT))
+                        .overrideConfiguration(limits)));
+    }
+
+    private boolean recoversToPointInTime() {
+        ContinuousBackupsDescription backups = ask(
+                "describe-continuous-backups",
+                (client, limits) -> client.describeContinuousBackups(
+                                request -> request.tableName(table).overrideConfiguration(limits))
+                        .continuousBackupsDescription());
+        return backups != null
+                && backups.pointInTimeRecoveryDescription() != null
+                && backups.pointInTimeRecoveryDescription().pointInTimeRecoveryStatus()
+                        == PointInTimeRecoveryStatus.ENABLED;
+    }
+
+    private void recoverToPointInTime() {
+        ask(
+                "update-continuous-backups",
+                (client, limits) -> client.updateContinuousBackups(request -> request.tableName(table)
+                        .pointInTimeRecoverySpecification(recovery -> recovery.pointInTimeRecoveryEnabled(true))
+                        .overrideConfiguration(limits)));
+    }
+
+    private boolean isProtected() {
+        return describe().map(TableDescription::deletionProtectionEnabled).orElse(false);
+    }
+
+    private void protect() {
+        ask(
+                "update-table",
+                (client, limits) -> client.updateTable(request ->
+                        request.tableName(table).deletionProtectionEnabled(true).overrideConfiguration(limits)));
+        awaitActive();
+    }
+
+    @FunctionalInterface
+    private interface Question<R> {
+        R ask(DynamoDbClient client, Consumer<AwsRequestOverrideConfiguration.Builder> limits);
+    }
+
+    private Call call(String operation) {
+        return Call.reading(operation, operation, deadline);
+    }
+
+    /** All changes made here can be repeated, so a change whose answer was lost is sent again. */
+    private <R> R ask(String operation, Question<R> question) {
+        return items.requests().send(call(operation), (client, limits, unused) -> {
+            try {
+                return new Answer<>(question.ask(client, limits));
+            } catch (DynamoDbException e) {
+                boolean unknown = e.awsErrorDetails() != null
+                        && "UnknownOperationException"
+                                .equals(e.awsErrorDetails().errorCode());
+                throw unknown ? new NotOffered(e) : e;
+            }
+        });
+    }
+}
