@@ -151,6 +151,25 @@ final class DynamoDbWholeVersionsTest {
         assertThat(head.highestOffsets()).isEqualTo(Map.of(4, 60L, 5, 99L));
     }
 
+    @ParameterizedTest
+    @MethodSource("selectionsOfSegments")
+    void aSegmentThatAppearsBetweenTheSelectionAndItsCheckIsNotMissed(Selection selection) {
+        PartitionKey key = started();
+        for (SegmentRecord next : List.of(FINISHED, DELETED)) {
+            String segment = ItemKeys.segment(STARTED.segmentId());
+            Map<String, AttributeValue> old = item(key, segment);
+            commit(key, Commits.commit(next.version() - 1, next.state().live() ? 1 : 0, Map.of(), next));
+            Map<String, AttributeValue> fresh = item(key, segment);
+            put(old);
+            ScriptedAnswers answers = new ScriptedAnswers();
+            answers.before(() -> answers.before(() -> answers.before(() -> put(fresh))));
+
+            assertThat(read(dynamoDb.store(StoreListener.NONE, answers), key, selection))
+                    .filteredOn(seen -> seen.state().live())
+                    .isEqualTo(next.state().live() ? List.of(next) : List.of());
+        }
+    }
+
     @Test
     void aCommitDuringALoadIsPartOfIt() {
         PartitionKey key = started();

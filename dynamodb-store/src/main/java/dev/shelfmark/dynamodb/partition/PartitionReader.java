@@ -15,8 +15,12 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -71,11 +75,11 @@ public final class PartitionReader {
         } else if (selection instanceof Selection.HeadOnly) {
             return headOnly();
         } else if (selection instanceof Selection.ById byId) {
-            return together(unused -> byId(byId.segmentIds()), segments);
+            return together(selection, unused -> byId(byId.segmentIds()), segments);
         } else if (selection instanceof Selection.Holding holding) {
-            return together(head -> holding(head, holding.offset(), holding.finishedOnly()), segments);
+            return together(selection, head -> holding(head, holding.offset(), holding.finishedOnly()), segments);
         } else if (selection instanceof Selection.WithTxnIndex page) {
-            return together(head -> withTxnIndex(head, page), segments);
+            return together(selection, head -> withTxnIndex(head, page), segments);
         }
         throw new IllegalArgumentException("unknown selection " + selection);
     }
@@ -166,22 +170,61 @@ public final class PartitionReader {
     }
 
     /** Reads the head and a small selection again until nothing changed in between. */
-    private PartitionHead together(Function<HeadItem, List<Item>> select, Consumer<SegmentRecord> segments) {
+    private PartitionHead together(
+            Selection selection, Function<HeadItem, List<Item>> select, Consumer<SegmentRecord> segments) {
         for (int reads = 0; reads < MAX_READS; reads++) {
             pauseBeforeNext(reads);
             HeadAndHighest start = headAndHighest();
             if (start.head().version() == 0) {
                 return PartitionHead.NEW;
             }
-            List<Item> selected = select.apply(start.head());
-            CommitVisibility changes = changes(start.head(), start.head().from(), unused -> {});
-            if (whole(changes)) {
+            List<SegmentRecord> selected =
+                    select.apply(start.head()).stream().map(SegmentItem::parse).toList();
+            List<SegmentRecord> committed = new ArrayList<>();
+            CommitVisibility changes = changes(start.head(), start.head().from(), committed::add);
+            if (whole(changes) && reflects(selection, selected, committed, changes.unseenDeletions())) {
                 changes.raised().forEach((epoch, offset) -> start.highest().merge(epoch, offset, Math::max));
-                selected.forEach(item -> segments.accept(SegmentItem.parse(item)));
+                selected.forEach(segments);
                 return start.head().toHead(start.highest());
             }
         }
         throw stillBeingApplied();
+    }
+
+    /**
+     * Whether a selection shows what the last commit wrote and removed. The selection was read before the commit was
+     * found to be fully visible, so part of the commit may have appeared in between.
+     */
+    private static boolean reflects(
+            Selection selection, List<SegmentRecord> selected, List<SegmentRecord> committed, Set<UUID> removed) {
+        Map<UUID, Long> versions = new HashMap<>();
+        selected.forEach(segment -> versions.put(segment.segmentId(), segment.version()));
+        for (SegmentRecord segment : committed) {
+            Long version = versions.get(segment.segmentId());
+            if (version == null ? belongs(segment, selection, selected) : version != segment.version()) {
+                return false;
+            }
+        }
+        return Collections.disjoint(removed, versions.keySet());
+    }
+
+    private static boolean belongs(SegmentRecord segment, Selection selection, List<SegmentRecord> selected) {
+        if (selection instanceof Selection.Holding holding) {
+            return segment.holds(holding.offset())
+                    && (holding.finishedOnly()
+                            ? segment.finished()
+                            : segment.state().live());
+        } else if (selection instanceof Selection.WithTxnIndex page) {
+            boolean inPage = (page.after() == null || position(segment).compareTo(page.after()) > 0)
+                    && (selected.size() < page.limit()
+                            || position(segment).compareTo(position(selected.get(selected.size() - 1))) < 0);
+            return inPage && segment.finished() && !segment.txnIndexEmpty() && segment.endOffset() >= page.offset();
+        }
+        return ((Selection.ById) selection).segmentIds().contains(segment.segmentId());
+    }
+
+    private static Selection.Position position(SegmentRecord segment) {
+        return new Selection.Position(segment.startOffset(), segment.segmentId());
     }
 
     private List<Item> byId(Set<UUID> ids) {
