@@ -85,7 +85,7 @@ public final class Bench implements Callable<Integer> {
                 step("measure Shelfmark, round " + round);
                 measure(layout, directory, shelfmark(database, kafka, layout), results::shelfmark);
             }
-            step("rebuild from a bucket");
+            step("repair from a bucket");
             Rebuilding.measure(database, directory, quick ? 100 : 10_000, results);
         } finally {
             FileTrees.delete(directory);

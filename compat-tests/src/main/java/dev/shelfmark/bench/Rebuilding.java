@@ -27,7 +27,7 @@ import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
-/** How fast {@code shelfmark rebuild} brings the segments of a bucket into the catalogue, compared with a bare list and get of the same objects. */
+/** How fast {@code shelfmark repair --bucket} brings the segments of a bucket into the catalogue, compared with a bare list and get of the same objects. */
 final class Rebuilding {
 
     /** How many requests are in flight on both sides: the command's default. */
@@ -61,8 +61,8 @@ final class Rebuilding {
                 double rebuilt = rebuilding.rebuild("rebuilt_" + round);
                 if (round >= WARM_ROUNDS) {
                     results.shelfmark("bare list and get from a bucket, segments per second", bare);
-                    results.shelfmark("rebuild from this bucket, segments per second", rebuilt);
-                    results.shelfmark("rebuild, compared with the bare list and get", rebuilt / bare);
+                    results.shelfmark("repair from this bucket, segments per second", rebuilt);
+                    results.shelfmark("repair, compared with the bare list and get", rebuilt / bare);
                 }
             }
         }
@@ -120,7 +120,7 @@ final class Rebuilding {
         Path configuration = ShelfmarkCommand.in(directory.resolve(catalogue), database.ownerSettings(catalogue), "")
                 .directory()
                 .resolve(ShelfmarkCommand.CONFIG);
-        String arguments = "rebuild --include-unknown-topics --layout aiven --bucket " + BUCKET
+        String arguments = "repair --yes --unknown-topics --bucket s3://" + BUCKET
                 + " --config " + configuration
                 + " --cluster " + Uuid.randomUuid()
                 + " --s3-endpoint " + s3.endpoint()
@@ -129,7 +129,7 @@ final class Rebuilding {
         String output = ShelfmarkCommand.inProcess(Clock.systemUTC(), arguments.split(" ", -1))
                 .exits(0)
                 .output();
-        String expected = String.format(Locale.ROOT, "added %1$,d of %1$,d segments", layout.liveSegments());
+        String expected = String.format(Locale.ROOT, "mended %,d%n", layout.liveSegments());
         if (!output.contains(expected)) {
             throw new AssertionError("the command did not say '" + expected + "':\n" + output);
         }

@@ -136,10 +136,8 @@ final class AuditAtScaleTest {
         assertThat(Files.size(directory.resolve("report.html"))).isLessThan(10_000_000);
 
         Path listing = listing(segments.out());
-        Result orphans = run(
-                "orphans", "--layout", "aiven", "--listing", listing.toString(), "--listed-at", "2026-01-01T00:00:00Z");
-        assertThat(orphans.err()).contains("no orphans found");
-        assertThat(orphans.exit()).isZero();
+        Result compared = run("check", "--bucket", directory.toString(), "--inventory", listing.toString());
+        assertThat(compared.exit()).as(compared.err()).isZero();
     }
 
     /** As a bucket's, from the keys that the segments' command told. */
@@ -150,7 +148,7 @@ final class AuditAtScaleTest {
             for (String line : (Iterable<String>) lines.skip(1)::iterator) {
                 String keys = line.substring(line.lastIndexOf(',') + 1).strip();
                 for (String key : keys.split(" ", -1)) {
-                    writer.write("2025-01-01 00:00:00       1000 " + key + "\n");
+                    writer.write("\"tiered\",\"" + key + "\",\"1000\",\"2025-01-01T00:00:00Z\"\n");
                 }
             }
         }

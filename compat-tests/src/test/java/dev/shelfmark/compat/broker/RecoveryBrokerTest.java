@@ -1,0 +1,266 @@
+package dev.shelfmark.compat.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
+import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
+import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
+import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.compat.remote.AivenLayoutRemoteStorageManager;
+import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
+import dev.shelfmark.servers.LocalPostgres;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.bucket.DirectoryStorage;
+import dev.shelfmark.tool.bucket.StoredObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A real broker's catalogue is lost or goes back, and the commands of docs/restore.md recover it, as they are written. */
+@Tag("long")
+@Timeout(900)
+class RecoveryBrokerTest {
+
+    private static final String CLOSE = "Close the catalogue";
+    private static final String DATABASE = "The database is older, or lost";
+    private static final String REGION = "The region is lost, but the bucket is not";
+
+    @Test
+    void postgresIsLostThenOlderThenTheRegionIsLost() throws IOException {
+        SkippedBackEnds.abortIfNamed("postgres");
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
+                TestCluster cluster = start(catalogue, AivenLayoutRemoteStorageManager.class);
+                Site site = new Site(catalogue, cluster, "--aiven-custom-metadata", "REMOTE_SIZE,OBJECT_KEY")) {
+            site.recoverFrom(() -> lose(catalogue), DATABASE);
+
+            copy(catalogue.server(), JdbcCatalogue.DATABASE, "backup");
+            site.work();
+            String output = site.recoverFrom(() -> copy(catalogue.server(), "backup", JdbcCatalogue.DATABASE), CLOSE, DATABASE);
+            assertThat(output).contains("x EXPIRED_ROW");
+
+            site.loseRegion(() -> lose(catalogue));
+        }
+    }
+
+    @Test
+    void anOlderDynamoDbTableComesBackWhileTheBrokerIsDown() throws IOException {
+        SkippedBackEnds.abortIfNamed("dynamodb");
+        try (CatalogueServer catalogue = DynamoDbCatalogue.start();
+                TestCluster cluster = start(catalogue, FileSystemRemoteStorageManager.class);
+                Site site = new Site(catalogue, cluster, "--layout", "directory");
+                TableBackup backup = TableBackup.of(catalogue.ownerSettings())) {
+            site.work();
+            Runnable goBack = () -> {
+                cluster.broker(1).stop();
+                TableBackup.delete(catalogue.ownerSettings());
+                backup.restore();
+                site.startBroker();
+            };
+            site.recoverFrom(goBack, DATABASE);
+            site.work();
+            site.verify();
+        }
+    }
+
+    private static TestCluster start(CatalogueServer catalogue, Class<?> storageManager) {
+        return TestCluster.builder()
+                .brokers(1)
+                .catalogue(catalogue.brokerProperties())
+                .brokerConfig("remote.log.storage.manager.class.name", storageManager.getName())
+                .startAfter(catalogue::register);
+    }
+
+    /** A broker with a topic that keeps its records and one whose records expire, and their operator. */
+    private static final class Site implements AutoCloseable {
+
+        private static final int RECORDS = 400;
+        private static final int RETENTION_BYTES = 3 * TopicSpec.SEGMENT_BYTES;
+        private static final long DELETED_RECORDS = 5;
+
+        /** Ahead by more than the page's {@code --age}. */
+        private static final Clock CLOCK = Clock.offset(Clock.systemUTC(), Duration.ofMinutes(2));
+
+        private final CatalogueServer catalogue;
+        private final TestCluster cluster;
+        private final List<String> bucketOptions;
+        private final Map<String, String> placeholders;
+        private final TieredTopic kept;
+        private final TieredTopic expiring;
+        private final Ledger keptRecords;
+        private final Ledger expiringRecords;
+
+        Site(CatalogueServer catalogue, TestCluster cluster, String... bucketOptions) {
+            this.catalogue = catalogue;
+            this.cluster = cluster;
+            this.bucketOptions = List.of(bucketOptions);
+            Path tool = ShelfmarkCommand.in(cluster.directory().resolve("tool"), catalogue.ownerSettings(), "").directory();
+            this.placeholders = Map.of(
+                    "owner.properties", tool.resolve(ShelfmarkCommand.CONFIG).toString(),
+                    "plan.jsonl", tool.resolve("plan.jsonl").toString(),
+                    "broker:9092", cluster.bootstrapServers(),
+                    "s3://tiered", cluster.remoteTier().directory().toAbsolutePath().toString(),
+                    "CLUSTER", cluster.clusterId());
+            this.kept = cluster.create(TopicSpec.named("kept", 1));
+            this.expiring = cluster.create(TopicSpec.named("expiring", 1).with("retention.bytes", "" + RETENTION_BYTES));
+            this.keptRecords = new Ledger(kept, 0);
+            this.expiringRecords = new Ledger(expiring, 0);
+
+            keptRecords.write(10);
+            Kafka.answer(cluster.admin().deleteRecords(Map.of(kept.partition(0), RecordsToDelete.beforeOffset(DELETED_RECORDS))).all(), "deleting records");
+            keptRecords.commit(50).abort(50);
+            work();
+            assertThat(liveRows(kept)).as("the first epoch begins inside its segment")
+                    .anyMatch(row -> row.leaderEpochs().startOffset(0) > row.startOffset());
+        }
+
+        /** Writes records, and waits until uploads and retention have nothing left to do. */
+        void work() {
+            keptRecords.write(RECORDS);
+            expiringRecords.write(RECORDS);
+            kept.awaitTiered(0);
+            expiring.awaitTiered(0);
+            TwoBrokers.eventually("the end of retention", () -> {
+                List<SegmentRecord> rows = liveRows(expiring);
+                assertThat(rows).isNotEmpty().allMatch(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED);
+                long withoutOldest = rows.stream().skip(1).mapToLong(SegmentRecord::sizeInBytes).sum();
+                assertThat(withoutOldest + localBytes()).isLessThan(RETENTION_BYTES);
+            });
+        }
+
+        private long localBytes() {
+            return Kafka.answer(cluster.admin().describeLogDirs(List.of(1)).allDescriptions(), "the logs' sizes").values().stream()
+                    .flatMap(directories -> directories.values().stream())
+                    .flatMap(directory -> Stream.ofNullable(directory.replicaInfos().get(expiring.partition(0))))
+                    .mapToLong(replica -> replica.size())
+                    .sum();
+        }
+
+        private List<SegmentRecord> liveRows(TieredTopic topic) {
+            return catalogue.records(cluster.clusterId(), topic.id(), 0).stream()
+                    .filter(row -> row.state().live())
+                    .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
+                    .toList();
+        }
+
+        /** Follows sections of the page after a disaster. Everything must then be as before. */
+        String recoverFrom(Runnable disaster, String... sections) throws IOException {
+            List<SegmentRecord> rows = liveRows(kept);
+            long start = expiring.offsets(0).start();
+            disaster.run();
+            String output = follow(sections);
+            assertThat(output).contains("x MISSING_ROW", "is ready");
+            assertThat(liveRows(kept))
+                    .usingRecursiveFieldByFieldElementComparatorIgnoringFields("brokerId", "eventTimestampMs", "version", "finishedVersion")
+                    .isEqualTo(rows);
+            verify();
+            assertThat(expiring.offsets(0).start()).isPositive().isEqualTo(start);
+            return output;
+        }
+
+        /** The broker comes back from an older copy of its disk, with an empty database. */
+        void loseRegion(Runnable loseDatabase) throws IOException {
+            Broker broker = cluster.broker(1);
+            Path snapshot = cluster.directory().resolve("snapshot");
+            broker.pause();
+            FileTrees.copy(broker.data(), snapshot);
+            broker.resume();
+            Set<String> uploadedBefore = objectsOfKept();
+            work();
+            broker.kill();
+            FileTrees.delete(broker.data());
+            FileTrees.copy(snapshot, broker.data());
+            loseDatabase.run();
+            startBroker();
+            keptRecords.lost(kept.offsets(0).end());
+            expiringRecords.lost(expiring.offsets(0).end());
+
+            assertThat(follow(REGION)).contains("x OUTSIDE_LOG", "x NOT_COVERED", "is ready");
+            assertThat(objectsOfKept()).isEqualTo(uploadedBefore);
+            work();
+            verify();
+        }
+
+        private Set<String> objectsOfKept() {
+            return new DirectoryStorage(cluster.remoteTier().directory()).list("kept-").map(StoredObject::key).collect(Collectors.toSet());
+        }
+
+        void startBroker() {
+            cluster.broker(1).start();
+            cluster.awaitUp(cluster.broker(1));
+            kept.awaitInSync(0, Set.of(1));
+            expiring.awaitInSync(0, Set.of(1));
+        }
+
+        void verify() {
+            keptRecords.verify(DELETED_RECORDS, "read_committed");
+            expiringRecords.verify(expiring.offsets(0).start(), "read_uncommitted");
+            assertThat(kept.offsets(0).start()).isEqualTo(DELETED_RECORDS);
+        }
+
+        /** Runs the {@code shelfmark} commands of these sections, which must succeed, and returns what they print. */
+        private String follow(String... sections) throws IOException {
+            String page = Files.readString(Path.of("../docs/restore.md")).replace("\\\n", " ");
+            StringBuilder output = new StringBuilder();
+            for (String section : sections) {
+                List<String> commands = page.lines()
+                        .dropWhile(line -> !line.equals("## " + section))
+                        .skip(1)
+                        .takeWhile(line -> !line.startsWith("## "))
+                        .map(String::strip)
+                        .filter(line -> line.startsWith("shelfmark "))
+                        .toList();
+                assertThat(commands).as(section).isNotEmpty();
+                commands.forEach(command -> output.append(run(command)));
+            }
+            return output.toString();
+        }
+
+        private String run(String command) {
+            Stream<String> words = Pattern.compile("'[^']*'|\\S+").matcher(command).results()
+                    .skip(1)
+                    .map(word -> placeholders.getOrDefault(word.group(), word.group().replace("'", "")));
+            Stream<String> more = command.contains("--bucket") ? bucketOptions.stream() : Stream.empty();
+            ShelfmarkCommand.Result result = ShelfmarkCommand.inProcess(CLOCK, Stream.concat(words, more).toArray(String[]::new));
+            System.err.println("$ " + command + "\n" + result.output());
+            return result.exits(0).output();
+        }
+
+        @Override
+        public void close() {
+            keptRecords.close();
+            expiringRecords.close();
+        }
+    }
+
+    private static void lose(JdbcCatalogue catalogue) {
+        catalogue.server().dropDatabase(JdbcCatalogue.DATABASE);
+        catalogue.createDatabase(JdbcCatalogue.DATABASE);
+    }
+
+    /** Makes a database that has what another has; what is there of its name goes. */
+    private static void copy(LocalPostgres server, String from, String to) {
+        String closing = "alter database " + from + " allow_connections ";
+        server.execute("postgres", "drop database if exists " + to + " with (force)");
+        server.execute("postgres", closing + "false");
+        server.execute(
+                "postgres",
+                "select pg_terminate_backend(pid, 10000) from pg_stat_activity where datname = '" + from + "'");
+        server.execute("postgres", "create database " + to + " template " + from);
+        server.execute("postgres", closing + "true");
+        server.execute("postgres", "grant create on database " + to + " to owner");
+    }
+}
