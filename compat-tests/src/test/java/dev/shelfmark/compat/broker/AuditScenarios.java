@@ -2,7 +2,6 @@ package dev.shelfmark.compat.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.compat.broker.ShelfmarkCommand.Result;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.store.SegmentRecord;
@@ -11,18 +10,10 @@ import dev.shelfmark.store.TextualId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -33,11 +24,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -114,7 +100,8 @@ abstract class AuditScenarios {
             // Nothing is in flight any more.
             kept.awaitTiered(0);
             expiring.awaitTiered(0);
-            TwoBrokers.eventually("the end of retention", () -> assertThat(check("0s")).isEmpty());
+            TwoBrokers.eventually(
+                    "the end of retention", () -> assertThat(check("0s")).isEmpty());
 
             plantInTheStorage(kept, expiring);
         }
@@ -144,7 +131,7 @@ abstract class AuditScenarios {
             while (!over.get()) {
                 assertThat(check("6h")).isEmpty();
                 checks.incrementAndGet();
- LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
             }
         }
 
@@ -167,7 +154,10 @@ abstract class AuditScenarios {
                     + " --config " + directory.resolve(ShelfmarkCommand.CONFIG);
             Result result = ShelfmarkCommand.inProcess(Clock.systemUTC(), command.split(" ", -1));
             assertThat(result.output()).doesNotContain("error:");
-            return result.output().lines().filter(line -> line.matches("[A-Z_]+,.*") && !line.matches(ABANDONED_UPLOAD)).toList();
+            return result.output()
+                    .lines()
+                    .filter(line -> line.matches("[A-Z_]+,.*") && !line.matches(ABANDONED_UPLOAD))
+                    .toList();
         }
 
         private void plantInTheStorage(TieredTopic kept, TieredTopic expiring) {

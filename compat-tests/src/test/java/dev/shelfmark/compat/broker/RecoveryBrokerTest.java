@@ -49,7 +49,8 @@ class RecoveryBrokerTest {
 
             copy(catalogue.server(), JdbcCatalogue.DATABASE, "backup");
             site.work();
-            String output = site.recoverFrom(() -> copy(catalogue.server(), "backup", JdbcCatalogue.DATABASE), CLOSE, DATABASE);
+            String output =
+                    site.recoverFrom(() -> copy(catalogue.server(), "backup", JdbcCatalogue.DATABASE), CLOSE, DATABASE);
             assertThat(output).contains("x EXPIRED_ROW");
 
             site.loseRegion(() -> lose(catalogue));
@@ -107,23 +108,31 @@ class RecoveryBrokerTest {
             this.catalogue = catalogue;
             this.cluster = cluster;
             this.bucketOptions = List.of(bucketOptions);
-            Path tool = ShelfmarkCommand.in(cluster.directory().resolve("tool"), catalogue.ownerSettings(), "").directory();
+            Path tool = ShelfmarkCommand.in(cluster.directory().resolve("tool"), catalogue.ownerSettings(), "")
+                    .directory();
             this.placeholders = Map.of(
                     "owner.properties", tool.resolve(ShelfmarkCommand.CONFIG).toString(),
                     "plan.jsonl", tool.resolve("plan.jsonl").toString(),
                     "broker:9092", cluster.bootstrapServers(),
-                    "s3://tiered", cluster.remoteTier().directory().toAbsolutePath().toString(),
+                    "s3://tiered",
+                            cluster.remoteTier().directory().toAbsolutePath().toString(),
                     "CLUSTER", cluster.clusterId());
             this.kept = cluster.create(TopicSpec.named("kept", 1));
-            this.expiring = cluster.create(TopicSpec.named("expiring", 1).with("retention.bytes", "" + RETENTION_BYTES));
+            this.expiring =
+                    cluster.create(TopicSpec.named("expiring", 1).with("retention.bytes", "" + RETENTION_BYTES));
             this.keptRecords = new Ledger(kept, 0);
             this.expiringRecords = new Ledger(expiring, 0);
 
             keptRecords.write(10);
-            Kafka.answer(cluster.admin().deleteRecords(Map.of(kept.partition(0), RecordsToDelete.beforeOffset(DELETED_RECORDS))).all(), "deleting records");
+            Kafka.answer(
+                    cluster.admin()
+                            .deleteRecords(Map.of(kept.partition(0), RecordsToDelete.beforeOffset(DELETED_RECORDS)))
+                            .all(),
+                    "deleting records");
             keptRecords.commit(50).abort(50);
             work();
-            assertThat(liveRows(kept)).as("the first epoch begins inside its segment")
+            assertThat(liveRows(kept))
+                    .as("the first epoch begins inside its segment")
                     .anyMatch(row -> row.leaderEpochs().startOffset(0) > row.startOffset());
         }
 
@@ -136,15 +145,21 @@ class RecoveryBrokerTest {
             TwoBrokers.eventually("the end of retention", () -> {
                 List<SegmentRecord> rows = liveRows(expiring);
                 assertThat(rows).isNotEmpty().allMatch(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED);
-                long withoutOldest = rows.stream().skip(1).mapToLong(SegmentRecord::sizeInBytes).sum();
+                long withoutOldest = rows.stream()
+                        .skip(1)
+                        .mapToLong(SegmentRecord::sizeInBytes)
+                        .sum();
                 assertThat(withoutOldest + localBytes()).isLessThan(RETENTION_BYTES);
             });
         }
 
         private long localBytes() {
-            return Kafka.answer(cluster.admin().describeLogDirs(List.of(1)).allDescriptions(), "the logs' sizes").values().stream()
+            return Kafka.answer(cluster.admin().describeLogDirs(List.of(1)).allDescriptions(), "the logs' sizes")
+                    .values()
+                    .stream()
                     .flatMap(directories -> directories.values().stream())
-                    .flatMap(directory -> Stream.ofNullable(directory.replicaInfos().get(expiring.partition(0))))
+                    .flatMap(directory ->
+                            Stream.ofNullable(directory.replicaInfos().get(expiring.partition(0))))
                     .mapToLong(replica -> replica.size())
                     .sum();
         }
@@ -164,7 +179,8 @@ class RecoveryBrokerTest {
             String output = follow(sections);
             assertThat(output).contains("x MISSING_ROW", "is ready");
             assertThat(liveRows(kept))
-                    .usingRecursiveFieldByFieldElementComparatorIgnoringFields("brokerId", "eventTimestampMs", "version", "finishedVersion")
+                    .usingRecursiveFieldByFieldElementComparatorIgnoringFields(
+                            "brokerId", "eventTimestampMs", "version", "finishedVersion")
                     .isEqualTo(rows);
             verify();
             assertThat(expiring.offsets(0).start()).isPositive().isEqualTo(start);
@@ -195,7 +211,10 @@ class RecoveryBrokerTest {
         }
 
         private Set<String> objectsOfKept() {
-            return new DirectoryStorage(cluster.remoteTier().directory()).list("kept-").map(StoredObject::key).collect(Collectors.toSet());
+            return new DirectoryStorage(cluster.remoteTier().directory())
+                    .list("kept-")
+                    .map(StoredObject::key)
+                    .collect(Collectors.toSet());
         }
 
         void startBroker() {
@@ -230,11 +249,15 @@ class RecoveryBrokerTest {
         }
 
         private String run(String command) {
-            Stream<String> words = Pattern.compile("'[^']*'|\\S+").matcher(command).results()
+            Stream<String> words = Pattern.compile("'[^']*'|\\S+")
+                    .matcher(command)
+                    .results()
                     .skip(1)
-                    .map(word -> placeholders.getOrDefault(word.group(), word.group().replace("'", "")));
+                    .map(word ->
+                            placeholders.getOrDefault(word.group(), word.group().replace("'", "")));
             Stream<String> more = command.contains("--bucket") ? bucketOptions.stream() : Stream.empty();
-            ShelfmarkCommand.Result result = ShelfmarkCommand.inProcess(CLOCK, Stream.concat(words, more).toArray(String[]::new));
+            ShelfmarkCommand.Result result =
+                    ShelfmarkCommand.inProcess(CLOCK, Stream.concat(words, more).toArray(String[]::new));
             System.err.println("$ " + command + "\n" + result.output());
             return result.exits(0).output();
         }

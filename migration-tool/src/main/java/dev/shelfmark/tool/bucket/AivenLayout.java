@@ -54,11 +54,6 @@ public final class AivenLayout implements SegmentLayout {
     }
 
     @Override
-    public SegmentLayout with(LayoutSettings settings) {
-        return new AivenLayout(AivenCustomMetadata.parse(String.join(",", settings.customMetadata())));
-    }
-
-    @Override
     public Optional<ObjectName> parse(String key) {
         return ObjectName.match(KEY, KEY_PARTS, key);
     }
@@ -80,11 +75,11 @@ public final class AivenLayout implements SegmentLayout {
     }
 
     @Override
-    public SegmentDescription describe(StoredSegment segment, ObjectContents contents)
+    public SegmentDescription describe(StoredSegment segment, ObjectStorage storage)
             throws UnreadableSegmentException, IOException {
         StoredObject object = segment.object(MANIFEST, AivenManifest.MOST_BYTES);
         String key = object.key();
-        try (InputStream in = contents.open(key)) {
+        try (InputStream in = storage.open(key)) {
             AivenManifest manifest = AivenManifest.read(in);
             String path = segmentPrefix(manifest.topic(), manifest.name(), manifest.startOffset());
             if (!key.endsWith(path + MANIFEST)) {

@@ -6,7 +6,6 @@ import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -36,20 +35,6 @@ public final class Bucket implements AutoCloseable {
     private volatile SegmentLayout layout;
 
     /**
-     * What a listing saw.
-     *
-     * @param objects the number of all objects
-     * @param segments the number of segments, complete or not
-     * @param foreign the number of objects that belong to none of them
-     * @param newest when the newest object of a segment was written, or null if there is none
-     */
-    public record Listed(
-            long objects,
-            long segments,
-            long foreign,
-            @Nullable Instant newest) {}
-
-    /**
      * Takes ownership of the storage.
      *
      * @param prefix exactly what the RemoteStorageManager puts before every key
@@ -65,29 +50,21 @@ public final class Bucket implements AutoCloseable {
         this.inventory = inventory;
     }
 
-    public SegmentLayout layout() {
-        return layout;
-    }
-
-    /** Whether listings come from an inventory, which may be days old. All other methods ask the storage. */
-    public boolean fromInventory() {
-        return inventory != null;
-    }
-
     /**
      * Lists all segments, complete or not, in bounded memory and on the calling thread. A segment comes twice only if
-     * its ids occur in keys that differ otherwise, such as in the topic's name.
+     * its ids occur in keys that differ otherwise, such as in the topic's name. Listings from an inventory may be
+     * days old; all other methods ask the storage.
      */
-    public Listed list(Consumer<StoredSegment> segments) {
-        return listBelow(prefix, segments);
+    public void list(Consumer<StoredSegment> segments) {
+        listBelow(prefix, segments);
     }
 
     /** Lists the segments of one topic, without listing the objects of others. */
-    public Listed list(String topic, UUID topicId, Consumer<StoredSegment> segments) {
-        return listBelow(prefix + layout.topicPrefix(topic, topicId), segments);
+    public void list(String topic, UUID topicId, Consumer<StoredSegment> segments) {
+        listBelow(prefix + layout.topicPrefix(topic, topicId), segments);
     }
 
-    private Listed listBelow(String below, Consumer<StoredSegment> segments) {
+    private void listBelow(String below, Consumer<StoredSegment> segments) {
         Grouping grouping = new Grouping(segments);
         if (inventory == null) {
             storage.list(below).forEachOrdered(grouping::add);
@@ -95,7 +72,6 @@ public final class Bucket implements AutoCloseable {
             inventory.list(below, this::name, grouping::add);
         }
         grouping.endSegment();
-        return new Listed(grouping.objects, grouping.segments, grouping.foreign, grouping.newest);
     }
 
     /** Joins consecutive objects into segments. */
@@ -103,20 +79,14 @@ public final class Bucket implements AutoCloseable {
         private final Consumer<StoredSegment> consumer;
         private final Map<String, StoredObject> files = new HashMap<>();
         private @Nullable SegmentName current;
-        private long objects;
-        private long segments;
-        private long foreign;
-        private @Nullable Instant newest;
 
         Grouping(Consumer<StoredSegment> consumer) {
             this.consumer = consumer;
         }
 
         void add(StoredObject object) {
-            objects++;
             ObjectName name = name(object.key()).orElse(null);
             if (name == null) {
-                foreign++;
                 return;
             }
             if (!name.segment().equals(current) || files.containsKey(name.file())) {
@@ -124,15 +94,10 @@ public final class Bucket implements AutoCloseable {
                 current = name.segment();
             }
             files.put(name.file(), object);
-            Instant modified = object.lastModified();
-            if (modified != null && (newest == null || modified.isAfter(newest))) {
-                newest = modified;
-            }
         }
 
         void endSegment() {
             if (current != null) {
-                segments++;
                 consumer.accept(new StoredSegment(current, files));
                 files.clear();
             }
@@ -170,7 +135,7 @@ public final class Bucket implements AutoCloseable {
             description = layout.describe(segment, storage);
         } catch (NoSuchFileException e) {
             throw new UnreadableSegmentException("an object that was listed is gone: " + e.getFile(), e);
-        } catch (ArchivedObjectException | IllegalArgumentException e) {
+        } catch (IllegalArgumentException e) {
             throw new UnreadableSegmentException(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
             throw ToolFailure.storage(
@@ -224,11 +189,6 @@ public final class Bucket implements AutoCloseable {
             }
         });
         return new StoredSegment(name, files);
-    }
-
-    /** Returns an object's current size and time; empty only if the storage says that it does not exist. */
-    public Optional<StoredObject> find(String key) {
-        return storage.find(key);
     }
 
     /** Deletes an object if it exists. Refuses any key that {@link #name} does not accept. */

@@ -3,21 +3,13 @@ package dev.shelfmark.tool.bucket;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The options that say where the segments are. */
 public final class BucketOptions {
 
     private static final String S3 = "s3://";
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = "--bucket",
@@ -87,18 +79,6 @@ public final class BucketOptions {
         return workDirectory;
     }
 
-    /** These options as the operator gave them, quoted for a shell, to print in a command to run next. */
-    public String arguments() {
-        List<String> words = new ArrayList<>();
-        for (OptionSpec option : spec.options()) {
-            for (String value : option.originalStringValues()) {
-                words.add(option.longestName());
-                words.add(value.matches("[\\w./:,=@+-]+") ? value : "'" + value.replace("'", "'\\''") + "'");
-            }
-        }
-        return String.join(" ", words);
-    }
-
     /** Opens the bucket; fails if the options name none. */
     public Bucket open() {
         if (bucket == null) {
@@ -117,7 +97,7 @@ public final class BucketOptions {
         if (!path.isEmpty() && !prefix.isEmpty()) {
             throw ToolFailure.usage("give the prefix either in --bucket or as --prefix");
         }
-        return open(new S3Bucket(parts[0], "", region, endpoint), path + prefix, chosen);
+        return open(new S3Bucket(parts[0], region, endpoint), path + prefix, chosen);
     }
 
     private Bucket open(ObjectStorage storage, String given, SegmentLayout chosen) {

@@ -77,11 +77,11 @@ public final class DirectoryLayout implements SegmentLayout {
     }
 
     @Override
-    public SegmentDescription describe(StoredSegment segment, ObjectContents contents)
+    public SegmentDescription describe(StoredSegment segment, ObjectStorage storage)
             throws UnreadableSegmentException, IOException {
         StoredObject log = segment.object(LOG, Integer.MAX_VALUE);
-        Batches batches = batches(log, contents);
-        byte[] checkpoint = read(segment.object(CHECKPOINT, MOST_CHECKPOINT_BYTES), contents);
+        Batches batches = batches(log, storage);
+        byte[] checkpoint = read(segment.object(CHECKPOINT, MOST_CHECKPOINT_BYTES), storage);
         StoredObject transactions = segment.files().get(TRANSACTIONS);
         Instant modified = segment.lastModified();
         return new SegmentDescription(
@@ -92,14 +92,15 @@ public final class DirectoryLayout implements SegmentLayout {
                 batches.maxTimestampMs(),
                 (int) log.size(),
                 transactions == null || transactions.size() == 0,
-                CustomMetadata.of(read(segment.object(CUSTOM_METADATA, MOST_CUSTOM_BYTES), contents)),
+                CustomMetadata.of(read(segment.object(CUSTOM_METADATA, MOST_CUSTOM_BYTES), storage)),
                 SegmentDescription.UNKNOWN_BROKER,
                 -1,
                 modified == null ? -1 : modified.toEpochMilli());
     }
 
-    private static byte[] read(StoredObject object, ObjectContents contents) throws IOException {
-        try (InputStream in = contents.open(object.key())) {
+    private static byte[] read(StoredObject object, ObjectStorage storage)
+            throws IOException, UnreadableSegmentException {
+        try (InputStream in = storage.open(object.key())) {
             return in.readNBytes((int) object.size());
         }
     }
@@ -107,11 +108,11 @@ public final class DirectoryLayout implements SegmentLayout {
     private record Batches(long firstOffset, long lastOffset, long maxTimestampMs) {}
 
     /** Reads the headers of the log's batches, and skips their records. */
-    private static Batches batches(StoredObject log, ObjectContents contents)
+    private static Batches batches(StoredObject log, ObjectStorage storage)
             throws IOException, UnreadableSegmentException {
         ByteBuffer header = ByteBuffer.allocate(MAX_TIMESTAMP_AT + Long.BYTES);
         Batches seen = new Batches(Long.MAX_VALUE, -1, RecordBatch.NO_TIMESTAMP);
-        try (DataInputStream in = new DataInputStream(contents.open(log.key()))) {
+        try (DataInputStream in = new DataInputStream(storage.open(log.key()))) {
             long at = 0;
             do {
                 in.readFully(header.array());

@@ -78,11 +78,6 @@ public final class DirectoryStorage implements ObjectStorage {
         return Files.newInputStream(path(key));
     }
 
-    @Override
-    public Optional<StoredObject> find(String key) {
-        return object(path(key));
-    }
-
     private Optional<StoredObject> object(Path file) {
         try {
             BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);

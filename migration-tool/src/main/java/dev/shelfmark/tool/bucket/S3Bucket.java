@@ -7,9 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -22,7 +20,6 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.EncodingType;
-import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
@@ -31,7 +28,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 /**
  * An S3 bucket, or one of a storage with S3's API. Credentials come from the AWS SDK's default chain. Each request ends
  * within a minute, including retries. Listing needs {@code s3:ListBucket}, reading {@code s3:GetObject}, and deleting
- * {@code s3:GetObject} and {@code s3:DeleteObject}.
+ * {@code s3:DeleteObject}.
  */
 public final class S3Bucket implements ObjectStorage {
 
@@ -41,23 +38,19 @@ public final class S3Bucket implements ObjectStorage {
     /** The maximum number of concurrent requests. The SDK's default is lower than what an operator may ask for. */
     public static final int MOST_CONNECTIONS = 256;
 
-    private static final int NOT_FOUND = 404;
     private static final int FORBIDDEN = 403;
 
     private final S3Client client;
     private final String bucket;
-    private final String prefix;
 
     /**
      * Creates a client without connecting.
      *
-     * @param prefix lists only objects whose keys begin with it
      * @param region the bucket's region, or null for that of the environment
      * @param endpoint the URL of a storage other than Amazon's, or null. Without any region its requests are signed for us-east-1
      */
-    public S3Bucket(String bucket, String prefix, @Nullable String region, @Nullable URI endpoint) {
+    public S3Bucket(String bucket, @Nullable String region, @Nullable URI endpoint) {
         this.bucket = bucket;
-        this.prefix = prefix;
         if (endpoint != null && (endpoint.getHost() == null || !WEB.contains(String.valueOf(endpoint.getScheme())))) {
             throw ToolFailure.usage("--s3-endpoint '" + endpoint
                     + "' is not a URL such as https://s3.example.com or http://localhost:9000");
@@ -87,11 +80,6 @@ public final class S3Bucket implements ObjectStorage {
         } catch (SdkException none) {
             return Region.US_EAST_1;
         }
-    }
-
-    @Override
-    public void forEach(Consumer<StoredObject> objects) {
-        forEach(prefix, objects);
     }
 
     @Override
@@ -133,27 +121,13 @@ public final class S3Bucket implements ObjectStorage {
     }
 
     @Override
-    public Optional<StoredObject> find(String key) {
-        try {
-            HeadObjectResponse head =
-                    client.headObject(request -> request.bucket(bucket).key(key));
-            return Optional.of(new StoredObject(key, head.contentLength(), head.lastModified()));
-        } catch (SdkException e) {
-            if (e instanceof S3Exception answer && answer.statusCode() == NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw failure("look at " + key, e);
-        }
-    }
-
-    @Override
-    public InputStream open(String key) throws NoSuchFileException, ArchivedObjectException {
+    public InputStream open(String key) throws NoSuchFileException, UnreadableSegmentException {
         try {
             return client.getObject(request -> request.bucket(bucket).key(key));
         } catch (NoSuchKeyException e) {
             throw new NoSuchFileException(key);
         } catch (InvalidObjectStateException e) {
-            throw new ArchivedObjectException(key, e);
+            throw new UnreadableSegmentException(key + " is archived; restore it first", e);
         } catch (SdkException e) {
             throw failure("read " + key, e);
         }
@@ -171,7 +145,7 @@ public final class S3Bucket implements ObjectStorage {
     private ToolFailure failure(String action, SdkException e) {
         boolean denied = e instanceof S3Exception answer && answer.statusCode() == FORBIDDEN;
         String hint = denied
-                ? "; the login needs s3:ListBucket, to read or delete objects s3:GetObject, and to delete them s3:DeleteObject"
+                ? "; the login needs s3:ListBucket, to read objects s3:GetObject, and to delete them s3:DeleteObject"
                 : "; check --bucket, --s3-region and --s3-endpoint, and that the storage can be reached";
         return ToolFailure.storage("can't " + action + " in bucket " + bucket + ": " + e.getMessage() + hint, e);
     }

@@ -46,22 +46,6 @@ public record SegmentDescription(
         }
     }
 
-    /** What the catalogue says of a segment. */
-    public static SegmentDescription of(SegmentRecord row) {
-        return new SegmentDescription(
-                null,
-                row.startOffset(),
-                row.endOffset(),
-                row.leaderEpochs(),
-                row.maxTimestampMs(),
-                row.sizeInBytes(),
-                row.txnIndexEmpty(),
-                row.customMetadata(),
-                row.brokerId(),
-                -1,
-                row.eventTimestampMs());
-    }
-
     /** The record that the broker added when the upload began. */
     public SegmentRecord started(UUID segmentId) {
         return SegmentRecord.builder(segmentId, startOffset, endOffset, leaderEpochs)

@@ -19,11 +19,6 @@ public interface SegmentLayout {
     /** The name for {@code --layout}, such as {@code aiven}. */
     String name();
 
-    /** Returns this layout adapted to the settings. The default ignores them. */
-    default SegmentLayout with(LayoutSettings settings) {
-        return this;
-    }
-
     /** Parses a key with any prefix; empty if it is not the key of a segment's object. */
     Optional<ObjectName> parse(String key);
 
@@ -52,11 +47,11 @@ public interface SegmentLayout {
      * Describes a segment from its objects, in bounded memory whatever they contain.
      *
      * @param segment a segment with all {@link #required} files
-     * @param contents reads the objects
+     * @param storage reads the objects
      * @throws UnreadableSegmentException if an object has invalid content or belongs to another segment
      * @throws IOException if an object cannot be read
      */
-    SegmentDescription describe(StoredSegment segment, ObjectContents contents)
+    SegmentDescription describe(StoredSegment segment, ObjectStorage storage)
             throws UnreadableSegmentException, IOException;
 
     /** All layouts on the class path, by name. */

@@ -1,4 +1,7 @@
-/** Reads and deletes objects of the remote storage: a bucket, a directory, or a listing made earlier. */
+/**
+ * The remote storage. Commands use {@link dev.shelfmark.tool.bucket.Bucket}, which joins an {@code ObjectStorage} (S3
+ * or a directory) with a {@code SegmentLayout} (how a RemoteStorageManager names and describes its objects).
+ */
 @NullMarked
 package dev.shelfmark.tool.bucket;
 

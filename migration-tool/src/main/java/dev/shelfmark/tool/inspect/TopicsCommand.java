@@ -8,7 +8,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PartitionSummary;
-import dev.shelfmark.tool.bucket.AivenRemoteSize;
+import dev.shelfmark.tool.bucket.AivenCustomMetadata;
 import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.bucket.BucketOptions;
 import dev.shelfmark.tool.cli.BrokerOptions;
@@ -126,7 +126,7 @@ public final class TopicsCommand extends InspectCommand {
             // An upload gets its custom metadata only when it finishes.
             if (withRemoteSize && segment.state() == SegmentState.COPY_SEGMENT_FINISHED) {
                 CustomMetadata metadata = segment.customMetadata();
-                OptionalLong size = metadata == null ? OptionalLong.empty() : AivenRemoteSize.of(metadata);
+                OptionalLong size = metadata == null ? OptionalLong.empty() : AivenCustomMetadata.remoteSize(metadata);
                 remoteSize += size.orElse(0);
                 lacksRemoteSize |= size.isEmpty();
             }

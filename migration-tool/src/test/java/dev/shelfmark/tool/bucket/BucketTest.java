@@ -122,9 +122,9 @@ final class BucketTest {
                             .map(bucket::missing)
                             .as(where)
                             .containsExactly(List.of(), List.of("indexes", "rsm-manifest"), List.of("indexes", "log"));
-                    assertThat(bucket.list(segment -> {}).foreign()).isEqualTo(4);
-                    assertThat(bucket.list(TOPIC, NAME.topicId(), segment -> {}).objects())
-                            .isEqualTo(5);
+                    List<StoredSegment> ofTopic = new ArrayList<>();
+                    bucket.list(TOPIC, NAME.topicId(), ofTopic::add);
+                    assertThat(ofTopic).isEqualTo(list(bucket).subList(0, 2));
                     assertThatThrownBy(() -> bucket.describe(list(bucket).get(2)))
                             .hasMessage("it lacks indexes, log");
                     assertThat(bucket.hint()).contains("'kafka/'", "'kafka-2/'", "'kafka/backup/'");
@@ -164,9 +164,7 @@ final class BucketTest {
     }
 
     @Test
-    void optionsArePrintedAsGivenAndNeverIgnored() {
-        assertThat(options("--bucket s3://b --prefix it's").arguments())
-                .isEqualTo("--bucket s3://b --prefix 'it'\\''s'");
+    void wrongOptionsAreNeverIgnored() {
         assertThatThrownBy(() -> options("--inventory file").given()).hasMessageContaining("need --bucket");
         assertThatThrownBy(() -> options("--bucket gs://b").open()).hasMessageContaining("neither s3://NAME");
         assertThatThrownBy(() -> options("--bucket s3://b/p --prefix q").open()).hasMessageContaining("either");

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.tool.bucket.Keys;
+import dev.shelfmark.store.ZeroPadded;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
@@ -12,8 +12,8 @@ final class AivenObjects {
     private AivenObjects() {}
 
     static String key(String topic, UUID topicId, int partition, SegmentRecord segment, String file) {
-        return topic + "-" + TextualId.of(topicId) + "/" + partition + "/" + Keys.offset(segment.startOffset()) + "-"
-                + TextualId.of(segment.segmentId()) + "." + file;
+        return topic + "-" + TextualId.of(topicId) + "/" + partition + "/" + ZeroPadded.of(segment.startOffset(), 20)
+                + "-" + TextualId.of(segment.segmentId()) + "." + file;
     }
 
     /** The manifest; the segment's own broker and time are those of the begin of its upload. */

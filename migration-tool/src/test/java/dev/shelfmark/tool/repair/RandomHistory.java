@@ -27,7 +27,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -263,11 +262,6 @@ final class RandomHistory implements ObjectStorage {
     public Stream<StoredObject> list(String prefix) {
         return new TreeMap<>(objects)
                 .values().stream().filter(object -> object.key().startsWith(prefix));
-    }
-
-    @Override
-    public Optional<StoredObject> find(String name) {
-        return Optional.ofNullable(objects.get(name));
     }
 
     @Override
