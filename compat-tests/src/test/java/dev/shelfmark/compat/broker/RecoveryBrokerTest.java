@@ -227,7 +227,8 @@ class RecoveryBrokerTest {
         void verify() {
             keptRecords.verify(DELETED_RECORDS, "read_committed");
             expiringRecords.verify(expiring.offsets(0).start(), "read_uncommitted");
-            assertThat(kept.offsets(0).start()).isEqualTo(DELETED_RECORDS);
+            // Kafka saves log start offsets once a minute, so a snapshot may have an older one.
+            assertThat(kept.offsets(0).start()).isLessThanOrEqualTo(DELETED_RECORDS);
         }
 
         /** Runs the {@code shelfmark} commands of these sections, which must succeed, and returns what they print. */
