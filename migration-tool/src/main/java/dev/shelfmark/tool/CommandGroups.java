@@ -36,9 +36,8 @@ final class CommandGroups implements IHelpSectionRenderer {
                 lines(
                         "explain", "Tell why a topic is not tiered, and what retention deletes.",
                         "topics", "List topics or partitions with their sizes and costs.",
-                        "segments", "List the segments and their objects.",
+                        "segments", "List the segments and their objects, or look up an offset.",
                         "history", "Show who changed which segment, when, and why.",
-                        "lookup", "Show which segment answers for an offset or a timestamp, and why.",
                         "report", "Write one HTML page about everything."));
         groups.put(
                 "Mend",

@@ -10,7 +10,6 @@ import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.inspect.ExplainCommand;
 import dev.shelfmark.tool.inspect.HistoryCommand;
-import dev.shelfmark.tool.inspect.LookupCommand;
 import dev.shelfmark.tool.inspect.SegmentsCommand;
 import dev.shelfmark.tool.inspect.TopicsCommand;
 import dev.shelfmark.tool.kafka.KafkaBrokers;
@@ -125,7 +124,6 @@ public final class Shelfmark {
                 .addSubcommand(command(new TopicsCommand(context)))
                 .addSubcommand(command(new SegmentsCommand(context)))
                 .addSubcommand(command(new HistoryCommand(context)))
-                .addSubcommand(command(new LookupCommand(context)))
                 .addSubcommand(command(new CheckCommand(context)))
                 .addSubcommand(command(new CleanCommand(context)))
                 .addSubcommand(command(new ReportCommand(context)));

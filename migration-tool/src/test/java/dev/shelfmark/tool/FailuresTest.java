@@ -83,9 +83,9 @@ class FailuresTest {
         assertOneLine(misspelt, 2, "unknown option '--confg'; did you mean '--config'?");
         assertThat(misspelt.err()).doesNotContain("/etc/owner.properties");
         assertOneLine(
-                shell.runConfigured("lookup", "orders-1", "1234"),
+                shell.runConfigured("segments", "orders-1", "1234"),
                 2,
-                "unexpected argument 'orders-1': 'shelfmark lookup' takes options only");
+                "unexpected argument 'orders-1': 'shelfmark segments' takes options only");
         assertOneLine(shell.runConfigured("state set c redy --note x"), 2, "redy");
     }
 
@@ -213,8 +213,8 @@ class FailuresTest {
         for (String command : List.of("topics", "segments", "history", "check", "report")) {
             assertOneLine(shell.runConfigured(command, "--partition", "3,-1"), 2, "--partition must be 0 or more");
         }
-        assertOneLine(shell.runConfigured("lookup --offset 1 --partition -1"), 2, "--partition");
-        assertOneLine(shell.runConfigured("lookup --offset 1 --epoch -1"), 2, "--epoch");
+        assertOneLine(shell.runConfigured("segments --offset 1 --partition -1"), 2, "--partition");
+        assertOneLine(shell.runConfigured("segments --offset 1 --epoch -1"), 2, "--epoch");
         for (String command : List.of("check", "report")) {
             assertOneLine(shell.runConfigured(command, "--small-segments", "0"), 2, "--small-segments");
             assertOneLine(shell.runConfigured(command, "--small-bytes", "-1"), 2, "--small-bytes");

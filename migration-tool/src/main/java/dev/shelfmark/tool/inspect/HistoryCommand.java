@@ -121,28 +121,21 @@ public final class HistoryCommand extends InspectCommand {
             throw ToolFailure.usage("--broker must be a broker's id, or 'repair'");
         }
         Map<Uuid, TopicInfo> topics = brokers.connection().map(this::topics).orElse(Map.of());
-        CatalogueWalk walk = walk(listing);
         try (RowWriter rows = output.rows(out(), COLUMNS)) {
-            walk.partitions(
-                    partition -> {
-                        TopicInfo topic =
-                                topics.get(KafkaMapping.uuid(partition.key().topicId()));
-                        List<RecordedChange> passed = new ArrayList<>();
-                        walk.history(
-                                partition.key(),
-                                change -> {
-                                    if (selected(change, segmentId)) {
-                                        passed.add(change);
-                                    }
-                                    if (passed.size() == TOGETHER) {
-                                        print(rows, partition, passed, listing, topic);
-                                        passed.clear();
-                                    }
-                                },
-                                unreadable("the change of version", partition.key()));
+            for (PartitionSummary partition : partitions(listing)) {
+                TopicInfo topic = topics.get(KafkaMapping.uuid(partition.key().topicId()));
+                List<RecordedChange> passed = new ArrayList<>();
+                for (RecordedChange change : watched(listing.history(partition.key()), partition.key())) {
+                    if (selected(change, segmentId)) {
+                        passed.add(change);
+                    }
+                    if (passed.size() == TOGETHER) {
                         print(rows, partition, passed, listing, topic);
-                    },
-                    this::unreadable);
+                        passed.clear();
+                    }
+                }
+                print(rows, partition, passed, listing, topic);
+            }
             progress().end();
             if (rows.rows() == 0) {
                 err().println("no matching change is recorded; brokers keep changes for "
@@ -195,7 +188,7 @@ public final class HistoryCommand extends InspectCommand {
                     partition.key().partition(),
                     change.version(),
                     recorded.recordedAt(),
-                    SegmentCells.time(change.eventTimestampMs()),
+                    change.eventTimestampMs() < 0 ? null : Instant.ofEpochMilli(change.eventTimestampMs()),
                     broker(change.brokerId()),
                     segmentId == null ? null : TextualId.of(segmentId),
                     segment == null ? null : segment.startOffset(),

@@ -1,18 +1,22 @@
 package dev.shelfmark.tool.inspect;
 
-import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.kafka.NearestName;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
 import dev.shelfmark.store.admin.PacedListing;
+import dev.shelfmark.store.admin.Pages;
+import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.Refusals;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -51,6 +55,8 @@ public abstract class InspectCommand extends ToolCommand {
                     + "least 100 rows. The default is ${DEFAULT-VALUE}.")
     private double rowsPerSecond = ROWS_PER_SECOND;
 
+    private long requests;
+
     protected InspectCommand(ToolContext context) {
         super(context);
     }
@@ -81,28 +87,50 @@ public abstract class InspectCommand extends ToolCommand {
         return new PartitionFilter(cluster, topic, partitions);
     }
 
-    protected final CatalogueWalk walk(CatalogueListing listing) {
-        return new CatalogueWalk(listing, filter(), CatalogueListing.MAX_PAGE, context.stopped(), this::pagePassed);
+    /**
+     * Returns the selected partitions by topic and number.
+     *
+     * @throws ToolFailure if there are partitions, but none matches
+     */
+    protected final List<PartitionSummary> partitions(CatalogueListing listing) {
+        List<PartitionSummary> selected = new ArrayList<>();
+        Set<String> names = new TreeSet<>();
+        PartitionFilter filter = filter();
+        for (String id : filter.clusters(listing)) {
+            for (PartitionSummary partition : watched(listing.partitions(id), "cluster " + id)) {
+                names.add(partition.topicName());
+                if (filter.passes(partition.key(), partition.topicName())) {
+                    selected.add(partition);
+                }
+            }
+        }
+        if (selected.isEmpty() && !names.isEmpty()) {
+            String hint = topic == null || names.contains(topic)
+                    ? "'shelfmark topics --by-partition' lists them"
+                    : NearestName.of(topic, names)
+                            .map(nearest -> "did you mean '" + nearest + "'?")
+                            .orElse("'shelfmark explain' tells why a topic is not tiered");
+            throw ToolFailure.refused("no partition in the catalogue matches " + filter + "; " + hint);
+        }
+        selected.sort(Comparator.comparing(PartitionSummary::topicName)
+                .thenComparing(partition ->
+                        partition.key().clusterId() + partition.key().topicId())
+                .thenComparing(partition -> partition.key().partition()));
+        return selected;
     }
 
-    private void pagePassed(CatalogueWalk walk) {
-        progress()
-                .soFar(() -> "read " + Human.count(walk.segments()) + " rows of " + Human.count(walk.partitions())
-                        + " partitions");
-    }
-
-    /** Warns about an unreadable row. The command continues. */
-    protected final void unreadable(CatalogueWalk.UnreadablePartition row) {
-        progress().end();
-        err().println("warning: partition " + row.id() + " of cluster " + row.clusterId() + " can't be read: "
-                + row.reason());
-    }
-
-    /** Returns what warns about the unreadable rows of a partition. */
-    final <T> Consumer<Unreadable<T>> unreadable(String what, PartitionKey key) {
-        return row -> {
+    /** Returns the readable rows. Warns about the others, shows progress, and fails when the command is stopped. */
+    protected final <T> Pages<T> watched(Pages<T> pages, Object place) {
+        Pages<T> readable = pages.onUnreadable(row -> {
             progress().end();
-            err().println("warning: " + what + " " + row.id() + " of " + key + " can't be read: " + row.reason());
-        };
+            err().println("warning: row " + row.id() + " of " + place + " can't be read: " + row.reason());
+        });
+        return readable.beforeEachPage(() -> {
+            if (context.stopped().getAsBoolean()) {
+                throw ToolFailure.refused("stopped before the end");
+            }
+            requests++;
+            progress().soFar(() -> "read " + Human.count(requests) + " pages, now of " + place);
+        });
     }
 }

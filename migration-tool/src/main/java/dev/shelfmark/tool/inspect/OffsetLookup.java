@@ -17,43 +17,25 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A lookup with an explanation. The brokers' index decides which segments answer; this class says why others do not.
- *
- * @param candidates the live segments considered, those that answer first
- * @param why the result in one sentence
- */
-record OffsetLookup(List<Candidate> candidates, String why) {
+/** Explains a lookup. The brokers' index decides which segments answer; this class says why others do not. */
+final class OffsetLookup {
 
     /** @param answer whether a broker would read from the segment */
     record Candidate(SegmentRecord segment, boolean answer, String why) {}
 
-    boolean answered() {
-        return candidates.stream().anyMatch(Candidate::answer);
-    }
+    private OffsetLookup() {}
 
     /** @param epoch the offset's leader epoch, or null for the one that each candidate has there */
-    static OffsetLookup ofOffset(CatalogueListing listing, PartitionKey key, long offset, @Nullable Integer epoch) {
+    static List<Candidate> ofOffset(CatalogueListing listing, PartitionKey key, long offset, @Nullable Integer epoch) {
         List<SegmentRecord> holding = new ArrayList<>();
         PartitionHead head = listing.read(key, new Selection.Holding(offset), holding::add);
         IndexEditor editor = new IndexEditor();
         holding.forEach(editor::put);
         PartitionIndex index = editor.index(head);
-        List<Candidate> candidates = holding.stream()
+        return holding.stream()
                 .map(segment -> judge(segment, index, offset, epoch == null ? epochFrom(segment, offset) : epoch))
                 .sorted(Comparator.comparing(Candidate::answer).reversed())
                 .toList();
-        String where = "offset " + offset + " of " + head.topicName() + "-" + key.partition();
-        long answers = candidates.stream().filter(Candidate::answer).count();
-        Long highest = epoch == null ? null : head.highestOffsets().get(epoch);
-        return new OffsetLookup(
-                candidates,
-                answers > 0
-                        ? where + " is answered by " + answers + " of " + holding.size() + " segments that hold it"
-                        : "no segment answers for " + where + (holding.isEmpty() ? ": none holds it" : "")
-                                + (highest == null
-                                        ? ""
-                                        : "; the highest offset of epoch " + epoch + " ever uploaded is " + highest));
     }
 
     private static Candidate judge(SegmentRecord segment, PartitionIndex index, long offset, int epoch) {
@@ -81,7 +63,7 @@ record OffsetLookup(List<Candidate> candidates, String why) {
      * Finds what Kafka's RemoteLogManager does: the first finished segment, by leader epoch and start offset, that has a
      * record of this time or later and ends at or after an offset.
      */
-    static OffsetLookup ofTimestamp(Iterable<SegmentRecord> live, Instant time, long offset) {
+    static List<Candidate> ofTimestamp(Iterable<SegmentRecord> live, Instant time, long offset) {
         Comparator<SegmentRecord> order = Comparator.comparingInt((SegmentRecord segment) -> epochFrom(segment, offset))
                 .thenComparing(SegmentRecord::startOffset)
                 .thenComparing(SegmentRecord::finishedVersion, Comparator.reverseOrder());
@@ -94,12 +76,11 @@ record OffsetLookup(List<Candidate> candidates, String why) {
                 first = segment;
             }
         }
-        String record = "a record of " + time + " or later";
         if (first == null) {
-            return new OffsetLookup(List.of(), "no finished segment has " + record + "; the brokers' local logs may");
+            return List.of();
         }
-        String why = "the first of epoch " + epochFrom(first, offset) + " with " + record;
-        return new OffsetLookup(List.of(new Candidate(first, true, why)), "the remote storage has " + record);
+        String why = "the first of epoch " + epochFrom(first, offset) + " with a record of " + time + " or later";
+        return List.of(new Candidate(first, true, why));
     }
 
     /** The epoch of the segment's first record at or after an offset. */

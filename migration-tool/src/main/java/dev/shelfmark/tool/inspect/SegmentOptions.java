@@ -1,14 +1,13 @@
 package dev.shelfmark.tool.inspect;
 
-import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
-import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -45,12 +44,12 @@ final class SegmentOptions {
                             + " all that they hold is older. In each partition the next segment may begin with older records, too.")
     private @Nullable Instant olderThan;
 
+    boolean given() {
+        return !states.isEmpty() || since != null || until != null || olderThan != null;
+    }
+
     /** Passes on the selected segments of a partition: live ones first, so that one deleted meanwhile is not missed. */
-    void read(
-            CatalogueWalk walk,
-            PartitionKey key,
-            Consumer<SegmentRecord> readable,
-            Consumer<Unreadable<SegmentRecord>> unreadable) {
+    void read(Function<Kept, Iterable<SegmentRecord>> rows, Consumer<SegmentRecord> readable) {
         Consumer<SegmentRecord> selected = segment -> {
             if ((states.isEmpty() || states.contains(segment.state()))
                     && (since == null || segment.eventTimestampMs() >= since.toEpochMilli())
@@ -59,9 +58,9 @@ final class SegmentOptions {
                 readable.accept(segment);
             }
         };
-        walk.segments(key, Kept.LIVE, selected, unreadable);
+        rows.apply(Kept.LIVE).forEach(selected);
         if (states.contains(SegmentState.DELETE_SEGMENT_FINISHED)) {
-            walk.segments(key, Kept.DELETED, selected, unreadable);
+            rows.apply(Kept.DELETED).forEach(selected);
         }
     }
 }

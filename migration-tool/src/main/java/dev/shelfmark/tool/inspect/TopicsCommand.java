@@ -140,7 +140,7 @@ public final class TopicsCommand extends InspectCommand {
         } else if (bucket.given() && aivenRemoteSize) {
             throw ToolFailure.usage("--bucket and --aiven-remote-size exclude each other");
         }
-        List<Row> rows = read(walk(listing));
+        List<Row> rows = read(listing);
         Map<Group, Long> objects = bucket.given() ? objectSizes() : Map.of();
         progress().end();
         brokers.connection().ifPresent(connection -> markDeleted(rows, connection));
@@ -155,22 +155,20 @@ public final class TopicsCommand extends InspectCommand {
     }
 
     /** Returns the rows, the biggest first. */
-    private List<Row> read(CatalogueWalk walk) {
+    private List<Row> read(CatalogueListing listing) {
         Map<PartitionKey, Row> rows = new LinkedHashMap<>();
-        walk.partitions(
-                partition -> {
-                    PartitionKey key = partition.key();
-                    Row row = rows.computeIfAbsent(
-                            byPartition ? key : new PartitionKey(key.clusterId(), key.topicId(), 0),
-                            unused -> new Row(partition, context.clock().instant()));
-                    row.partitions++;
-                    row.status = partition.liveSegments() > 0 ? null : row.status;
-                    segments.read(walk, key, segment -> row.add(segment, aivenRemoteSize), unreadable("segment", key));
-                },
-                this::unreadable);
+        for (PartitionSummary partition : partitions(listing)) {
+            PartitionKey key = partition.key();
+            Row row = rows.computeIfAbsent(
+                    byPartition ? key : new PartitionKey(key.clusterId(), key.topicId(), 0),
+                    unused -> new Row(partition, context.clock().instant()));
+            row.partitions++;
+            row.status = partition.liveSegments() > 0 ? null : row.status;
+            segments.read(
+                    kept -> watched(listing.segments(key, kept), key), segment -> row.add(segment, aivenRemoteSize));
+        }
         return rows.values().stream()
-                .sorted(Comparator.comparingLong((Row row) -> -row.totals.bytes())
-                        .thenComparing(row -> row.first.topicName()))
+                .sorted(Comparator.comparingLong((Row row) -> -row.totals.bytes()))
                 .toList();
     }
 

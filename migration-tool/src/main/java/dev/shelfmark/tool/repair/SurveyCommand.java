@@ -86,7 +86,7 @@ abstract class SurveyCommand extends InspectCommand {
                     .toList();
             if (narrowed() && surveys.stream().noneMatch(Survey::selectsSomething)) {
                 // The walk fails with the topics that there are, if there are any.
-                walk(listing).partitions(partition -> {}, unreadable -> {});
+                partitions(listing);
                 throw ToolFailure.refused("no partition matches " + filter());
             }
             return bucketOptions.given() ? runWithBucket(single(surveys)) : run(surveys, null);

@@ -1,13 +1,14 @@
 package dev.shelfmark.tool.report;
 
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
-import dev.shelfmark.tool.inspect.CatalogueWalk;
 import dev.shelfmark.tool.inspect.InspectCommand;
 import dev.shelfmark.tool.inspect.PartitionFilter;
 import dev.shelfmark.tool.kafka.Brokers;
@@ -18,6 +19,7 @@ import dev.shelfmark.tool.repair.SurveyOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,20 +59,17 @@ public final class ReportCommand extends InspectCommand {
         FileErrors.ensureWritable("--file", file);
         ReportPage page = new ReportPage(context.clock().instant());
         findings(listing, page);
-        CatalogueWalk walk = walk(listing);
-        walk.partitions(partition -> page.partition(partition, walk), this::unreadable);
+        List<PartitionSummary> all = partitions(listing);
+        for (PartitionSummary partition : all) {
+            page.partition(partition, watched(listing.segments(partition.key(), Kept.LIVE), partition.key()));
+        }
         progress().end();
         try {
             Files.writeString(file, page.html(scope(), version()));
         } catch (IOException e) {
             throw ToolFailure.usage("can't write " + file + ": " + FileErrors.reason(e), e);
         }
-        err().printf(
-                        Locale.ROOT,
-                        "wrote %s: %,d partitions, %,d anomalies%n",
-                        file,
-                        walk.partitions(),
-                        page.anomalyCount());
+        err().printf(Locale.ROOT, "wrote %s: %,d partitions, %,d anomalies%n", file, all.size(), page.anomalyCount());
         return ExitCode.OK.code();
     }
 

@@ -4,11 +4,9 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cli.console.Json;
-import dev.shelfmark.tool.inspect.CatalogueWalk;
 import dev.shelfmark.tool.inspect.SegmentTotals;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -84,8 +81,8 @@ final class ReportPage {
         return anomalies.values().stream().mapToLong(kind -> kind.count().sum()).sum();
     }
 
-    /** Reads a partition and adds it. */
-    void partition(PartitionSummary partition, CatalogueWalk walk) {
+    /** Adds a partition with its live segments. */
+    void partition(PartitionSummary partition, Iterable<SegmentRecord> live) {
         PartitionKey key = partition.key();
         String topicId = TextualId.of(key.topicId());
         Topic topic = topics.computeIfAbsent(
@@ -94,16 +91,14 @@ final class ReportPage {
         topic.partitions().increment();
         CoverageMap map = new CoverageMap();
         SegmentTotals own = new SegmentTotals(now);
-        Consumer<SegmentRecord> count = segment -> {
+        for (SegmentRecord segment : live) {
             map.add(segment);
             List.of(own, topic.totals(), totals).forEach(sum -> sum.add(segment));
             if (segment.state() == SegmentState.COPY_SEGMENT_FINISHED) {
                 LocalDate day = LocalDate.ofInstant(Instant.ofEpochMilli(segment.eventTimestampMs()), ZoneOffset.UTC);
                 bytesByDay.computeIfPresent(day, (unused, bytes) -> bytes + segment.sizeInBytes());
             }
-        };
-        // An unreadable row is among the anomalies.
-        walk.segments(key, Kept.LIVE, count, unreadable -> {});
+        }
 
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("cluster", key.clusterId());

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code topics}, {@code segments} and {@code lookup}. */
+/** {@code topics} and {@code segments}. */
 final class InspectionCommandsTest {
 
     private static final Duration HOUR = Duration.ofHours(1);
@@ -159,11 +159,13 @@ final class InspectionCommandsTest {
     void noLookupInAPartitionThatIsDeleted() {
         orders.commit(
                 new PartitionHead(9, "orders", 3, 99, PartitionDeletion.DELETE_PARTITION_FINISHED, new TreeMap<>()));
-        assertThat(lookup("--timestamp", "2h").exits(1).err()).contains("brokers get no answer");
+        assertThat(lookup("--timestamp", "2h").exits(1).err()).contains("no segment answers");
     }
 
     private Result lookup(String... more) {
-        return shell.runConfigured(List.of("lookup --topic orders --partition 7 --output csv"), more);
+        return shell.runConfigured(
+                List.of("segments --topic orders --partition 7 --output csv --columns answer,segmentId,why,objectKeys"),
+                more);
     }
 
     @Test
@@ -187,17 +189,17 @@ final class InspectionCommandsTest {
 
         Result other = lookup("--offset", "160", "--epoch", "3").exits(1);
         assertThat(other.out()).contains("its epoch 3 spans 100 to 149 only", "it has no epoch 3");
-        assertThat(other.err()).contains("no segment answers", "the highest offset of epoch 3 ever uploaded is 149");
+        assertThat(other.err()).contains("no segment answers");
 
         assertThat(lookup("--offset", "250").exits(1).out()).contains("not readable: it is COPY_SEGMENT_STARTED");
-        assertThat(lookup("--offset", "5000").err()).contains("none holds it");
+        assertThat(lookup("--offset", "5000").err()).contains("no segment answers");
     }
 
     @Test
     void lookupOfATime() {
         assertThat(lookup("--timestamp", "2h").exits(0).out())
                 .contains("true," + TextualId.of(twoEpochs.segmentId()), "the first of epoch 3");
-        assertThat(lookup("--timestamp", "2026-05-03T10:00:00Z").exits(1).err()).contains("no finished segment");
+        assertThat(lookup("--timestamp", "2026-05-03T10:00:00Z").exits(1).err()).contains("no segment answers");
     }
 
     @Test
@@ -215,10 +217,6 @@ final class InspectionCommandsTest {
         assertThat(shell.runConfigured("topics", "--cluster", "nobody").err())
                 .contains("cluster nobody is not registered; the catalogue has " + Shell.CLUSTER)
                 .hasLineCount(1);
-        assertThat(shell.runConfigured("lookup --topic orders --offset 1").err())
-                .contains("which partition?", "--partition")
-                .hasLineCount(1);
-        assertThat(shell.runConfigured("lookup", "--topic", "orders").err()).contains("--offset");
         shell.fail(new StoreException.Unavailable("nobody answers at here:1; is it up?", null));
         assertThat(shell.runConfigured("segments").exits(3).err())
                 .isEqualTo("shelfmark: error: nobody answers at here:1; is it up?\n");

@@ -97,8 +97,8 @@ final class TablesTest {
 
     @Test
     void theObjectKeysOfALookupAreNeverCut() {
-        Result result =
-                shell.runConfigured("lookup --topic " + LONG + " --partition 117 --offset 12345000007 --layout aiven");
+        Result result = shell.runConfigured(
+                "segments --topic " + LONG + " --partition 117 --offset 12345000007 --layout aiven");
 
         assertThat(result.out().lines().filter(line -> !line.contains(LONG)))
                 .allSatisfy(line -> assertThat(line.length()).as(line).isLessThanOrEqualTo(120));
@@ -201,7 +201,7 @@ final class TablesTest {
         assertThat(segment.get("customMetadataSize").asInt()).isEqualTo(3);
         assertThat(segment.get("changedAt").asText()).isEqualTo("2026-04-26T10:15:30Z");
         JsonNode lookup = new ObjectMapper()
-                .readTree(shell.runConfigured("lookup --topic " + LONG
+                .readTree(shell.runConfigured("segments --topic " + LONG
                                 + " --partition 117 --offset 12345000007 --output json --layout aiven")
                         .out())
                 .get(0);
