@@ -54,6 +54,12 @@ groups:
         annotations:
           summary: "Broker {{ $labels.broker }} has not finished an upload of {{ $labels.topic }}-{{ $labels.partition }} for ten minutes"
           description: "'shelfmark explain {{ $labels.topic }}' says why. If the upload hangs, restart the broker or move the leader."
+      - alert: ShelfmarkCheckFoundStall
+        expr: shelfmark_anomalies{kind="STALLED_UPLOAD"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Cluster {{ $labels.cluster }}: the uploads of some partitions are stalled"
+          description: "Local disks fill up. 'shelfmark check --only STALLED_UPLOAD' names partitions, brokers and the next step."
       - alert: ShelfmarkPurgeBehind
         expr: shelfmark_anomalies{kind="PURGE_BACKLOG"} > 0
         labels: {severity: warning}

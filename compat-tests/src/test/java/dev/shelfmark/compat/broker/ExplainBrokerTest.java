@@ -37,7 +37,8 @@ final class ExplainBrokerTest {
     @Test
     void eachTopicGetsItsOwnReason() {
         SkippedBackEnds.abortIfNamed("postgres");
-        try (SingleBroker single = new SingleBroker(JdbcCatalogue::start, Map.of())) {
+        try (SingleBroker single =
+                new SingleBroker(JdbcCatalogue::start, Map.of("remote.log.manager.copier.thread.pool.size", "1"))) {
             TestCluster cluster = single.cluster();
             bootstrapServers = cluster.bootstrapServers();
             ShelfmarkCommand.in(directory, single.catalogue().auditorSettings(), bootstrapServers);
@@ -78,6 +79,18 @@ final class ExplainBrokerTest {
         storage.pauseAt(StoragePoint.AFTER_COPY);
         storage.release(StoragePoint.BEFORE_COPY);
         says("explain stuck --stalled-after 1s", "hangs on broker 1", "restart it or move the leader");
+
+        // The broker's only copy thread hangs, so no upload of these begins.
+        written(cluster, onDisk("large"), 200);
+        try (Ledger ledger = new Ledger(cluster.create(onDisk("old").with("segment.ms", "60000")), 0)) {
+            ledger.write(1, System.currentTimeMillis() - 600_000).write(1, System.currentTimeMillis() - 300_000);
+        }
+        says(
+                "check --stalled-after 1s",
+                "3 x STALLED_UPLOAD",
+                "hangs on broker 1",
+                "KiB wait from offset 0",
+                "span more than segment.ms");
         storage.release(StoragePoint.AFTER_COPY);
     }
 

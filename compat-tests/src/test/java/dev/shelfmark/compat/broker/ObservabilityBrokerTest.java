@@ -169,10 +169,10 @@ final class ObservabilityBrokerTest {
                         cluster,
                         elsewhere,
                         List.of(
-                                Events.added(UUID.randomUUID(), 0, 9, LONG_AGO),
                                 Events.added(deleted, 10, 19, LONG_AGO),
                                 Events.updated(deleted, SegmentState.DELETE_SEGMENT_STARTED, LONG_AGO),
-                                Events.updated(deleted, SegmentState.DELETE_SEGMENT_FINISHED, LONG_AGO)));
+                                Events.updated(deleted, SegmentState.DELETE_SEGMENT_FINISHED, LONG_AGO),
+                                Events.added(UUID.randomUUID(), 0, 9, LONG_AGO)));
         Path file = directory.resolve("shelfmark.prom");
         ShelfmarkCommand.in(
                         directory,
@@ -182,9 +182,9 @@ final class ObservabilityBrokerTest {
                 .exits(1);
         String written = Files.readString(file);
         assertThat(written)
-                .contains("shelfmark_anomalies{cluster=\"" + cluster + "\",kind=\"DANGLING_COPY\"} 1\n")
+                .contains("shelfmark_anomalies{cluster=\"" + cluster + "\",kind=\"STALLED_UPLOAD\"} 1\n")
                 .contains("shelfmark_oldest_anomaly_timestamp_seconds{cluster=\"" + cluster
-                        + "\",kind=\"DANGLING_COPY\"} " + LONG_AGO / 1000 + "\n");
+                        + "\",kind=\"STALLED_UPLOAD\"} " + LONG_AGO / 1000 + "\n");
         return written;
     }
 }

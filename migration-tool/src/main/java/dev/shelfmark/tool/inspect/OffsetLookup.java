@@ -43,7 +43,9 @@ final class OffsetLookup {
                 .map(SegmentRecord::segmentId)
                 .equals(Optional.of(segment.segmentId()))) {
             return new Candidate(
-                    segment, true, "finished last of those that hold offset " + offset + " in epoch " + epoch);
+                    segment,
+                    true,
+                    "the answer: finished last of those that hold offset " + offset + " in epoch " + epoch);
         }
         LeaderEpochs epochs = segment.leaderEpochs();
         int position = epochs.position(epoch);
@@ -79,7 +81,8 @@ final class OffsetLookup {
         if (first == null) {
             return List.of();
         }
-        String why = "the first of epoch " + epochFrom(first, offset) + " with a record of " + time + " or later";
+        String why = "the answer: the first of epoch " + epochFrom(first, offset) + " with a record of " + time
+                + " or later";
         return List.of(new Candidate(first, true, why));
     }
 

@@ -68,7 +68,7 @@ public final class SegmentsCommand extends InspectCommand {
             Column.time("changedAt"),
             Column.of("version").onlyWide(),
             Column.of("finishedVersion").onlyWide(),
-            Column.of("answer"),
+            Column.of("answer").onlyWide(),
             Column.note("why"),
             Column.note("objectKeys"));
 
