@@ -33,9 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class QueryPlanTest {
 
-    /** The parameters of {@link CommitDao#COMMIT} that have one element for each segment. */
+    /** The parameters of {@link CommitDao#COMMIT} that have one element for each segment, besides its id. */
     private static final Set<String> ONE_A_SEGMENT = Set.of(
-            "segmentId",
             "startOffset",
             "endOffset",
             "maxTimestamp",
