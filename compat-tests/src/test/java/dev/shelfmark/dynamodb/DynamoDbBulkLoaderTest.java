@@ -15,7 +15,6 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
-import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
@@ -33,8 +32,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -93,7 +90,7 @@ final class DynamoDbBulkLoaderTest {
         PartitionKey key = partition();
 
         assertThat(first.load(List.of(load(key, 0, 1)))).isEqualTo(LoadResult.CLAIM_LOST);
-        assertThat(first.checkpoint(1, new Checkpoint("topic", 5, ""))).isEqualTo(LoadResult.CLAIM_LOST);
+        assertThat(first.checkpoint(1, new Checkpoint("topic", 5))).isEqualTo(LoadResult.CLAIM_LOST);
         assertThat(first.renew()).isEqualTo(LoadResult.CLAIM_LOST);
         first.close();
         assertThat(second.renew())
@@ -101,21 +98,6 @@ final class DynamoDbBulkLoaderTest {
                 .isEqualTo(LoadResult.LOADED);
         assertThat(second.empty()).isTrue();
         assertThat(second.checkpoints()).isEmpty();
-    }
-
-    /** What an import notes grows with the topics that it has ever read of; an item takes 400 KB. */
-    @Test
-    void aCheckpointTakesTheCountsOfThousandsOfTopics() {
-        String note = IntStream.range(0, 3_000)
-                .mapToObj(i ->
-                        "'%s':{'name':'payments.eu.orders.v%s','events':12,'partitions':1,'misplaced':0,'dropped':{},'segments':{'COPY_SEGMENT_FINISHED':4}}"
-                                .formatted(TextualId.of(UUID.randomUUID()), i))
-                .collect(Collectors.joining(",", "{'topics':{", "},'unusable':{}}"));
-        Checkpoint checkpoint = new Checkpoint("topic", 5, note);
-        BulkLoader loader = claim("anna", TERM);
-
-        assertThat(loader.checkpoint(1, checkpoint)).isEqualTo(LoadResult.LOADED);
-        assertThat(administration.checkpoints(clusterId)).containsExactly(Map.entry(1, checkpoint));
     }
 
     @Test
@@ -127,11 +109,11 @@ final class DynamoDbBulkLoaderTest {
         try (BulkLoader last = ((LoadClaim.Granted)
                         administration.claimLoad(clusterId, ClusterState.DRAINING_TO_READY, "anna", TERM))
                 .loader()) {
-            assertThat(last.checkpoint(5, new BulkLoader.Checkpoint("topic", 2, "")))
+            assertThat(last.checkpoint(5, new BulkLoader.Checkpoint("topic", 2)))
                     .isEqualTo(LoadResult.LOADED);
         }
         assertThat(administration.checkpoints(clusterId))
-                .containsExactly(java.util.Map.entry(5, new BulkLoader.Checkpoint("topic", 2, "")));
+                .containsExactly(java.util.Map.entry(5, new BulkLoader.Checkpoint("topic", 2)));
     }
 
     @Test
@@ -309,7 +291,7 @@ final class DynamoDbBulkLoaderTest {
         PartitionKey key = partition();
         for (int round = 1; round <= 12; round++) {
             assertThat(loader.load(List.of(load(key, round - 1, round)))).isEqualTo(LoadResult.LOADED);
-            assertThat(loader.checkpoint(3, new Checkpoint("topic-3", 10L * round, "")))
+            assertThat(loader.checkpoint(3, new Checkpoint("topic-3", 10L * round)))
                     .isEqualTo(LoadResult.LOADED);
         }
         assertThat(dynamoDb.client()
@@ -380,7 +362,7 @@ final class DynamoDbBulkLoaderTest {
                 List.of(),
                 Set.of(),
                 3,
-                new Progress(10L * number, "at " + number));
+                new Progress(10L * number));
     }
 
     private static PartitionLoad load(
@@ -390,7 +372,7 @@ final class DynamoDbBulkLoaderTest {
             List<SegmentRecord> added,
             List<SegmentRecord> replaced,
             Set<UUID> removed) {
-        return new PartitionLoad(key, expected, head, added, replaced, removed, 3, new Progress(1, ""));
+        return new PartitionLoad(key, expected, head, added, replaced, removed, 3, new Progress(1));
     }
 
     private static PartitionHead head(long version, long live) {

@@ -173,8 +173,8 @@ final class DynamoDbRightsTest {
             loader.empty();
             loader.checkpoints();
             loader.load(List.of(load()));
-            loader.checkpoint(1, new BulkLoader.Checkpoint("topic", 1, ""));
-            loader.checkpoint(1, new BulkLoader.Checkpoint("topic", 2, ""));
+            loader.checkpoint(1, new BulkLoader.Checkpoint("topic", 1));
+            loader.checkpoint(1, new BulkLoader.Checkpoint("topic", 2));
         }
 
         Set<String> asBroker = Set.of("BatchGetItem");
@@ -196,7 +196,7 @@ final class DynamoDbRightsTest {
                 List.of(),
                 Set.of(),
                 1,
-                new BulkLoader.Progress(1, ""));
+                new BulkLoader.Progress(1));
     }
 
     private static void readEverything(CatalogueStore store, PartitionKey key) {

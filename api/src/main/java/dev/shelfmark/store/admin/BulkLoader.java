@@ -79,15 +79,13 @@ public interface BulkLoader extends AutoCloseable {
      *
      * @param sourceId identifies the source, in the reader's own format. Offsets are not valid for another source
      * @param nextOffset the offset to continue from
-     * @param note the reader's own data, stored as it is
      */
-    record Checkpoint(String sourceId, long nextOffset, String note) {}
+    record Checkpoint(String sourceId, long nextOffset) {}
 
     /**
      * How far one partition was loaded from a source.
      *
      * @param nextOffset all events of the source before this offset are applied
-     * @param note the reader's own data, stored as it is
      */
-    record Progress(long nextOffset, String note) {}
+    record Progress(long nextOffset) {}
 }

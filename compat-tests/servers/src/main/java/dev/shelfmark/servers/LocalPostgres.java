@@ -86,7 +86,7 @@ public final class LocalPostgres extends PostgresServer {
         return directory.resolve("data");
     }
 
-    /** The directory of its programs. Those that Maven brings include no clients. */
+    /** The directory of its programs. The Maven artifact has no client programs. */
     public Path programs() {
         return PostgresPrograms.find();
     }

@@ -43,14 +43,13 @@ public abstract class LoadingContract extends StoreContract {
     }
 
     private static Progress progress(long nextOffset) {
-        return new Progress(nextOffset, "up to " + nextOffset);
+        return new Progress(nextOffset);
     }
 
     private static void checkpoint(BulkLoader loader, int source, long nextOffset) {
-        assertThat(loader.checkpoint(source, new Checkpoint("topic", nextOffset, "note " + nextOffset)))
+        assertThat(loader.checkpoint(source, new Checkpoint("topic", nextOffset)))
                 .isEqualTo(LoadResult.LOADED);
-        assertThat(loader.checkpoints())
-                .containsEntry(source, new Checkpoint("topic", nextOffset, "note " + nextOffset));
+        assertThat(loader.checkpoints()).containsEntry(source, new Checkpoint("topic", nextOffset));
     }
 
     @Test
@@ -73,7 +72,7 @@ public abstract class LoadingContract extends StoreContract {
         killed.close();
 
         BulkLoader next = claim(clusterId);
-        assertThat(next.checkpoints()).isEqualTo(Map.of(SOURCE, new Checkpoint("topic", 10, "note 10")));
+        assertThat(next.checkpoints()).isEqualTo(Map.of(SOURCE, new Checkpoint("topic", 10)));
         assertThat(next.progress(SOURCE)).isEqualTo(Map.of(far, progress(100)));
         load(next, SOURCE, near, 2, 20);
         checkpoint(next, SOURCE, 20);

@@ -112,7 +112,7 @@ public abstract class RemovalContract extends StoreContract {
                 IntStream.rangeClosed(1, 120).mapToObj(RemovalContract::segment).toArray(SegmentRecord[]::new));
         LoadClaim claim = administration.claimLoad(clusterId, ClusterState.READY, "test", Duration.ofMinutes(1));
         try (BulkLoader loader = ((LoadClaim.Granted) claim).loader()) {
-            assertThat(loader.checkpoint(0, new BulkLoader.Checkpoint("topic", 7, "")))
+            assertThat(loader.checkpoint(0, new BulkLoader.Checkpoint("topic", 7)))
                     .isEqualTo(BulkLoader.LoadResult.LOADED);
         }
     }

@@ -10,21 +10,12 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.BulkLoader.Progress;
 import dev.shelfmark.store.admin.PartitionLoad;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 
 /**
  * How far sources and partitions were imported. A checkpoint discards the progress that it covers in one write, because
@@ -36,23 +27,18 @@ import java.util.zip.GZIPOutputStream;
  *
  * <pre>
  * pk  "import#lkc-1"   sk  "CHECKPOINT#3"
- *     sourceId, nextOffset 5000, note or packedNote
+ *     sourceId, nextOffset 5000
  * pk  "import#lkc-1"   sk  "PROGRESS#3#0000000000000005000#AAAAAAAAAAAAAAAAAAAAAQ-0000000007"
- *     nextOffset 5017, note
+ *     nextOffset 5017
  * </pre>
  */
 public final class ImportProgress {
 
     private static final String SOURCE_ID = "sourceId";
     private static final String NEXT_OFFSET = "nextOffset";
-    private static final String NOTE = "note";
-    private static final String PACKED_NOTE = "packedNote";
 
     /** Sorts after whatever follows a prefix. */
     private static final String LAST = "~";
-
-    /** In bytes. Longer notes are compressed: they grow with the number of topics, and an item may have 400 KB. */
-    private static final int LONGEST_PLAIN_NOTE = 100_000;
 
     private final DynamoDbTable table;
     private final String clusterId;
@@ -69,7 +55,7 @@ public final class ImportProgress {
         query(ItemKeys.CHECKPOINT_PREFIX, ItemKeys.CHECKPOINT_PREFIX + LAST, item -> {
             int source = item.parse(() -> Integer.parseInt(lastKeyPart(item)));
             checkpointOffsets.put(source, item.number(NEXT_OFFSET));
-            checkpoints.put(source, new Checkpoint(item.text(SOURCE_ID), item.number(NEXT_OFFSET), note(item)));
+            checkpoints.put(source, new Checkpoint(item.text(SOURCE_ID), item.number(NEXT_OFFSET)));
         });
         return checkpoints;
     }
@@ -81,7 +67,7 @@ public final class ImportProgress {
         query(ItemKeys.progress(source), ItemKeys.progress(source) + LAST, item -> {
             if (item.number(NEXT_OFFSET) > checkpoint) {
                 PartitionKey key = item.parse(() -> ItemKeys.registered(clusterId, lastKeyPart(item)));
-                progress.put(key, new Progress(item.number(NEXT_OFFSET), item.text(NOTE)));
+                progress.put(key, new Progress(item.number(NEXT_OFFSET)));
             }
         });
         return progress;
@@ -90,39 +76,14 @@ public final class ImportProgress {
     Write put(PartitionLoad load) {
         long checkpoint = checkpointOffset(load.source());
         return Write.put(item(ItemKeys.progress(load.source(), checkpoint) + ItemKeys.registered(load.key()))
-                .with(NEXT_OFFSET, load.progress().nextOffset())
-                .with(NOTE, load.progress().note()));
+                .with(NEXT_OFFSET, load.progress().nextOffset()));
     }
 
     Write put(int source, Checkpoint checkpoint) {
         Item item = item(ItemKeys.checkpoint(source))
                 .with(SOURCE_ID, checkpoint.sourceId())
                 .with(NEXT_OFFSET, checkpoint.nextOffset());
-        byte[] note = checkpoint.note().getBytes(StandardCharsets.UTF_8);
-        boolean plain = note.length <= LONGEST_PLAIN_NOTE;
-        return Write.put(plain ? item.with(NOTE, checkpoint.note()) : item.with(PACKED_NOTE, packed(note)));
-    }
-
-    private static byte[] packed(byte[] bytes) {
-        ByteArrayOutputStream packed = new ByteArrayOutputStream();
-        try (OutputStream out = new GZIPOutputStream(packed)) {
-            out.write(bytes);
-        } catch (IOException e) {
-            throw new UncheckedIOException("in memory", e);
-        }
-        return packed.toByteArray();
-    }
-
-    private static String note(Item item) {
-        byte[] packed = item.bytes(PACKED_NOTE).orElse(null);
-        if (packed == null) {
-            return item.text(NOTE);
-        }
-        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(packed))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw item.corrupt(PACKED_NOTE, "cannot be unpacked", e);
-        }
+        return Write.put(item);
     }
 
     /** Called after a checkpoint was written. */

@@ -59,12 +59,12 @@ final class BulkStep {
             """;
 
     private static final String PUT_PROGRESS = """
-            insert into <schema>.import_progress (cluster_id, source, topic_id, partition, next_offset, note)
+            insert into <schema>.import_progress (cluster_id, source, topic_id, partition, next_offset)
             select :clusterId, u.*
-            from unnest(:sources, :topicIds, :partitions, :nextOffsets, :notes)
-              as u (source, topic_id, partition, next_offset, note)
+            from unnest(:sources, :topicIds, :partitions, :nextOffsets)
+              as u (source, topic_id, partition, next_offset)
             on conflict (cluster_id, source, topic_id, partition) do update
-            set next_offset = excluded.next_offset, note = excluded.note
+            set next_offset = excluded.next_offset
             """;
 
     private final Session session;
@@ -93,7 +93,6 @@ final class BulkStep {
         partitions(PUT_PROGRESS, loads)
                 .ints("sources", PartitionLoad::source)
                 .longs("nextOffsets", load -> load.progress().nextOffset())
-                .texts("notes", load -> load.progress().note())
                 .sql()
                 .update();
         return LoadResult.LOADED;

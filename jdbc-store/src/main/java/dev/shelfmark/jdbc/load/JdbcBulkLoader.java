@@ -67,21 +67,21 @@ public final class JdbcBulkLoader implements BulkLoader {
             "select not exists (select from <schema>.topic_partition where cluster_id = :clusterId)";
 
     private static final String CHECKPOINTS =
-            "select source, source_id, next_offset, note from <schema>.import_checkpoint where cluster_id = :clusterId";
+            "select source, source_id, next_offset from <schema>.import_checkpoint where cluster_id = :clusterId";
 
     private static final String PUT_CHECKPOINT = """
             with forgotten as (
               delete from <schema>.import_progress
               where cluster_id = :clusterId and source = :source and next_offset <= :nextOffset
             )
-            insert into <schema>.import_checkpoint (cluster_id, source, source_id, next_offset, note)
-            values (:clusterId, :source, :sourceId, :nextOffset, :note)
+            insert into <schema>.import_checkpoint (cluster_id, source, source_id, next_offset)
+            values (:clusterId, :source, :sourceId, :nextOffset)
             on conflict (cluster_id, source) do update
-            set source_id = excluded.source_id, next_offset = excluded.next_offset, note = excluded.note
+            set source_id = excluded.source_id, next_offset = excluded.next_offset
             """;
 
     private static final String PROGRESS = """
-            select topic_id, partition, next_offset, note from <schema>.import_progress
+            select topic_id, partition, next_offset from <schema>.import_progress
             where cluster_id = :clusterId and source = :source
             """;
 
@@ -150,8 +150,7 @@ public final class JdbcBulkLoader implements BulkLoader {
                     .bind("clusterId", clusterId)
                     .forEach(row -> found.put(
                             row.getInt("source"),
-                            new Checkpoint(
-                                    row.getString("source_id"), row.getLong("next_offset"), row.getString("note"))));
+                            new Checkpoint(row.getString("source_id"), row.getLong("next_offset"))));
             return found;
         });
     }
@@ -162,8 +161,7 @@ public final class JdbcBulkLoader implements BulkLoader {
             Map<PartitionKey, Progress> found = new HashMap<>();
             sql(session, PROGRESS)
                     .bind("source", source)
-                    .forEach(row -> found.put(
-                            Rows.key(clusterId, row), new Progress(row.getLong("next_offset"), row.getString("note"))));
+                    .forEach(row -> found.put(Rows.key(clusterId, row), new Progress(row.getLong("next_offset"))));
             return found;
         });
     }
@@ -227,7 +225,6 @@ public final class JdbcBulkLoader implements BulkLoader {
                     .bind("source", source)
                     .bind("sourceId", checkpoint.sourceId())
                     .bind("nextOffset", checkpoint.nextOffset())
-                    .bind("note", checkpoint.note())
                     .update();
             return LoadResult.LOADED;
         });

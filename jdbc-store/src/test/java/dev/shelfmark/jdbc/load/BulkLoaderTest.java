@@ -98,14 +98,7 @@ class BulkLoaderTest {
             List<SegmentRecord> replaced,
             Set<UUID> removed) {
         return new PartitionLoad(
-                key,
-                expected,
-                head(expected + 1),
-                added,
-                replaced,
-                removed,
-                5,
-                new Progress(expected + 10, "{\"at\":" + expected + "}"));
+                key, expected, head(expected + 1), added, replaced, removed, 5, new Progress(expected + 10));
     }
 
     private static PartitionHead head(long version) {
@@ -142,9 +135,7 @@ class BulkLoaderTest {
         assertThat(segments(two)).containsExactly(c);
         assertThat(store.read(one, new Selection.HeadOnly(), s -> {})).isEqualTo(head(1));
         assertThat(loader.empty()).isFalse();
-        assertThat(loader.progress(5))
-                .containsOnly(
-                        Map.entry(one, new Progress(10, "{\"at\":0}")), Map.entry(two, new Progress(10, "{\"at\":0}")));
+        assertThat(loader.progress(5)).containsOnly(Map.entry(one, new Progress(10)), Map.entry(two, new Progress(10)));
         assertThat(loader.progress(6)).isEmpty();
     }
 
@@ -165,7 +156,7 @@ class BulkLoaderTest {
         List<SegmentRecord> any = new ArrayList<>();
         store.read(key, new Selection.ById(Set.of(b.segmentId())), any::add);
         assertThat(any).isEmpty();
-        assertThat(loader.progress(5)).containsOnly(Map.entry(key, new Progress(11, "{\"at\":1}")));
+        assertThat(loader.progress(5)).containsOnly(Map.entry(key, new Progress(11)));
     }
 
     @Test
@@ -228,7 +219,7 @@ class BulkLoaderTest {
         PartitionKey key = Fixtures.partition();
         assertThat(loader.load(List.of(load(key, 0, List.of(), List.of(), Set.of()))))
                 .isEqualTo(LoadResult.CLAIM_LOST);
-        assertThat(loader.checkpoint(5, new Checkpoint("topic", 1, ""))).isEqualTo(LoadResult.CLAIM_LOST);
+        assertThat(loader.checkpoint(5, new Checkpoint("topic", 1))).isEqualTo(LoadResult.CLAIM_LOST);
         assertThat(loader.renew()).isEqualTo(LoadResult.CLAIM_LOST);
         assertThat(store.read(key, new Selection.HeadOnly(), s -> {})).isEqualTo(PartitionHead.NEW);
         loader.close();
@@ -244,7 +235,7 @@ class BulkLoaderTest {
 
     @Test
     void aClaimIsForOneState() {
-        loader.checkpoint(5, new Checkpoint("topic", 1, ""));
+        loader.checkpoint(5, new Checkpoint("topic", 1));
         loader.close();
         put(ClusterState.DRAINING_TO_READY, 2);
         StoreAdministration loading = administration;
@@ -254,11 +245,11 @@ class BulkLoaderTest {
         try (BulkLoader last = ((LoadClaim.Granted)
                         loading.claimLoad(CLUSTER, ClusterState.DRAINING_TO_READY, "ada", TERM))
                 .loader()) {
-            assertThat(last.checkpoint(5, new Checkpoint("topic", 2, ""))).isEqualTo(LoadResult.LOADED);
+            assertThat(last.checkpoint(5, new Checkpoint("topic", 2))).isEqualTo(LoadResult.LOADED);
             put(ClusterState.IMPORTING, 3);
             assertThat(last.renew()).isEqualTo(LoadResult.NOT_IMPORTING);
         }
-        assertThat(loading.checkpoints(CLUSTER)).containsExactly(Map.entry(5, new Checkpoint("topic", 2, "")));
+        assertThat(loading.checkpoints(CLUSTER)).containsExactly(Map.entry(5, new Checkpoint("topic", 2)));
     }
 
     @Test
@@ -268,7 +259,7 @@ class BulkLoaderTest {
 
         assertThat(loader.load(List.of(load(key, 0, List.of(), List.of(), Set.of()))))
                 .isEqualTo(LoadResult.NOT_IMPORTING);
-        assertThat(loader.checkpoint(5, new Checkpoint("topic", 1, ""))).isEqualTo(LoadResult.NOT_IMPORTING);
+        assertThat(loader.checkpoint(5, new Checkpoint("topic", 1))).isEqualTo(LoadResult.NOT_IMPORTING);
         assertThat(loader.renew()).isEqualTo(LoadResult.NOT_IMPORTING);
         assertThat(store.read(key, new Selection.HeadOnly(), s -> {})).isEqualTo(PartitionHead.NEW);
         assertThat(loader.checkpoints()).isEmpty();

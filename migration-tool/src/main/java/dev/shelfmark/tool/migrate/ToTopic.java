@@ -102,7 +102,7 @@ final class ToTopic implements Handover.Work {
         String topicId = run.topic().id().toString();
         try (BulkLoader loader = run.claim()) {
             compared.forEach((partition, end) ->
-                    TopicImport.require(loader.checkpoint(partition, new Checkpoint(topicId, end, ""))));
+                    TopicImport.require(loader.checkpoint(partition, new Checkpoint(topicId, end))));
         }
     }
 }

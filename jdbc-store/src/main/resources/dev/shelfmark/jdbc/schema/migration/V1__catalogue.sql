@@ -140,7 +140,6 @@ create table import_checkpoint (
   source      integer not null,
   source_id   text not null,
   next_offset bigint not null,
-  note        text not null,
   primary key (cluster_id, source)
 );
 comment on table import_checkpoint is 'By partition of the metadata topic, the offset that the import goes on from.';
@@ -151,7 +150,6 @@ create table import_progress (
   topic_id    uuid not null,
   partition   integer not null,
   next_offset bigint not null,
-  note        text not null,
   primary key (cluster_id, source, topic_id, partition)
 );
 comment on table import_progress is 'Partitions that are brought in further than their source''s checkpoint.';

@@ -52,7 +52,7 @@ final class PartitionReplay {
         }
 
         long next = events.get(events.size() - 1).record().offset() + 1;
-        return Optional.of(state.load(key, source, new Progress(next, "")));
+        return Optional.of(state.load(key, source, new Progress(next)));
     }
 
     private static Set<UUID> segmentIds(List<TopicEvent.Change> events) {

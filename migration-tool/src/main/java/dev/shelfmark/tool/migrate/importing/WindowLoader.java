@@ -83,7 +83,7 @@ final class WindowLoader {
             return result;
         }
 
-        Checkpoint next = new Checkpoint(sourceId, nextOffset, "");
+        Checkpoint next = new Checkpoint(sourceId, nextOffset);
         result = loader.checkpoint(source, next);
         if (result == LoadResult.LOADED) {
             checkpoints.put(source, next);
@@ -98,7 +98,7 @@ final class WindowLoader {
         int segments = 0;
         for (Map.Entry<PartitionKey, List<TopicEvent.Change>> entry : changes.entrySet()) {
             PartitionKey key = entry.getKey();
-            Progress done = before.getOrDefault(key, new Progress(0, ""));
+            Progress done = before.getOrDefault(key, new Progress(0));
 
             List<TopicEvent.Change> rest = entry.getValue().stream()
                     .filter(change -> change.record().offset() >= done.nextOffset())
