@@ -9,6 +9,7 @@ import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
+import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.compat.store.StoreContract;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
@@ -184,6 +185,17 @@ abstract class RepairContract extends StoreContract {
             row(segment(300));
             assertThat(listed()).as("killed after commit %d", kill).containsExactly(0L, 100L, 200L, 300L);
         }
+    }
+
+    /** For stores whose harness can remove a row. */
+    final void mendsACommitThatWasCutInHalf() throws IOException {
+        row(upload(segment(0)));
+        ((CorruptibleHarness) harness())
+                .loseSegment(key, row(upload(segment(100))).segmentId());
+        close();
+
+        assertThat(repair(0)).contains("1 x HEAD_MISMATCH", "1 x MISSING_ROW");
+        assertThat(listed()).containsExactly(0L, 100L);
     }
 
     @Test

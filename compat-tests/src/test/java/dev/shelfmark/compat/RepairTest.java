@@ -3,7 +3,9 @@ package dev.shelfmark.compat;
 import dev.shelfmark.compat.dynamodb.DynamoDbBackEnd;
 import dev.shelfmark.compat.memory.InMemoryBackEnd;
 import dev.shelfmark.compat.postgres.PostgresBackEnd;
+import java.io.IOException;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Repairs on every store. */
@@ -15,9 +17,21 @@ final class RepairTest {
 
     @Nested
     @ExtendWith(PostgresBackEnd.class)
-    final class Postgres extends RepairContract {}
+    final class Postgres extends RepairContract {
+
+        @Test
+        void aCommitThatWasCutInHalf() throws IOException {
+            mendsACommitThatWasCutInHalf();
+        }
+    }
 
     @Nested
     @ExtendWith(DynamoDbBackEnd.class)
-    final class DynamoDb extends RepairContract {}
+    final class DynamoDb extends RepairContract {
+
+        @Test
+        void aCommitThatWasCutInHalf() throws IOException {
+            mendsACommitThatWasCutInHalf();
+        }
+    }
 }

@@ -107,6 +107,11 @@ final class DynamoDbHarness implements CorruptibleHarness {
     }
 
     @Override
+    public void loseSegment(PartitionKey key, UUID segmentId) {
+        server.deleteItem(table, "partition#" + key, "SEGMENT#" + TextualId.of(segmentId));
+    }
+
+    @Override
     public void corruptSegmentState(PartitionKey key, UUID segmentId) {
         server.corruptState(table, "partition#" + key, "SEGMENT#" + TextualId.of(segmentId));
     }

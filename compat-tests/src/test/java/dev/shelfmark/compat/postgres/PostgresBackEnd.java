@@ -157,6 +157,11 @@ public final class PostgresBackEnd implements StoreBackEnd {
         }
 
         @Override
+        public void loseSegment(PartitionKey key, UUID segmentId) {
+            database.execute("delete from shelfmark.segment where segment_id = '" + segmentId + "'");
+        }
+
+        @Override
         public void corruptSegmentState(PartitionKey key, UUID segmentId) {
             database.execute("update shelfmark.segment set state = 9 where segment_id = '" + segmentId + "'");
         }

@@ -22,6 +22,7 @@ import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.console.Table;
 import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.inspect.PartitionFacts.RetentionPass;
 import dev.shelfmark.tool.inspect.TopicStory.Statement;
@@ -122,6 +123,9 @@ public final class ExplainCommand extends ToolCommand {
                         .map(context.brokers()::connect)
                         .orElse(null)) {
             listing.verify();
+            try (StoreAdministration administration = target().administration()) {
+                Refusals.warn(administration, err());
+            }
             explain(listing, brokers);
             return ExitCode.OK.code();
         } finally {

@@ -21,6 +21,11 @@ public enum Kind {
             "A broker uses the catalogue that this Kafka cluster does not have.",
             "Another cluster has the same id, such as a copy made from snapshots: stop it, or give it a catalogue of"
                     + " its own. If you have removed the broker, run 'shelfmark state forget-broker'."),
+    SILENT_BROKER(
+            Severity.ERROR,
+            Remedy.BY_HAND,
+            "A running broker of a migrated cluster does not use the catalogue, so it tiers nothing.",
+            "It may run Kafka's own manager: restart it with the plugin (docs/migration.md)."),
     UNREADABLE_ROW(
             Severity.LOSS,
             Remedy.BY_HAND,

@@ -90,7 +90,8 @@ final class Mender {
         });
         try {
             return head(key).version() > head.version();
-        } catch (StoreException.Corrupt e) {
+        } catch (StoreException.Corrupt | StoreException.Unavailable e) {
+            // The partition is still damaged, and is reported. The others go on.
             return false;
         }
     }

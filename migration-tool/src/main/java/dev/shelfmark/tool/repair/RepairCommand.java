@@ -9,6 +9,7 @@ import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.cluster.Refusals;
+import dev.shelfmark.tool.cluster.SharedTopics;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.inspect.PartitionFilter;
 import dev.shelfmark.tool.kafka.Brokers;
@@ -173,6 +174,10 @@ public final class RepairCommand extends SurveyCommand {
 
     private void recover(Survey survey, @Nullable Bucket bucket, boolean partial) {
         Brokers brokers = survey.sources().brokers();
+        if (brokers != null) {
+            SharedTopics.requireNone(
+                    survey.sources().listing(), survey.sources().clusterId());
+        }
         if (!yes) {
             mend(survey, bucket, true, () -> {});
             err().println("with --yes the catalogue is closed meanwhile: brokers neither upload nor read tiered data");
@@ -183,6 +188,11 @@ public final class RepairCommand extends SurveyCommand {
                 survey.sources().administration(), survey.sources().clusterId(), context)) {
             progress().line("the catalogue of cluster " + survey.sources().clusterId() + " is closed");
             if (brokers != null && !recovery.awaitBrokers(brokers, wait)) {
+                if (brokers.metadataTopic().isPresent()) {
+                    throw staysClosed(
+                            "not every broker uses this database, and some may still write to Kafka's metadata topic."
+                                    + " Restart them with the plugin. If the cluster was never migrated, set it to importing and run 'shelfmark migrate'");
+                }
                 progress()
                         .line("warning: not every broker has shown that it uses this database. If one refuses the"
                                 + " catalogue later, run this again");
@@ -244,7 +254,7 @@ public final class RepairCommand extends SurveyCommand {
         try (table;
                 CatalogueStore store = target().recordingStore()) {
             Mender mender = new Mender(store, permission);
-            survey.run(closed, findings -> mendPartition(findings, mender, table));
+            survey.run(closed, findings -> mendPartition(findings, closed, mender, table));
             table.complete();
         }
         warnOfDoubts(survey);
@@ -262,12 +272,13 @@ public final class RepairCommand extends SurveyCommand {
                 + (yes ? "" : "; nothing was changed without --yes"));
     }
 
-    private void mendPartition(List<Finding> findings, Mender mender, FindingsTable table) {
+    private void mendPartition(List<Finding> findings, boolean closed, Mender mender, FindingsTable table) {
         // The store changes nothing in a partition that it cannot read.
         boolean readable = findings.stream().noneMatch(finding -> finding.kind() == Kind.UNREADABLE_ROW);
         Predicate<Finding> chosen = finding -> readable
                 && finding.action() != null
                 && OF_ROWS.contains(finding.kind().remedy())
+                && (closed || finding.kind().remedy() != Remedy.RECOVER)
                 && !needsNaming(finding);
         List<Finding> planned = findings.stream().filter(chosen).toList();
         Set<Finding> refused =

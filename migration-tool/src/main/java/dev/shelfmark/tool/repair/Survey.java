@@ -6,7 +6,6 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -16,17 +15,13 @@ import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
-import dev.shelfmark.tool.cluster.ForeignBrokers;
-import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.inspect.PartitionFilter;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.LogRange;
-import dev.shelfmark.tool.kafka.TopicInfo;
 import dev.shelfmark.tool.repair.Kind.Remedy;
 import dev.shelfmark.tool.repair.Kind.Severity;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -85,6 +80,7 @@ public final class Survey {
     private boolean allTopicsAreOurs;
     private long partitions;
     private long segments;
+    private boolean localStartsKnown;
 
     /** Reads the cluster's topics. Fails if the filter matches none of its partitions. */
     public Survey(Sources sources, SurveyOptions options, ToolContext context, ProgressDisplay progress) {
@@ -122,6 +118,11 @@ public final class Survey {
     /** What the last run could not find out, as clauses. */
     public Set<String> doubts() {
         return doubts;
+    }
+
+    /** Whether the last run could see gaps before the first segment and after the last. */
+    boolean localStartsKnown() {
+        return localStartsKnown;
     }
 
     /** Whether the filter selects anything that the catalogue or the brokers have. */
@@ -232,42 +233,7 @@ public final class Survey {
 
     /** Finds what is wrong with the cluster as a whole, and with the settings of its topics. */
     List<Finding> ofCluster() {
-        Finding.Place place = Finding.Place.ofCluster(sources.clusterId());
-        List<Finding> findings = new ArrayList<>();
-        ClusterRecord cluster =
-                sources.administration().cluster(sources.clusterId()).orElse(null);
-        if (cluster == null) {
-            findings.add(Finding.of(Kind.CLOSED, place, "the cluster is not registered"));
-        } else {
-            Refusals.of(sources.administration(), cluster)
-                    .forEach(why -> findings.add(Finding.of(Kind.REFUSED_BY_BROKER, place, why)));
-            if (cluster.state() == ClusterState.RESTORING) {
-                String detail = "set to restoring by " + cluster.changedBy() + ": " + cluster.note();
-                findings.add(Finding.of(Kind.CLOSED, place, detail).since(cluster.changedAt()));
-            }
-        }
-        if (brokers != null) {
-            for (int broker : ForeignBrokers.find(
-                    sources.administration(), brokers, context.clock().instant())) {
-                findings.add(Finding.of(
-                        Kind.FOREIGN_BROKER, place, "broker " + broker + " is not registered with this Kafka cluster"));
-            }
-        }
-        topics.all().forEach((id, topic) -> {
-            TopicInfo info = topic.info();
-            if (info != null
-                    && info.tiered()
-                    && info.limits().cleanupPolicy().isEmpty()
-                    && (info.retentionMs() >= 0 || info.limits().retentionBytes() >= 0)
-                    && selected(new PartitionKey(sources.clusterId(), id, 0))) {
-                findings.add(Finding.of(
-                        Kind.EMPTY_CLEANUP_POLICY,
-                        new Finding.Place(sources.clusterId(), topic.name(), TextualId.of(id), null),
-                        "retention.ms is " + info.retentionMs() + ", retention.bytes "
-                                + info.limits().retentionBytes()));
-            }
-        });
-        return findings;
+        return ClusterRules.judge(sources, topics, context.clock().instant());
     }
 
     /**
@@ -291,6 +257,9 @@ public final class Survey {
                         new Finding.Place(sources.clusterId(), row.id(), "", null),
                         row.reason()))))
                 .forEach(readable -> {});
+        if (brokers != null && topics.all().isEmpty()) {
+            doubts.add("the brokers show this login no topic");
+        }
         if (!topics.hidden().isEmpty()) {
             doubts.add("the brokers hide topics from this login ("
                     + topics.hidden().stream().limit(5).collect(Collectors.joining(", "))
@@ -301,11 +270,13 @@ public final class Survey {
 
     private Map<PartitionKey, Long> localStarts() {
         Map<PartitionKey, Long> starts = new HashMap<>();
+        localStartsKnown = false;
         try {
             if (brokers != null) {
                 brokers.localStarts()
                         .forEach((partition, start) ->
                                 starts.put(KafkaMapping.key(sources.clusterId(), partition), start));
+                localStartsKnown = true;
             }
         } catch (ToolFailure e) {
             doubts.add("it is not known what brokers have in the remote storage only: " + e.getMessage());

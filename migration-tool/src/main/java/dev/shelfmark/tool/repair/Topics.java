@@ -12,6 +12,7 @@ import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.Actor;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.LogRange;
+import dev.shelfmark.tool.kafka.MetadataTopic;
 import dev.shelfmark.tool.kafka.TopicInfo;
 import dev.shelfmark.tool.kafka.TopicStatus;
 import dev.shelfmark.tool.kafka.TopicStatus.Presence;
@@ -183,6 +184,11 @@ final class Topics {
             }
         });
         return keys;
+    }
+
+    /** Whether the cluster has ever run Kafka's own metadata manager. */
+    boolean hasMetadataTopic() {
+        return topics.values().stream().anyMatch(topic -> topic.name().equals(MetadataTopic.NAME));
     }
 
     /** The names of topics that this login may not describe. */

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.setup;
 
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -13,6 +14,7 @@ import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.cluster.Refusals;
+import dev.shelfmark.tool.cluster.SharedTopics;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.KafkaConnection;
@@ -107,6 +109,9 @@ public final class StateSetCommand extends ToolCommand {
             if (current.note().equals(StateMeaning.REPAIR_UNFINISHED)) {
                 throw ToolFailure.refused(current.note()
                         + ", so brokers would lose what the catalogue still lacks; run it again (docs/restore.md)");
+            }
+            try (CatalogueListing listing = target().listing()) {
+                SharedTopics.requireNone(listing, clusterId);
             }
             requireComplete();
         }

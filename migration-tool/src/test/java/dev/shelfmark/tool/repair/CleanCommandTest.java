@@ -167,4 +167,15 @@ final class CleanCommandTest extends TieredCluster {
                 .as("of a topic that another cluster has")
                 .contains("would delete 0");
     }
+
+    @Test
+    void aLogWithoutItsManifestStaysIfItMayFillAGap() {
+        SegmentRecord last = upload(segment(300, 399), "log");
+        localStart(400);
+        planAndApply("");
+        assertThat(exists(last)).isTrue();
+
+        shell.brokers.leader = null;
+        assertThat(clean("").exits(1).err()).contains("nothing is deleted");
+    }
 }

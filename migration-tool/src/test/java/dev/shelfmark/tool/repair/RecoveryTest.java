@@ -65,7 +65,7 @@ final class RecoveryTest extends TieredCluster {
         SegmentRecord begun = whole(in(COPY_SEGMENT_STARTED, segment(300, 399)));
         SegmentRecord newer = upload(segment(400, 499));
         brokerRefuses();
-        for (String command : List.of("state", "state --brokers", "topics", "check")) {
+        for (String command : List.of("state", "state --brokers", "topics", "explain orders", "check")) {
             assertThat(shell.runConfigured(command).terminal())
                     .contains("no broker uses the catalogue", "docs/restore.md");
         }
@@ -324,5 +324,28 @@ final class RecoveryTest extends TieredCluster {
 
         assertThat(repair(" --yes").exits(1).err()).contains("is importing");
         assertThat(rows()).isEmpty();
+    }
+
+    @Test
+    void brokersThatMayStillUseKafkasTopicKeepTheCatalogueClosed() {
+        upload(segment(0, 99));
+        shell.brokers.write(0, new byte[1]);
+
+        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("stays closed", "shelfmark migrate");
+        assertThat(rows()).isEmpty();
+    }
+
+    @Test
+    void aClusterThatAnotherHasReplacedNeverOpens() {
+        shell.registered(ClusterState.RESTORING);
+        shell.registered("successor");
+        new AuditFixture(
+                        shell.store(),
+                        new PartitionKey("successor", orders.key().topicId(), 7),
+                        TOPIC)
+                .put(whole(segment(0, 99)));
+
+        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("cluster successor has the topic orders");
+        assertThat(shell.runConfigured(SET_READY + BROKERS).exits(1).err()).contains("cluster successor has the topic");
     }
 }

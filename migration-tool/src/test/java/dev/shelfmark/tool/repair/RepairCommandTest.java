@@ -11,6 +11,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.kafka.MetadataTopic;
 import dev.shelfmark.tool.kafka.TopicInfo;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -215,5 +216,23 @@ final class RepairCommandTest extends TieredCluster {
 
         assertThat(shell.runConfigured("repair --yes").exits(0).err()).doesNotContain("closed");
         assertThat(orders.head().highestOffsets()).containsEntry(2, 99L);
+    }
+
+    @Test
+    void youngRowsAreNeverRetiredBecauseAReplicaOfTheBucketMayLag() {
+        SegmentRecord young = row(at(Shell.NOW.minusSeconds(3600), segment(100, 199)));
+
+        repair(" --yes --retire * --trust-bucket").exits(0);
+
+        assertThat(state(young)).isEqualTo(COPY_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void aBrokerOfAMigratedClusterWithoutHeartbeatsIsNamed() {
+        shell.topic(UUID.randomUUID(), MetadataTopic.NAME, -1);
+        assertThat(kinds()).containsExactly("SILENT_BROKER");
+
+        heartbeat(1, 1);
+        check("").exits(0);
     }
 }
