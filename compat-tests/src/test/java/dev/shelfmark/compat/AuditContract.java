@@ -136,7 +136,7 @@ abstract class AuditContract extends StoreContract {
                 new SegmentRecord[] {
                     Segments.in(
                             SegmentState.COPY_SEGMENT_FINISHED,
-                            Segments.started(UUID.randomUUID(), 0, 9, LeaderEpochs.of(3, 2)))
+                            Segments.started(UUID.randomUUID(), 5, 9, LeaderEpochs.of(3, 2)))
                 },
                 Kind.PURGE_BACKLOG,
                 new SegmentRecord[] {of(SegmentState.DELETE_SEGMENT_FINISHED, 0, 9), Segments.finished(10, 19)});

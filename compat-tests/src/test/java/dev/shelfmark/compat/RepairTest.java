@@ -5,6 +5,7 @@ import dev.shelfmark.compat.memory.InMemoryBackEnd;
 import dev.shelfmark.compat.postgres.PostgresBackEnd;
 import java.io.IOException;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -30,6 +31,7 @@ final class RepairTest {
     final class DynamoDb extends RepairContract {
 
         @Test
+        @Tag("long")
         void aCommitThatWasCutInHalf() throws IOException {
             mendsACommitThatWasCutInHalf();
         }

@@ -82,9 +82,8 @@ public final class Survey {
     private long segments;
     private boolean localStartsKnown;
 
-    /** Reads the cluster's topics. Fails if the filter matches none of its partitions. */
+    /** Reads the cluster's topics. */
     public Survey(Sources sources, SurveyOptions options, ToolContext context, ProgressDisplay progress) {
-        options.validate();
         this.sources = sources;
         this.brokers = sources.brokers();
         this.options = options;

@@ -54,7 +54,8 @@ public final class SurveyOptions {
             description = "What counts as small: fewer than BYTES on average. The default is ${DEFAULT-VALUE}.")
     long smallBytes = 1024 * 1024;
 
-    void validate() {
+    /** Rejects values that make no sense. Call it before any work. */
+    public void validate() {
         if (smallSegments < 1) {
             throw ToolFailure.usage("--small-segments must be 1 or more");
         }

@@ -1,0 +1,110 @@
+package dev.shelfmark.tool.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.bucket.AivenLayout;
+import dev.shelfmark.tool.bucket.Bucket;
+import dev.shelfmark.tool.bucket.ObjectStorage;
+import dev.shelfmark.tool.bucket.SegmentName;
+import dev.shelfmark.tool.bucket.StoredObject;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.console.ProgressDisplay;
+import dev.shelfmark.tool.inspect.PartitionFilter;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A bucket that is made up while it is listed. {@code -Dshelfmark.segments=1000000} with a small heap shows its memory. */
+final class LargeBucketTest extends TieredCluster implements ObjectStorage {
+
+    private static final int SEGMENTS = Integer.getInteger("shelfmark.segments", 1_000);
+    private static final int TOPICS = 200;
+
+    private final List<String> listed = new ArrayList<>();
+
+    LargeBucketTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        IntStream.range(0, TOPICS).forEach(topic -> shell.topic(new UUID(1, topic), "t" + topic, -1));
+    }
+
+    @Test
+    void everySegmentIsFound() {
+        assertThat(missingRows(PartitionFilter.ALL)).isEqualTo(SEGMENTS);
+    }
+
+    @Test
+    void aTopicIsListedByItsOwnPrefix() {
+        assertThat(missingRows(new PartitionFilter(null, "t7", Set.of()))).isEqualTo(SEGMENTS / TOPICS);
+        assertThat(listed).containsExactly("t7-" + TextualId.of(new UUID(1, 7)) + "/");
+    }
+
+    private long missingRows(PartitionFilter filter) {
+        Survey survey = new Survey(
+                new Survey.Sources(
+                        Shell.CLUSTER, filter, shell.store().listing(), shell.provider.administration(), shell.brokers),
+                new SurveyOptions(),
+                new ToolContext(
+                        List.of(), connection -> shell.brokers, Clock.systemUTC(), Map.of(), "ada", false, () -> false),
+                new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime));
+        AtomicLong missing = new AtomicLong();
+        try (Requests requests = new Requests(32, () -> false);
+                BucketIndex index = new BucketIndex(
+                        new Bucket(this, "", new AivenLayout()), Shell.CLUSTER, requests, false, directory)) {
+            survey.list(index, false);
+            survey.run(
+                    true,
+                    findings -> missing.addAndGet(findings.stream()
+                            .filter(finding -> finding.kind() == Kind.MISSING_ROW)
+                            .count()));
+        }
+        return missing.get();
+    }
+
+    private static SegmentRecord numbered(long number) {
+        return SegmentRecord.builder(new UUID(2, number), number, number, LeaderEpochs.of(2, number))
+                .build();
+    }
+
+    @Override
+    public Stream<StoredObject> list(String prefix) {
+        listed.add(prefix);
+        int each = SEGMENTS / TOPICS;
+        return IntStream.range(0, SEGMENTS)
+                .boxed()
+                .flatMap(i -> Stream.of("indexes", "log", "rsm-manifest")
+                        .map(file -> AivenObjects.key("t" + i / each, new UUID(1, i / each), 0, numbered(i), file)))
+                .filter(key -> key.startsWith(prefix))
+                .map(key -> new StoredObject(key, 1_000, MONTH_AGO));
+    }
+
+    @Override
+    public InputStream open(String key) {
+        SegmentName name = new AivenLayout().parse(key).orElseThrow().segment();
+        String topic = "t" + name.topicId().getLeastSignificantBits();
+        SegmentRecord segment = numbered(name.segmentId().getLeastSignificantBits());
+        return new ByteArrayInputStream(AivenObjects.manifest(topic, name.topicId(), 0, segment, true));
+    }
+
+    @Override
+    public void delete(String key) {
+        throw new AssertionError("deleted " + key);
+    }
+}
