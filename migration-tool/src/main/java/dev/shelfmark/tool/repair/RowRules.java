@@ -249,7 +249,7 @@ final class RowRules {
         return gaps;
     }
 
-    /** The offset at which a range should begin, given where each epoch has ended so far. */
+    /** The offset at which a range should begin, given where each epoch has ended so far. The first may begin anywhere. */
     private static long continuation(NavigableMap<Integer, Long> ends, EpochRange range) {
         Long own = ends.get(range.epoch());
         if (own != null) {
@@ -258,7 +258,7 @@ final class RowRules {
         return ends.headMap(range.epoch()).values().stream()
                 .mapToLong(end -> end + 1)
                 .max()
-                .orElse(range.start());
+                .orElse(Long.MAX_VALUE);
     }
 
     private static Finding gap(Kind kind, Evidence evidence, long start, long end, @Nullable Integer epoch) {
