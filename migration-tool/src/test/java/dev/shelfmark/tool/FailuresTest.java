@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.OutputFormat;
+import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.console.RowWriter;
 import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** Each failure: one line, its exit code, no secret. */
 class FailuresTest {
@@ -125,7 +128,8 @@ class FailuresTest {
     @Test
     void aTableEndsWhenNobodyReadsItAnyMore() {
         for (OutputFormat format : OutputFormat.values()) {
-            RowWriter rows = new RowWriter(format, new PrintWriter(new FullDisk()), "number");
+            RowWriter rows = CommandLine.populateCommand(new OutputOption(), "--output", format.name())
+                    .rows(new PrintWriter(new FullDisk()), List.of(Column.of("number")));
             assertThatThrownBy(() -> IntStream.range(0, 10_000).forEach(rows::row))
                     .as(format.name())
                     .isInstanceOf(ToolFailure.class)

@@ -63,19 +63,19 @@ public final class KafkaBrokers implements Brokers {
 
     @Override
     public String clusterId() {
-        return get("read the cluster's id", admin.describeCluster().clusterId());
+        return limit.get("read the cluster's id", admin.describeCluster().clusterId());
     }
 
     @Override
     public Optional<MetadataTopic> metadataTopic() {
-        return description(MetadataTopic.NAME).map(topic -> {
+        return describe(List.of(MetadataTopic.NAME)).stream().findAny().map(topic -> {
             List<TopicPartition> partitions = topic.partitions().stream()
                     .map(TopicPartitionInfo::partition)
                     .sorted()
                     .map(partition -> new TopicPartition(MetadataTopic.NAME, partition))
                     .toList();
-            Map<TopicPartition, ListOffsetsResultInfo> starts = offsets(partitions, OffsetSpec.earliest());
-            Map<TopicPartition, ListOffsetsResultInfo> ends = offsets(partitions, OffsetSpec.latest());
+            Map<TopicPartition, ListOffsetsResultInfo> starts = list(partitions, OffsetSpec.earliest());
+            Map<TopicPartition, ListOffsetsResultInfo> ends = list(partitions, OffsetSpec.latest());
             List<MetadataTopic.Offsets> offsets = new ArrayList<>();
             for (TopicPartition partition : partitions) {
                 offsets.add(new MetadataTopic.Offsets(
@@ -94,7 +94,7 @@ public final class KafkaBrokers implements Brokers {
     @Override
     public Map<Uuid, TopicInfo> topics() {
         List<TopicListing> listed =
-                List.copyOf(get("list the topics", admin.listTopics().listings()));
+                List.copyOf(limit.get("list the topics", admin.listTopics().listings()));
         Map<String, Config> configs =
                 configs(listed.stream().map(TopicListing::name).toList());
         Map<Uuid, TopicInfo> topics = new HashMap<>();
@@ -123,10 +123,7 @@ public final class KafkaBrokers implements Brokers {
 
     @Override
     public Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics) {
-        List<TopicDescription> described = new ArrayList<>();
-        admin.describeTopics(topics)
-                .topicNameValues()
-                .forEach((name, answer) -> description(name, answer).ifPresent(described::add));
+        List<TopicDescription> described = describe(topics);
         Map<String, Config> configs =
                 configs(described.stream().map(TopicDescription::name).toList());
         Map<TopicDescription, TopicInfo> infos = new HashMap<>();
@@ -164,11 +161,10 @@ public final class KafkaBrokers implements Brokers {
                 .map(TopicInfo::name)
                 .toList();
         Map<TopicPartition, Uuid> partitions = new HashMap<>();
-        for (String name : tiered) {
-            description(name)
-                    .ifPresent(topic -> topic.partitions()
-                            .forEach(partition ->
-                                    partitions.put(new TopicPartition(name, partition.partition()), topic.topicId())));
+        for (TopicDescription topic : describe(tiered)) {
+            topic.partitions()
+                    .forEach(each ->
+                            partitions.put(new TopicPartition(topic.name(), each.partition()), topic.topicId()));
         }
         Map<TopicIdPartition, Long> starts = new HashMap<>();
         list(partitions.keySet(), OffsetSpec.earliestLocal())
@@ -192,27 +188,15 @@ public final class KafkaBrokers implements Brokers {
         return ranges;
     }
 
-    private Map<TopicPartition, ListOffsetsResultInfo> list(Set<TopicPartition> partitions, OffsetSpec which) {
+    /** Leaves out partitions that were deleted since the caller listed them. */
+    private Map<TopicPartition, ListOffsetsResultInfo> list(Collection<TopicPartition> partitions, OffsetSpec which) {
         Map<TopicPartition, OffsetSpec> request = new HashMap<>();
         partitions.forEach(partition -> request.put(partition, which));
-        return list(request, failure -> {
-            throw failure;
-        });
-    }
-
-    /** Leaves out partitions that were deleted since the caller listed them. */
-    private Map<TopicPartition, ListOffsetsResultInfo> list(
-            Map<TopicPartition, OffsetSpec> request, Consumer<ToolFailure> failures) {
         Map<TopicPartition, ListOffsetsResultInfo> offsets = new HashMap<>();
         ListOffsetsResult answers = admin.listOffsets(request);
         for (TopicPartition partition : request.keySet()) {
-            try {
-                offsets.put(partition, get("list the offsets of " + partition, answers.partitionResult(partition)));
-            } catch (ToolFailure e) {
-                if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-                    failures.accept(e);
-                }
-            }
+            ifExists("list the offsets of " + partition, answers.partitionResult(partition))
+                    .ifPresent(offset -> offsets.put(partition, offset));
         }
         return offsets;
     }
@@ -231,7 +215,7 @@ public final class KafkaBrokers implements Brokers {
 
     private Map<Integer, Boolean> brokers(DescribeClusterOptions options) {
         Map<Integer, Boolean> brokers = new TreeMap<>();
-        get("list the brokers", admin.describeCluster(options).nodes())
+        limit.get("list the brokers", admin.describeCluster(options).nodes())
                 .forEach(node -> brokers.put(node.id(), !node.isFenced()));
         return brokers;
     }
@@ -243,7 +227,7 @@ public final class KafkaBrokers implements Brokers {
                     topics.subList(from, Math.min(topics.size(), from + CONFIGS_PER_REQUEST)).stream()
                             .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
                             .toList();
-            get(
+            limit.get(
                             "describe the settings of topics",
                             admin.describeConfigs(resources).all())
                     .forEach((resource, config) -> configs.put(resource.name(), config));
@@ -280,7 +264,7 @@ public final class KafkaBrokers implements Brokers {
                         TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE,
                         TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, "false"));
         try {
-            get(
+            limit.get(
                     "create the topic " + MetadataTopic.NAME,
                     admin.createTopics(List.of(topic)).all());
         } catch (ToolFailure e) {
@@ -298,32 +282,25 @@ public final class KafkaBrokers implements Brokers {
         return info.offset();
     }
 
-    private Optional<TopicDescription> description(String topic) {
-        return description(
-                topic, admin.describeTopics(List.of(topic)).topicNameValues().get(topic));
+    /** Leaves out topics that do not exist. */
+    private List<TopicDescription> describe(Collection<String> topics) {
+        List<TopicDescription> described = new ArrayList<>();
+        admin.describeTopics(topics)
+                .topicNameValues()
+                .forEach((name, answer) ->
+                        ifExists("describe the topic " + name, answer).ifPresent(described::add));
+        return described;
     }
 
-    private Optional<TopicDescription> description(String topic, @Nullable KafkaFuture<TopicDescription> described) {
+    private <T> Optional<T> ifExists(String action, KafkaFuture<T> answer) {
         try {
-            return described == null ? Optional.empty() : Optional.of(get("describe the topic " + topic, described));
+            return Optional.of(limit.get(action, answer));
         } catch (ToolFailure e) {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
                 return Optional.empty();
             }
             throw e;
         }
-    }
-
-    private Map<TopicPartition, ListOffsetsResultInfo> offsets(List<TopicPartition> partitions, OffsetSpec which) {
-        Map<TopicPartition, OffsetSpec> request = new HashMap<>();
-        partitions.forEach(partition -> request.put(partition, which));
-        return get(
-                "list the offsets of " + partitions.get(0).topic() + (partitions.size() > 1 ? " and others" : ""),
-                admin.listOffsets(request).all());
-    }
-
-    private <T> T get(String action, KafkaFuture<T> future) {
-        return limit.get(action, future.toCompletionStage().toCompletableFuture());
     }
 
     @Override

@@ -122,7 +122,7 @@ final class PartitionLogs {
 
     private <T> Optional<T> answer(String action, KafkaFuture<T> future) {
         try {
-            return Optional.of(limit.get(action, future.toCompletionStage().toCompletableFuture()));
+            return Optional.of(limit.get(action, future));
         } catch (ToolFailure e) {
             if (failed.add(action)) {
                 notices.accept("warning: " + e.getMessage());

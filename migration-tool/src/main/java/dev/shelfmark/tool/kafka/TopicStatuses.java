@@ -73,7 +73,7 @@ final class TopicStatuses {
     private TopicStatus status(Uuid id, KafkaFuture<TopicDescription> answer, String action) {
         TopicDescription topic;
         try {
-            topic = limit.get(action, answer.toCompletionStage().toCompletableFuture());
+            topic = limit.get(action, answer);
         } catch (ToolFailure e) {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
                 return TopicStatus.of(Presence.GONE);

@@ -1,7 +1,5 @@
 package dev.shelfmark.tool.cli.console;
 
-import java.io.PrintWriter;
-
 /** The output formats of a {@link Table}. */
 public enum OutputFormat {
     /** Aligned columns for people. */
@@ -9,9 +7,5 @@ public enum OutputFormat {
     /** An array with one object per row, keyed by column name. */
     JSON,
     /** Comma-separated values as in RFC 4180, with a header line. */
-    CSV;
-
-    public void print(Table table, PrintWriter out) {
-        new RowWriter(this, View.DEFAULT, out, table.columns()).printAll(table.rows());
-    }
+    CSV
 }

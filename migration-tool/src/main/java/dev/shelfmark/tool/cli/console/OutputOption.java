@@ -31,11 +31,6 @@ public final class OutputOption {
     @Option(names = "--raw", description = "Show exact bytes, milliseconds and times in the table.")
     private boolean raw;
 
-    /** The format, for commands that print more than one table. */
-    public OutputFormat format() {
-        return output;
-    }
-
     public boolean isTable() {
         return output == OutputFormat.TABLE;
     }

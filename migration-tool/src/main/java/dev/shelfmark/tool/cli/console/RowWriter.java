@@ -41,11 +41,6 @@ public final class RowWriter implements AutoCloseable {
     private boolean abandoned;
     private boolean complete;
 
-    /** Creates a writer that shows every column unformatted. */
-    public RowWriter(OutputFormat format, PrintWriter out, String... columns) {
-        this(format, View.DEFAULT, out, Arrays.stream(columns).map(Column::of).toList());
-    }
-
     RowWriter(OutputFormat format, View view, PrintWriter out, List<Column> columns) {
         this.format = format;
         this.out = out;
