@@ -1,6 +1,7 @@
 package dev.shelfmark.tool;
 
 import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Durations;
 import dev.shelfmark.tool.cli.console.EscapingWriter;
@@ -150,6 +151,12 @@ public final class Shelfmark {
         } catch (StackOverflowError | LinkageError e) {
             String message = "internal error: " + e + "; --debug shows where";
             throw failed(parsed, ToolFailure.internal(message, e));
+        } finally {
+            for (CommandLine each : parsed.asCommandLineList()) {
+                if (each.getCommandSpec().userObject() instanceof ToolCommand command) {
+                    command.closeTarget();
+                }
+            }
         }
         // PrintWriter swallows write errors, such as a full disk.
         if (out.checkError()) {

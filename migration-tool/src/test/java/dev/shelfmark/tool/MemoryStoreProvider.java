@@ -6,6 +6,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.memory.InMemoryAdministration;
@@ -48,6 +49,9 @@ public final class MemoryStoreProvider implements StoreProvider {
     volatile @Nullable Error error;
     volatile @Nullable StoreContext opened;
 
+    /** How many pools of connections a real store would have opened on this thread. */
+    static final ThreadLocal<AtomicInteger> POOLS = ThreadLocal.withInitial(AtomicInteger::new);
+
     /** How many pages a listing gives before the database fails. */
     volatile int pages = Integer.MAX_VALUE;
 
@@ -72,6 +76,7 @@ public final class MemoryStoreProvider implements StoreProvider {
 
     @Override
     public CatalogueStore open(StoreContext context) {
+        POOLS.get().incrementAndGet();
         opened = context;
         return new InMemoryCatalogueStore(database, context.retention(), context.listener());
     }
@@ -84,6 +89,7 @@ public final class MemoryStoreProvider implements StoreProvider {
 
     @Override
     public CatalogueListing listing(StoreContext context) {
+        POOLS.get().incrementAndGet();
         opened = context;
         StoreException thrown = failure;
         if (thrown != null) {

@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -158,9 +159,16 @@ public final class Shell {
                 () -> stopped);
         // As in the command itself, results are buffered and messages are not.
         PrintWriter results = new PrintWriter(new BufferedWriter(new Tee(out, terminal)));
+        AtomicInteger outer = MemoryStoreProvider.POOLS.get();
+        MemoryStoreProvider.POOLS.remove();
         int exit = Shelfmark.commandLine(context, results, new PrintWriter(new Tee(err, terminal)))
                 .execute(all.toArray(String[]::new));
         results.flush();
+        assertThat(MemoryStoreProvider.POOLS.get())
+                .as("stores opened by %s", all)
+                .hasValueLessThan(2);
+        // Tests run commands in the middle of others.
+        MemoryStoreProvider.POOLS.set(outer);
         return new Result(exit, out.toString(), err.toString(), terminal.toString());
     }
 

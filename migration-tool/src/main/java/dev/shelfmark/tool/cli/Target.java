@@ -19,8 +19,12 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.jspecify.annotations.Nullable;
 
-/** The store that a configuration file names. Opening it does not connect yet. */
+/**
+ * The store that a configuration file names. Each of its interfaces is opened at the first call, without connecting, and
+ * stays open until the command ends: callers close nothing. Not thread-safe.
+ */
 public final class Target {
 
     private static final String STORE = "store";
@@ -32,6 +36,10 @@ public final class Target {
     private final StoreProvider provider;
     private final StoreContext context;
     private final Retention retention;
+    private @Nullable StoreAdministration administration;
+    private @Nullable CatalogueStore store;
+    private @Nullable CatalogueListing listing;
+    private boolean recording;
 
     private Target(StoreProvider provider, StoreContext context, Retention retention) {
         this.provider = provider;
@@ -122,12 +130,15 @@ public final class Target {
 
     /** Opens the administration interface, which needs the schema owner's rights. */
     public StoreAdministration administration() {
-        return opened(() -> provider.administration(context));
+        if (administration == null) {
+            administration = opened(() -> provider.administration(context));
+        }
+        return administration;
     }
 
     /** Opens the store, which needs a broker's rights. Commits record no history. */
     public CatalogueStore store() {
-        return opened(() -> provider.open(context));
+        return store(false);
     }
 
     /**
@@ -135,14 +146,27 @@ public final class Target {
      * {@code deleted.segments.retention.ms} and {@code history.retention.ms}, or their defaults.
      */
     public CatalogueStore recordingStore() {
-        StoreContext recording =
-                new StoreContext(context.config(), retention, context.applicationName(), context.listener());
-        return opened(() -> provider.open(recording));
+        return store(true);
     }
 
-    /** Opens the listings, which need an auditor's rights. */
+    private CatalogueStore store(boolean withHistory) {
+        if (store == null) {
+            Retention kept = withHistory ? retention : NO_PURGE;
+            store = opened(() -> provider.open(
+                    new StoreContext(context.config(), kept, context.applicationName(), context.listener())));
+            recording = withHistory;
+        } else if (recording != withHistory) {
+            throw new IllegalStateException("a command opens the store either with history or without");
+        }
+        return store;
+    }
+
+    /** Opens the listings, which need an auditor's rights. They share the connections of a store that is open. */
     public CatalogueListing listing() {
-        return opened(() -> provider.listing(context));
+        if (listing == null) {
+            listing = store == null ? opened(() -> provider.listing(context)) : store.listing();
+        }
+        return listing;
     }
 
     private static <T> T opened(Supplier<T> opening) {
@@ -151,5 +175,11 @@ public final class Target {
         } catch (ConfigException e) {
             throw ToolFailure.usage("the store's settings are inconsistent: " + e.getMessage(), e);
         }
+    }
+
+    void close() {
+        Optional.ofNullable(listing).ifPresent(CatalogueListing::close);
+        Optional.ofNullable(store).ifPresent(CatalogueStore::close);
+        Optional.ofNullable(administration).ifPresent(StoreAdministration::close);
     }
 }

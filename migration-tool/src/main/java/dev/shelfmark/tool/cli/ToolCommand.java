@@ -13,12 +13,13 @@ import picocli.CommandLine.Spec;
 public abstract class ToolCommand implements Callable<Integer> {
 
     @Mixin
-    private final TargetOptions target = new TargetOptions();
+    private final TargetOptions targetOptions = new TargetOptions();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     protected final ToolContext context;
+    private @Nullable Target target;
     private @Nullable ProgressDisplay progress;
 
     protected ToolCommand(ToolContext context) {
@@ -27,7 +28,18 @@ public abstract class ToolCommand implements Callable<Integer> {
 
     /** Returns the store that the options name, without connecting. */
     protected final Target target() {
-        return target.target(context);
+        if (target == null) {
+            target = targetOptions.target(context);
+        }
+        return target;
+    }
+
+    /** Closes what the command has opened of the store. */
+    public final void closeTarget() {
+        if (target != null) {
+            target.close();
+            target = null;
+        }
     }
 
     protected final PrintWriter out() {

@@ -117,15 +117,11 @@ public final class ExplainCommand extends ToolCommand {
 
     @Override
     public Integer call() {
-        try (CatalogueListing listing = PacedListing.of(target().listing(), InspectCommand.ROWS_PER_SECOND);
-                Brokers brokers = brokerOptions
-                        .connection()
-                        .map(context.brokers()::connect)
-                        .orElse(null)) {
+        CatalogueListing listing = PacedListing.of(target().listing(), InspectCommand.ROWS_PER_SECOND);
+        try (Brokers brokers =
+                brokerOptions.connection().map(context.brokers()::connect).orElse(null)) {
             listing.verify();
-            try (StoreAdministration administration = target().administration()) {
-                Refusals.warn(administration, err());
-            }
+            Refusals.warn(target().administration(), err());
             explain(listing, brokers);
             return ExitCode.OK.code();
         } finally {
@@ -273,15 +269,14 @@ public final class ExplainCommand extends ToolCommand {
         logs.stream()
                 .filter(log -> log.leader() >= 0 && log.topic().tiered())
                 .forEach(log -> closed.put(log.leader(), "has not reported to it yet"));
-        try (StoreAdministration administration = target().administration()) {
-            for (BrokerHeartbeat beat : administration.heartbeats(clusterId)) {
-                if (beat.at().isBefore(context.clock().instant().minus(SILENT))) {
-                    closed.replace(beat.brokerId(), "has not reported to it since " + Human.time(beat.at()));
-                } else if (!beat.waitingFor().isEmpty()) {
-                    closed.replace(beat.brokerId(), "waits for " + beat.waitingFor());
-                } else {
-                    closed.remove(beat.brokerId());
-                }
+        StoreAdministration administration = target().administration();
+        for (BrokerHeartbeat beat : administration.heartbeats(clusterId)) {
+            if (beat.at().isBefore(context.clock().instant().minus(SILENT))) {
+                closed.replace(beat.brokerId(), "has not reported to it since " + Human.time(beat.at()));
+            } else if (!beat.waitingFor().isEmpty()) {
+                closed.replace(beat.brokerId(), "waits for " + beat.waitingFor());
+            } else {
+                closed.remove(beat.brokerId());
             }
         }
         closed.forEach((broker, why) -> story.say(

@@ -5,7 +5,6 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PacedListing;
 import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.PartitionSummary;
-import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Human;
@@ -69,15 +68,19 @@ public abstract class InspectCommand extends ToolCommand {
         if (partitions.stream().anyMatch(number -> number < 0)) {
             throw ToolFailure.usage("--partition must be 0 or more");
         }
-        try (CatalogueListing listing = PacedListing.of(target().listing(), rowsPerSecond)) {
+        CatalogueListing listing = PacedListing.of(openListing(), rowsPerSecond);
+        try {
             listing.verify();
-            try (StoreAdministration administration = target().administration()) {
-                Refusals.warn(administration, err());
-            }
+            Refusals.warn(target().administration(), err());
             return run(listing);
         } finally {
             progress().end();
         }
+    }
+
+    /** A command that also writes overrides this, so that both share their connections. */
+    protected CatalogueListing openListing() {
+        return target().listing();
     }
 
     /** Does the work and returns the exit code. */

@@ -65,9 +65,9 @@ public final class MigrateCommand extends ToolCommand {
         }
         options.validate();
         Target target = target();
-        try (Brokers kafka = context.brokers().connect(options.brokers.required());
-                StoreAdministration administration = target.administration();
-                CatalogueStore store = target.store()) {
+        StoreAdministration administration = target.administration();
+        CatalogueStore store = target.store();
+        try (Brokers kafka = context.brokers().connect(options.brokers.required())) {
             Migration run = new Migration(kafka, store, administration, options, progress(), context);
             try (SkippedEvents skipped = new SkippedEvents(
                     skippedEvents != null ? skippedEvents : SkippedEvents.defaultFile(run.clusterId))) {

@@ -36,9 +36,9 @@ public final class RollbackCommand extends ToolCommand {
     public Integer call() {
         options.validate();
         Target target = target();
-        try (Brokers kafka = context.brokers().connect(options.brokers.required());
-                StoreAdministration administration = target.administration();
-                CatalogueStore store = target.store()) {
+        StoreAdministration administration = target.administration();
+        CatalogueStore store = target.store();
+        try (Brokers kafka = context.brokers().connect(options.brokers.required())) {
             Migration run = new Migration(kafka, store, administration, options, progress(), context);
             run.requireSchema();
             switch (run.record().state()) {

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.cli.ToolContext;
@@ -95,6 +96,11 @@ public final class RepairCommand extends SurveyCommand {
 
     public RepairCommand(ToolContext context) {
         super(context);
+    }
+
+    @Override
+    protected CatalogueListing openListing() {
+        return target().recordingStore().listing();
     }
 
     @Override
@@ -210,12 +216,10 @@ public final class RepairCommand extends SurveyCommand {
 
     private void open(Recovery recovery, Brokers brokers) {
         // The findings say what should be there now. This asks the store as a broker would.
-        try (CatalogueStore store = target().store()) {
-            List<Coverage.Gap> gaps = loseHistoryOf == null ? Coverage.gaps(brokers, store) : List.of();
-            if (!gaps.isEmpty()) {
-                throw staysClosed(
-                        "it has no segment for " + Coverage.describe(gaps) + "; run this again for all topics");
-            }
+        CatalogueStore store = target().recordingStore();
+        List<Coverage.Gap> gaps = loseHistoryOf == null ? Coverage.gaps(brokers, store) : List.of();
+        if (!gaps.isEmpty()) {
+            throw staysClosed("it has no segment for " + Coverage.describe(gaps) + "; run this again for all topics");
         }
         recovery.open();
         err().println("cluster " + brokers.clusterId() + " is ready: brokers use the catalogue within seconds");
@@ -251,8 +255,8 @@ public final class RepairCommand extends SurveyCommand {
     /** @param permission throws if rows may no longer be changed */
     private void mend(Survey survey, @Nullable Bucket bucket, boolean closed, Runnable permission) {
         FindingsTable table = table();
-        try (table;
-                CatalogueStore store = target().recordingStore()) {
+        CatalogueStore store = target().recordingStore();
+        try (table) {
             Mender mender = new Mender(store, permission);
             survey.run(closed, findings -> mendPartition(findings, closed, mender, table));
             table.complete();

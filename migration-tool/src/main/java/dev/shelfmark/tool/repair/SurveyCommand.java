@@ -75,11 +75,9 @@ abstract class SurveyCommand extends InspectCommand {
         output.require(FindingsTable.COLUMNS);
         options.validate();
         validate();
-        try (StoreAdministration administration = target().administration();
-                Brokers brokers = brokerOptions
-                        .connection()
-                        .map(context.brokers()::connect)
-                        .orElse(null)) {
+        StoreAdministration administration = target().administration();
+        try (Brokers brokers =
+                brokerOptions.connection().map(context.brokers()::connect).orElse(null)) {
             List<Survey> surveys = clusters(listing, brokers).stream()
                     .map(id -> new Survey.Sources(id, filter(), listing, administration, brokers))
                     .map(sources -> new Survey(sources, options, context, progress()))

@@ -75,11 +75,9 @@ public final class ReportCommand extends InspectCommand {
     }
 
     private void findings(CatalogueListing listing, ReportPage page) {
-        try (StoreAdministration administration = target().administration();
-                Brokers brokers = brokerOptions
-                        .connection()
-                        .map(context.brokers()::connect)
-                        .orElse(null)) {
+        StoreAdministration administration = target().administration();
+        try (Brokers brokers =
+                brokerOptions.connection().map(context.brokers()::connect).orElse(null)) {
             for (String cluster : filter().clusters(listing)) {
                 Brokers own = brokers != null && brokers.clusterId().equals(cluster) ? brokers : null;
                 Survey survey = new Survey(

@@ -44,23 +44,22 @@ public final class DeleteClusterCommand extends ToolCommand {
 
     @Override
     public Integer call() {
-        try (StoreAdministration administration = target().administration()) {
-            ClusterRecord cluster = administration
-                    .cluster(clusterId)
-                    .orElseThrow(() -> ToolFailure.refused(
-                            "the catalogue has no cluster " + clusterId + "; see 'shelfmark state'"));
-            out().println("cluster " + clusterId + " is " + StateMeaning.name(cluster.state()) + ": " + cluster.note());
-            showContents();
-            Silence silence = cluster.state() == ClusterState.RESTORING ? Silence.SHORT : Silence.LONG;
-            administration.heartbeats(clusterId).stream()
-                    .max(Comparator.comparing(BrokerHeartbeat::at))
-                    .ifPresent(last -> {
-                        silence.require(last, context.clock());
-                        out().println("its last heartbeat was at " + last.at().truncatedTo(ChronoUnit.SECONDS));
-                    });
-            if (yes) {
-                delete(administration, cluster);
-            }
+        StoreAdministration administration = target().administration();
+        ClusterRecord cluster = administration
+                .cluster(clusterId)
+                .orElseThrow(() ->
+                        ToolFailure.refused("the catalogue has no cluster " + clusterId + "; see 'shelfmark state'"));
+        out().println("cluster " + clusterId + " is " + StateMeaning.name(cluster.state()) + ": " + cluster.note());
+        showContents();
+        Silence silence = cluster.state() == ClusterState.RESTORING ? Silence.SHORT : Silence.LONG;
+        administration.heartbeats(clusterId).stream()
+                .max(Comparator.comparing(BrokerHeartbeat::at))
+                .ifPresent(last -> {
+                    silence.require(last, context.clock());
+                    out().println("its last heartbeat was at " + last.at().truncatedTo(ChronoUnit.SECONDS));
+                });
+        if (yes) {
+            delete(administration, cluster);
         }
         out().println(
                         yes
@@ -72,12 +71,11 @@ public final class DeleteClusterCommand extends ToolCommand {
     private void showContents() {
         Set<String> topics = new TreeSet<>();
         long segments = 0;
-        try (CatalogueListing listing = target().listing()) {
-            for (PartitionSummary partition :
-                    listing.partitions(clusterId).onUnreadable(row -> topics.add("(unreadable)"))) {
-                topics.add(partition.topicName());
-                segments += partition.liveSegments();
-            }
+        CatalogueListing listing = target().listing();
+        for (PartitionSummary partition :
+                listing.partitions(clusterId).onUnreadable(row -> topics.add("(unreadable)"))) {
+            topics.add(partition.topicName());
+            segments += partition.liveSegments();
         }
         out().println("it has " + segments + " segments of " + topics.size() + " topics");
         topics.stream().limit(TOPICS_SHOWN).forEach(topic -> out().println("  " + topic));

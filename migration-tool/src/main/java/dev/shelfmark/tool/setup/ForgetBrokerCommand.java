@@ -48,18 +48,17 @@ public final class ForgetBrokerCommand extends ToolCommand {
     @Override
     public Integer call() {
         String broker = "broker " + brokerId + " of cluster " + clusterId;
-        try (StoreAdministration administration = target().administration()) {
-            requireUnregistered();
-            Optional<BrokerHeartbeat> last = administration.heartbeats(clusterId).stream()
-                    .filter(beat -> beat.brokerId() == brokerId)
-                    .findFirst();
-            if (last.isEmpty() && !hasProgress(administration)) {
-                throw ToolFailure.refused("the catalogue knows no " + broker + "; see 'shelfmark state --brokers'");
-            }
-            last.ifPresent(beat -> Silence.SHORT.require(beat, context.clock()));
-            if (yes) {
-                administration.forgetBroker(clusterId, brokerId);
-            }
+        StoreAdministration administration = target().administration();
+        requireUnregistered();
+        Optional<BrokerHeartbeat> last = administration.heartbeats(clusterId).stream()
+                .filter(beat -> beat.brokerId() == brokerId)
+                .findFirst();
+        if (last.isEmpty() && !hasProgress(administration)) {
+            throw ToolFailure.refused("the catalogue knows no " + broker + "; see 'shelfmark state --brokers'");
+        }
+        last.ifPresent(beat -> Silence.SHORT.require(beat, context.clock()));
+        if (yes) {
+            administration.forgetBroker(clusterId, brokerId);
         }
         out().println(broker + (yes ? " is forgotten" : " is gone. Nothing was changed; --yes forgets it"));
         return ExitCode.OK.code();

@@ -87,18 +87,17 @@ public final class InitCommand extends ToolCommand {
     public Integer call() {
         Target store = target();
         NewCluster cluster = newCluster();
-        try (StoreAdministration administration = store.administration()) {
-            if (!registered(administration, cluster)) {
-                requireNoSegments(cluster);
-                requireConfirmed(cluster);
-            }
-            administration.migrate().forEach(step -> out().println("done: " + step));
-            out().println("the schema is at version " + administration.schema().current());
-            administration.rights().forEach(out()::println);
-            Registration registration =
-                    new Registration(new ClusterRecords(administration, context.clock(), context.user()));
-            registration.register(cluster, newAlthoughMetadataExists).forEach(out()::println);
+        StoreAdministration administration = store.administration();
+        if (!registered(administration, cluster)) {
+            requireNoSegments(cluster);
+            requireConfirmed(cluster);
         }
+        administration.migrate().forEach(step -> out().println("done: " + step));
+        out().println("the schema is at version " + administration.schema().current());
+        administration.rights().forEach(out()::println);
+        Registration registration =
+                new Registration(new ClusterRecords(administration, context.clock(), context.user()));
+        registration.register(cluster, newAlthoughMetadataExists).forEach(out()::println);
         return ExitCode.OK.code();
     }
 

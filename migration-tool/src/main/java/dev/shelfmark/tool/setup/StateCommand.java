@@ -72,24 +72,23 @@ public final class StateCommand extends ToolCommand {
             return ExitCode.OK.code();
         }
         Table table = new Table(CLUSTERS);
-        try (StoreAdministration administration = target().administration()) {
-            Refusals.warn(administration, err());
-            for (ClusterRecord record : administration.clusters()) {
-                table.row(
-                        record.clusterId(),
-                        StateMeaning.name(record.state()),
-                        record.revision(),
-                        record.changedAt(),
-                        record.changedBy(),
-                        record.note());
-                StateMeaning.nextStep(record.state(), record.clusterId())
-                        .ifPresent(step -> err().println("next     " + record.clusterId() + " is "
-                                + StateMeaning.name(record.state()) + ": " + step));
-                administration.heartbeats(record.clusterId()).stream()
-                        .filter(beat -> !beat.waitingFor().isEmpty())
-                        .forEach(beat -> err().println("warning  " + record.clusterId() + ": broker " + beat.brokerId()
-                                + " waits for " + beat.waitingFor()));
-            }
+        StoreAdministration administration = target().administration();
+        Refusals.warn(administration, err());
+        for (ClusterRecord record : administration.clusters()) {
+            table.row(
+                    record.clusterId(),
+                    StateMeaning.name(record.state()),
+                    record.revision(),
+                    record.changedAt(),
+                    record.changedBy(),
+                    record.note());
+            StateMeaning.nextStep(record.state(), record.clusterId())
+                    .ifPresent(step -> err().println("next     " + record.clusterId() + " is "
+                            + StateMeaning.name(record.state()) + ": " + step));
+            administration.heartbeats(record.clusterId()).stream()
+                    .filter(beat -> !beat.waitingFor().isEmpty())
+                    .forEach(beat -> err().println("warning  " + record.clusterId() + ": broker " + beat.brokerId()
+                            + " waits for " + beat.waitingFor()));
         }
         if (output.isTable() && table.rows().isEmpty()) {
             out().println(ClusterRecords.NO_CLUSTER);
@@ -101,22 +100,21 @@ public final class StateCommand extends ToolCommand {
 
     private void printBrokers() {
         Table table = new Table(BROKERS);
-        try (StoreAdministration administration = target().administration()) {
-            Refusals.warn(administration, err());
-            for (ClusterRecord record : administration.clusters()) {
-                for (BrokerHeartbeat beat : administration.heartbeats(record.clusterId())) {
-                    ClusterState acknowledged = beat.acknowledged();
-                    table.row(
-                            beat.clusterId(),
-                            beat.brokerId(),
-                            beat.mode().name().toLowerCase(Locale.ROOT),
-                            beat.version(),
-                            acknowledged == null ? null : StateMeaning.name(acknowledged),
-                            beat.acknowledgedRevision(),
-                            beat.lease().toMillis(),
-                            beat.at(),
-                            beat.waitingFor());
-                }
+        StoreAdministration administration = target().administration();
+        Refusals.warn(administration, err());
+        for (ClusterRecord record : administration.clusters()) {
+            for (BrokerHeartbeat beat : administration.heartbeats(record.clusterId())) {
+                ClusterState acknowledged = beat.acknowledged();
+                table.row(
+                        beat.clusterId(),
+                        beat.brokerId(),
+                        beat.mode().name().toLowerCase(Locale.ROOT),
+                        beat.version(),
+                        acknowledged == null ? null : StateMeaning.name(acknowledged),
+                        beat.acknowledgedRevision(),
+                        beat.lease().toMillis(),
+                        beat.at(),
+                        beat.waitingFor());
             }
         }
         if (output.isTable() && table.rows().isEmpty()) {

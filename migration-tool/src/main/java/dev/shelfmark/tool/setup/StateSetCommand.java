@@ -1,7 +1,6 @@
 package dev.shelfmark.tool.setup;
 
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -77,18 +76,16 @@ public final class StateSetCommand extends ToolCommand {
 
     @Override
     public Integer call() {
-        try (StoreAdministration administration = target().administration()) {
-            ClusterRecord current = administration
-                    .cluster(clusterId)
-                    .orElseThrow(() -> ClusterRecords.notRegistered(clusterId, administration.clusters()));
-            if (current.state() == next) {
-                out().println("cluster " + clusterId + " is already " + StateMeaning.name(next)
-                        + "; nothing was changed");
-                return ExitCode.OK.code();
-            }
-            change(administration, current);
-            Refusals.warn(administration, err());
+        StoreAdministration administration = target().administration();
+        ClusterRecord current = administration
+                .cluster(clusterId)
+                .orElseThrow(() -> ClusterRecords.notRegistered(clusterId, administration.clusters()));
+        if (current.state() == next) {
+            out().println("cluster " + clusterId + " is already " + StateMeaning.name(next) + "; nothing was changed");
+            return ExitCode.OK.code();
         }
+        change(administration, current);
+        Refusals.warn(administration, err());
         out().println("cluster " + clusterId + " is " + StateMeaning.name(next) + ": " + StateMeaning.forBrokers(next));
         return ExitCode.OK.code();
     }
@@ -110,9 +107,7 @@ public final class StateSetCommand extends ToolCommand {
                 throw ToolFailure.refused(current.note()
                         + ", so brokers would lose what the catalogue still lacks; run it again (docs/restore.md)");
             }
-            try (CatalogueListing listing = target().listing()) {
-                SharedTopics.requireNone(listing, clusterId);
-            }
+            SharedTopics.requireNone(target().store().listing(), clusterId);
             requireComplete();
         }
         if (new ClusterRecords(administration, context.clock(), context.user())
@@ -134,8 +129,8 @@ public final class StateSetCommand extends ToolCommand {
             }
             return;
         }
-        try (Brokers cluster = context.brokers().connect(connection.get());
-                CatalogueStore store = target().store()) {
+        CatalogueStore store = target().store();
+        try (Brokers cluster = context.brokers().connect(connection.get())) {
             if (!cluster.clusterId().equals(clusterId)) {
                 throw ToolFailure.refused("the brokers at " + connection.get() + " form the cluster "
                         + cluster.clusterId() + ", not " + clusterId);

@@ -33,17 +33,15 @@ public final class UpgradeSchemaCommand extends ToolCommand {
 
     @Override
     public Integer call() {
-        try (StoreAdministration administration = target().administration()) {
-            if (dryRun) {
-                SchemaStatus status = administration.schema();
-                status.pending().forEach(line -> out().println("pending: " + line));
-                out().println("schema version " + status.current() + ", this build's is " + status.supported()
-                        + (status.pending().isEmpty() ? ": nothing is pending" : "; nothing was changed"));
-            } else {
-                administration.migrate().forEach(step -> out().println("done: " + step));
-                out().println("the schema is at version "
-                        + administration.schema().current());
-            }
+        StoreAdministration administration = target().administration();
+        if (dryRun) {
+            SchemaStatus status = administration.schema();
+            status.pending().forEach(line -> out().println("pending: " + line));
+            out().println("schema version " + status.current() + ", this build's is " + status.supported()
+                    + (status.pending().isEmpty() ? ": nothing is pending" : "; nothing was changed"));
+        } else {
+            administration.migrate().forEach(step -> out().println("done: " + step));
+            out().println("the schema is at version " + administration.schema().current());
         }
         return ExitCode.OK.code();
     }
