@@ -29,14 +29,14 @@ final class ImportKilledTest {
     /** Every column of every row but the numbers that the database gives out itself. */
     private static final String ROWS = """
             select ('x' || substr(md5(string_agg(concat_ws(' ', p.*, s.*), E'\\n' order by p.topic_id, p.partition, s.segment_id)), 1, 12))::bit(48)::bigint
-            from (select cluster_id, topic_id, partition, topic_name, version, live_segments, max_offset_span, deletion, id
+            from (select cluster_id, topic_id, partition, topic_name, version, live_segments, max_offset_span, deletion, partition_id
                   from shelfmark.topic_partition) q
             cross join lateral (select q.cluster_id, q.topic_id, q.partition, q.topic_name, q.version, q.live_segments,
                                        q.max_offset_span, q.deletion) p
             left join lateral (select segment_id, start_offset, end_offset, max_timestamp_ms, event_timestamp_ms, version,
                                       finished_version, size_in_bytes, broker_id, state, txn_index_empty, leader_epochs,
                                       epoch_start_offsets, custom_metadata, deleted_at
-                               from shelfmark.segment where partition_id = q.id) s on true
+                               from shelfmark.segment where partition_id = q.partition_id) s on true
             """;
 
     @TempDir

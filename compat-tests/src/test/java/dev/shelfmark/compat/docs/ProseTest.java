@@ -36,7 +36,7 @@ final class ProseTest {
 
     /** Commands that have other names now; also not as code. */
     private static final Pattern RENAMED =
-            Pattern.compile("shelfmark (?:ready|bridged|(?:import|verify|cutover|export))\\b");
+            Pattern.compile("shelfmark (?:ready|bridged|import|verify|cutover|export)\\b");
 
     /** Generated from the code in whole or in large part: what they say is checked where it is written. */
     private static final Set<String> GENERATED = Set.of("command.md", "configuration.md");
