@@ -118,8 +118,19 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void aReadyClusterWithoutAFenceGetsOneUnlessABrokerUsesTheTopic() {
-        move(ClusterState.READY);
+    void aRecoveredClusterIsFencedUnlessABrokerUsesTheTopic() {
+        shell.runConfigured("state set " + Shell.CLUSTER + " restoring --yes --note missing")
+                .exits(0);
+        // The random history has gaps.
+
+        assertThat(shell.runConfigured(
+                                "repair --bootstrap-server broker:9092 --no-bucket-check --yes",
+                                "--yes-lose-history-of",
+                                Shell.CLUSTER)
+                        .exits(0)
+                        .err())
+                .contains("shelfmark migrate");
+
         shell.brokers.registered.put(4, true);
         migrate().exits(1);
         assertThat(fenced()).isEmpty();
