@@ -5,19 +5,20 @@ import dev.shelfmark.store.SegmentIdOrder;
 import dev.shelfmark.store.SegmentRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Collectors;
 
 /**
  * Builds successive {@link PartitionIndex} instances of a partition. Not thread-safe. After an exception the editor is
  * in an undefined state and must be discarded.
  *
- * <p>Segments are found by a scan of their ids. For 100,000 segments that takes less time than a commit, and no memory.
+ * <p>Segments are found by a scan of their ids. That needs no memory, and adds about a millisecond to a write in a
+ * partition of 100,000 segments.
  */
 public final class IndexEditor {
 
@@ -62,14 +63,13 @@ public final class IndexEditor {
         if (pending.isEmpty()) {
             return;
         }
-        long[] changedIds = pending.keySet().stream()
-                .mapToLong(UUID::getLeastSignificantBits)
-                .sorted()
-                .toArray();
-        Deque<SegmentRecord> added = pending.values().stream()
-                .filter(segment -> segment.state().live())
-                .sorted(IndexEditor::compare)
-                .collect(Collectors.toCollection(ArrayDeque::new));
+        List<SegmentRecord> changes = new ArrayList<>(pending.values());
+        long[] changedIds = new long[changes.size()];
+        Arrays.setAll(changedIds, i -> changes.get(i).segmentId().getLeastSignificantBits());
+        Arrays.sort(changedIds);
+        changes.removeIf(segment -> !segment.state().live());
+        changes.sort(IndexEditor::compare);
+        Deque<SegmentRecord> added = new ArrayDeque<>(changes);
         List<SegmentChunk> merged = new ArrayList<>();
         for (int c = 0; c < chunks.size(); c++) {
             SegmentChunk chunk = chunks.get(c);
@@ -85,8 +85,11 @@ public final class IndexEditor {
             segments.sort(IndexEditor::compare);
             merged.addAll(split(segments));
         }
-        chunks = chunks.isEmpty() ? split(List.copyOf(added)) : merged;
-        size = chunks.stream().mapToInt(SegmentChunk::size).sum();
+        chunks = chunks.isEmpty() ? split(changes) : merged;
+        size = 0;
+        for (SegmentChunk chunk : chunks) {
+            size += chunk.size();
+        }
         // A map that is cleared keeps its table.
         pending = new LinkedHashMap<>();
     }

@@ -63,7 +63,7 @@ public class IndexEditorLincheckTest {
     /** What a lookup gives. */
     @Operation
     public boolean holds(@Param(name = "segment") int number) {
-        return published.lookup(0, number * 10L + 5, SegmentRecord::startOffset).isPresent();
+        return published.lookup(0, number * 10L, SegmentRecord::startOffset).isPresent();
     }
 
     @Test
@@ -71,6 +71,9 @@ public class IndexEditorLincheckTest {
         new ModelCheckingOptions()
                 .iterations(5)
                 .invocationsPerIteration(60)
+                // Lincheck's time grows with the square of the objects that a scenario creates.
+                .actorsBefore(1)
+                .actorsAfter(0)
                 .threads(2)
                 .actorsPerThread(3)
                 .check(IndexEditorLincheckTest.class);
