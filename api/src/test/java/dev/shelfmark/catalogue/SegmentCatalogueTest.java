@@ -649,6 +649,16 @@ class SegmentCatalogueTest {
                     .containsExactly("Holding", "HeadOnly", "WithTxnIndex");
         }
 
+        @Test
+        void is_looked_up_without_reading_failed_uploads() {
+            write(otherBroker, add(1, 0, 9), add(2, 0, 9), add(3, 0, 9), finish(3));
+            store.beforeNextSegment = () -> {
+                throw new AssertionError("more than one segment was read");
+            };
+
+            assertThat(lookup(broker, 0, 5)).contains(id(3));
+        }
+
         /** "No segment" would make a consumer skip the records, or begin again. */
         @Test
         void is_refused_if_the_record_of_a_tiered_segment_is_lost() {

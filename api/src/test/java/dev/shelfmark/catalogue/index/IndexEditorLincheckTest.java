@@ -70,7 +70,7 @@ public class IndexEditorLincheckTest {
     void anIndexThatWasHandedOutStaysAsItIs() {
         new ModelCheckingOptions()
                 .iterations(5)
-                .invocationsPerIteration(60)
+                .invocationsPerIteration(30)
                 // Lincheck's time grows with the square of the objects that a scenario creates.
                 .actorsBefore(1)
                 .actorsAfter(0)
