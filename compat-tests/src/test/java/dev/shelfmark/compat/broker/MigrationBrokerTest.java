@@ -25,10 +25,10 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(900)
 class MigrationBrokerTest {
     @Test
-    void twoBrokersOfTheNewestKafkaOnPostgres() {
+    void threeBrokersOfTheNewestKafkaOnPostgres() {
         SkippedBackEnds.abortIfNamed("postgres");
         try (CatalogueServer catalogue = JdbcCatalogue.start()) {
-            thereAndBack(KafkaDistribution.locate(), catalogue, TopicSpec.named("history", 1, 2));
+            thereAndBack(KafkaDistribution.locate(), catalogue, TopicSpec.named("history", 1, 2, 3));
         }
     }
 
