@@ -7,6 +7,9 @@ import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.tool.kafka.Brokers;
+import dev.shelfmark.tool.kafka.KafkaBrokers;
+import dev.shelfmark.tool.kafka.KafkaConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,6 +17,8 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -113,7 +118,15 @@ abstract class AuditScenarios {
                 gone.awaitTiered(0);
             }
             lead(kept, 2, expiring, 1);
-            gone.delete();
+            KafkaConnection connection = new KafkaConnection(cluster.bootstrapServers(), new Properties());
+            try (Brokers brokers = new KafkaBrokers(connection, notice -> {})) {
+                assertThat(brokers.logRanges(Set.of(gone.partition(0)))).hasSize(1);
+                gone.delete();
+                TwoBrokers.eventually(
+                        "a client that knew the leader to miss the topic",
+                        () -> assertThat(brokers.logRanges(Set.of(gone.partition(0))))
+                                .isEmpty());
+            }
             long start = expiring.offsets(0).start();
             expiring.await(0, "deleted from", now -> now.start() > start + 100);
             TwoBrokers.eventually(

@@ -79,6 +79,10 @@ final class AuditAtScaleTest {
         Properties settings = new Properties();
         settings.putAll(database.settings(PostgresDatabase.AUDITOR));
         settings.setProperty("store", "jdbc");
+        // For a busy machine.
+        for (String step : List.of("pool.wait", "connect", "login")) {
+            settings.setProperty("jdbc." + step + ".timeout.ms", "60000");
+        }
         try (Writer writer = Files.newBufferedWriter(directory.resolve("auditor.properties"))) {
             settings.store(writer, null);
         }

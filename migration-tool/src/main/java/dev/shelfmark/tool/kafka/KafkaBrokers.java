@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -188,15 +189,27 @@ public final class KafkaBrokers implements Brokers {
         return ranges;
     }
 
-    /** Leaves out partitions that were deleted since the caller listed them. */
+    /**
+     * Leaves out partitions that were deleted since the caller listed them. Kafka's client remembers their leaders, and
+     * asks these until its time is up.
+     */
     private Map<TopicPartition, ListOffsetsResultInfo> list(Collection<TopicPartition> partitions, OffsetSpec which) {
+        Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        Set<String> existing =
+                describe(topics).stream().map(TopicDescription::name).collect(Collectors.toSet());
         Map<TopicPartition, OffsetSpec> request = new HashMap<>();
-        partitions.forEach(partition -> request.put(partition, which));
+        partitions.stream().filter(each -> existing.contains(each.topic())).forEach(each -> request.put(each, which));
         Map<TopicPartition, ListOffsetsResultInfo> offsets = new HashMap<>();
         ListOffsetsResult answers = admin.listOffsets(request);
         for (TopicPartition partition : request.keySet()) {
-            ifExists("list the offsets of " + partition, answers.partitionResult(partition))
-                    .ifPresent(offset -> offsets.put(partition, offset));
+            try {
+                ifExists("list the offsets of " + partition, answers.partitionResult(partition))
+                        .ifPresent(offset -> offsets.put(partition, offset));
+            } catch (ToolFailure e) {
+                if (!describe(List.of(partition.topic())).isEmpty()) {
+                    throw e;
+                }
+            }
         }
         return offsets;
     }
@@ -227,10 +240,10 @@ public final class KafkaBrokers implements Brokers {
                     topics.subList(from, Math.min(topics.size(), from + CONFIGS_PER_REQUEST)).stream()
                             .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
                             .toList();
-            limit.get(
-                            "describe the settings of topics",
-                            admin.describeConfigs(resources).all())
-                    .forEach((resource, config) -> configs.put(resource.name(), config));
+            admin.describeConfigs(resources)
+                    .values()
+                    .forEach((topic, answer) -> ifExists("describe the settings of topics", answer)
+                            .ifPresent(config -> configs.put(topic.name(), config)));
         }
         return configs;
     }

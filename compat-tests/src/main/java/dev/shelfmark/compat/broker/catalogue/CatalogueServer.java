@@ -50,7 +50,7 @@ public interface CatalogueServer extends AutoCloseable {
 
     /** Every record of a partition that the catalogue still has, those of deleted segments included. */
     default List<SegmentRecord> records(String clusterId, Uuid topicId, int partition) {
-        return CatalogueAccess.with(brokerSettings()).records(clusterId, topicId, partition);
+        return CatalogueAccess.with(ownerSettings()).records(clusterId, topicId, partition);
     }
 
     /** Changes a partition by the catalogue's rules, as a broker does, whatever the cluster's state. */
