@@ -14,6 +14,7 @@ import dev.shelfmark.tool.kafka.Brokers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,6 +45,7 @@ final class BrokerAcknowledgements {
     private final Set<Integer> absent;
     private final Consumer<String> lines;
     private final BooleanSupplier stopped;
+    private final Set<Integer> everSeen = new HashSet<>();
     private final Map<Integer, String> seenBefore = new HashMap<>();
     private final Map<Integer, Pulse> pulses = new HashMap<>();
     private final Map<Long, Long> knownSince = new HashMap<>();
@@ -96,13 +98,13 @@ final class BrokerAcknowledgements {
         List<String> objections = new ArrayList<>();
         // Kafka 3.9 does not list brokers that are down.
         Map<Integer, Boolean> known = new TreeMap<>(cluster.registeredBrokers());
-        beats.keySet().forEach(id -> known.putIfAbsent(id, false));
+        everSeen.addAll(known.keySet());
+        everSeen.addAll(beats.keySet());
+        everSeen.forEach(id -> known.putIfAbsent(id, false));
         known.forEach((id, serves) -> {
             BrokerHeartbeat beat = beats.get(id);
             if (!serves) {
-                // Only while the topic is the source of truth. A broker with the plugin reads the cluster's state
-                // before it uses the catalogue.
-                if (record.state().sourceOfTruth() == SourceOfTruth.TOPIC && !absent.contains(id)) {
+                if (!absent.contains(id)) {
                     objections.add("broker " + id
                             + " is down, so nobody knows with which settings it comes back. Start it in bridge mode,"
                             + " or confirm with --absent " + id);

@@ -123,7 +123,7 @@ public final class MigrateCommand extends ToolCommand {
         if (run.administration.schema().current() == 0) {
             run.administration.migrate().forEach(step -> progress().line("done: " + step));
         }
-        run.requireSchema();
+        run.requireUsableStore();
         if (run.administration.cluster(run.clusterId).isEmpty()) {
             work.requireUnfenced();
             run.register();

@@ -13,6 +13,7 @@ import dev.shelfmark.tool.cli.console.ProgressDisplay;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Coverage;
+import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.MetadataTopic;
@@ -68,14 +69,18 @@ final class Migration {
         this.records = new ClusterRecords(administration, context.clock(), context.user());
     }
 
-    /** Fails if the store's schema is older than this build needs. */
-    void requireSchema() {
+    /** Fails if the store's schema is older than this build needs, or brokers refuse the catalogue. */
+    void requireUsableStore() {
         SchemaStatus schema = administration.schema();
         if (!schema.pending().isEmpty()) {
             throw ToolFailure.store(
                     "the store's schema is at version " + schema.current() + ", this build needs " + schema.supported()
                             + "; run 'shelfmark upgrade-schema' first",
                     null);
+        }
+        List<String> refusals = Refusals.ofCatalogue(administration, clusterId);
+        if (!refusals.isEmpty()) {
+            throw ToolFailure.refused(refusals.get(0) + ". " + RECOVERY);
         }
     }
 

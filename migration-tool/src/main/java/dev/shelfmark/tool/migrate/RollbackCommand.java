@@ -40,7 +40,7 @@ public final class RollbackCommand extends ToolCommand {
         CatalogueStore store = target.store();
         try (Brokers kafka = context.brokers().connect(options.brokers.required())) {
             Migration run = new Migration(kafka, store, administration, options, progress(), context);
-            run.requireSchema();
+            run.requireUsableStore();
             switch (run.record().state()) {
                 case READY -> rollBack(run);
                 case DRAINING_TO_BRIDGED -> {
@@ -68,6 +68,10 @@ public final class RollbackCommand extends ToolCommand {
         run.requireTopic();
         // The new revision ends an earlier rollback that still runs.
         run.move(ClusterState.READY, "shelfmark rollback: preparing");
+        if (run.topic().records() == 0) {
+            // Brokers are restarted next. One that got Kafka's manager too early would find nothing tiered.
+            Fence.put(run);
+        }
         Handover handover = new Handover(run, Handover.Route.TO_THE_TOPIC);
         handover.awaitBridgeMode();
         ToTopic work = ToTopic.prepare(run);
@@ -89,6 +93,10 @@ public final class RollbackCommand extends ToolCommand {
         if (Fence.count(run) > 0) {
             throw ToolFailure.refused(
                     state + ", but its topic is fenced: this database is an older copy. " + Migration.RECOVERY);
+        }
+        if (run.record().state() == ClusterState.IMPORTING) {
+            // The new revision ends a migration that still waits to cut over.
+            run.move(ClusterState.IMPORTING, "shelfmark rollback");
         }
         progress().line(state + ": the topic is the source of truth");
     }

@@ -359,4 +359,26 @@ class MigrateCommandTest extends MigratingCluster {
         assertThat(migrate().exits(5).err()).contains("given up; the cluster is importing again: internal error");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
     }
+
+    /** Kafka 3.9 stops listing it, and it has no heartbeat. If it is only frozen, it wakes up with an outdated cache. */
+    @Test
+    void aBrokerThatVanishesBeforeItRanThePluginIsStillWaitedFor() {
+        shell.brokers.registered.put(4, true);
+        shell.brokers.onRegistered = () -> shell.brokers.onRegistered = () -> shell.brokers.registered.remove(4);
+        minutes = "0";
+
+        assertThat(migrate().exits(1).err()).contains("broker 4 is down");
+        assertUntouched();
+    }
+
+    @Test
+    void aRollbackEndsARunThatWaitsInAnotherTerminal() {
+        shell.brokers.onRegistered = () -> {
+            shell.brokers.onRegistered = () -> {};
+            assertThat(rollback().exits(0).err()).contains("remove the plugin's settings");
+        };
+
+        assertThat(migrate().exits(1).err()).contains("someone else changed");
+        assertThat(fenced()).isEmpty();
+    }
 }

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -154,5 +156,35 @@ class RollbackCommandTest extends MigratingCluster {
         rollback("--create-topic", "5").exits(0);
 
         assertRolledBack();
+    }
+
+    /** Its lease of five minutes would outlast the deadline. */
+    @Test
+    void aBrokerThatIsDownIsNamedBeforeWritesWait() {
+        shell.brokers.registered.put(3, false);
+        minutes = "0";
+
+        assertThat(rollback().exits(1).err()).contains("--absent 3").doesNotContain("writes wait");
+    }
+
+    @Test
+    void aNewTopicIsFencedBeforeAnyBrokerIsRestarted() {
+        shell.brokers = new MemoryBrokers(Shell.CLUSTER, 5);
+        shell.brokers.onRegistered = () -> shell.stopped = true;
+
+        rollback("--create-topic", "5").exits(1);
+
+        assertThat(fenced()).hasSize(5);
+    }
+
+    @Test
+    void aDatabaseThatBrokersRefuseIsLeftAlone() {
+        shell.store().begin(Shell.CLUSTER, "older");
+        var notice = new BrokerProgress.Regression("older", Set.of(), "the database went back");
+        shell.store().putProgress(Shell.CLUSTER, new BrokerProgress(3, 0, notice));
+
+        assertThat(rollback().exits(1).err()).contains("went back", "shelfmark repair --bucket");
+        assertThat(migrate().exits(1).err()).contains("went back", "shelfmark repair --bucket");
+        assertThat(now().revision()).isEqualTo(3);
     }
 }
