@@ -182,7 +182,9 @@ public final class RepairCommand extends SurveyCommand {
         Brokers brokers = survey.sources().brokers();
         if (brokers != null) {
             SharedTopics.requireNone(
-                    survey.sources().listing(), survey.sources().clusterId());
+                    survey.sources().listing(),
+                    survey.sources().clusterId(),
+                    brokers.topics().keySet());
         }
         if (!yes) {
             mend(survey, bucket, true, () -> {});

@@ -19,6 +19,7 @@ import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.KafkaConnection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -107,7 +108,7 @@ public final class StateSetCommand extends ToolCommand {
                 throw ToolFailure.refused(current.note()
                         + ", so brokers would lose what the catalogue still lacks; run it again (docs/restore.md)");
             }
-            SharedTopics.requireNone(target().store().listing(), clusterId);
+            SharedTopics.requireNone(target().store().listing(), clusterId, Set.of());
             requireComplete();
         }
         if (new ClusterRecords(administration, context.clock(), context.user())

@@ -347,5 +347,9 @@ final class RecoveryTest extends TieredCluster {
 
         assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("cluster successor has the topic orders");
         assertThat(shell.runConfigured(SET_READY + BROKERS).exits(1).err()).contains("cluster successor has the topic");
+
+        // A restore ends with deleting the replaced cluster's rows.
+        shell.provider.administration().deleteCluster(Shell.CLUSTER, deleted -> {});
+        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("cluster successor has the topic orders");
     }
 }
