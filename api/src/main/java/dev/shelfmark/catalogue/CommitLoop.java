@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Commits events. The loop decides on the partition's current state and commits on its version. If the version has
@@ -182,14 +181,10 @@ final class CommitLoop {
     }
 
     private static void pause(int attempt, Deadline deadline, StoreException failure) {
-        long nanos = BACKOFF.pause(attempt).toNanos();
-        if (Thread.currentThread().isInterrupted() || nanos >= deadline.nanosLeft()) {
-            throw failure;
-        }
-        try {
-            TimeUnit.NANOSECONDS.sleep(nanos);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        Duration pause = BACKOFF.pause(attempt);
+        if (Thread.currentThread().isInterrupted()
+                || pause.toNanos() >= deadline.nanosLeft()
+                || !Backoff.sleep(pause)) {
             throw failure;
         }
     }

@@ -2,6 +2,7 @@ package dev.shelfmark.plugin;
 
 import dev.shelfmark.catalogue.StoreHealth.Patience;
 import dev.shelfmark.plugin.config.RlmmConfig;
+import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.DeletionReason;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -66,11 +67,7 @@ public enum BrokerThread {
      */
     public static RuntimeException delayed(RuntimeException failure) {
         if (current() == REMOTE_READER) {
-            try {
-                Thread.sleep(FAILURE_DELAY.toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            Backoff.sleep(FAILURE_DELAY);
         }
         return failure;
     }

@@ -2,6 +2,7 @@ package dev.shelfmark.retry;
 
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Computes pauses between attempts. Each pause is a random part of a limit that doubles with each attempt ("full
@@ -27,5 +28,16 @@ public record Backoff(Duration first, Duration longest) {
     public Duration pause(int attempt) {
         return Duration.ofNanos(
                 ThreadLocalRandom.current().nextLong(limit(attempt).toNanos()) + 1);
+    }
+
+    /** Sleeps. Returns false if the thread was interrupted; its interrupt flag is then still set. */
+    public static boolean sleep(Duration pause) {
+        try {
+            TimeUnit.NANOSECONDS.sleep(pause.toNanos());
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 }

@@ -70,16 +70,6 @@ record Layout(String topic, int partitions, int deleted, int live) {
         return FIRST_TIMESTAMP_MS + segment * 60_000;
     }
 
-    /** The first offset that is not deleted. */
-    long firstOffset() {
-        return startOffset(deleted);
-    }
-
-    /** The offset after the last one. */
-    long nextOffset() {
-        return startOffset((long) deleted + live);
-    }
-
     RemoteLogSegmentMetadata segment(TopicIdPartition partition, long segment, RemoteLogSegmentState state) {
         return new RemoteLogSegmentMetadata(
                 new RemoteLogSegmentId(partition, segmentId(partition.partition(), segment)),

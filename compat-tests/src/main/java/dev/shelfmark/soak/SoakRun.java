@@ -13,6 +13,7 @@ import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.PluginDirectory;
 import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.compat.harness.FaultProxy;
+import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
@@ -28,7 +29,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -275,11 +275,8 @@ final class SoakRun implements AutoCloseable {
     }
 
     private static void pause(Duration duration) {
-        try {
-            TimeUnit.NANOSECONDS.sleep(duration.toNanos());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
+        if (!Backoff.sleep(duration)) {
+            throw new IllegalStateException("interrupted");
         }
     }
 

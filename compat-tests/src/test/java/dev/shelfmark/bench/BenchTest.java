@@ -23,8 +23,9 @@ final class BenchTest {
 
         assertThat(new CommandLine(bench).execute("--quick")).isZero();
 
-        assertThat(bench.results().table().objects())
+        assertThat(bench.results().table().rows())
                 .hasSize(17)
-                .allSatisfy(row -> assertThat(row.get("shelfmark")).isNotNull());
+                .allSatisfy(
+                        row -> assertThat(row.get(2)).as("Shelfmark's result").isNotNull());
     }
 }

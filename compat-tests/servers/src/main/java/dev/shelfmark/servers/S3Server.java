@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.gaul.s3proxy.S3ErrorCode;
 import org.gaul.s3proxy.S3Proxy;
 import org.gaul.s3proxy.S3ProxyException;
@@ -91,16 +90,6 @@ public final class S3Server implements AutoCloseable {
     /** Returns the file that stores an object. */
     public Path file(String key) {
         return bucket.resolve(key);
-    }
-
-    /** The keys of all objects, in order. */
-    public List<String> keys() throws IOException {
-        try (Stream<Path> files = Files.walk(bucket)) {
-            return files.filter(Files::isRegularFile)
-                    .map(file -> bucket.relativize(file).toString())
-                    .sorted()
-                    .toList();
-        }
     }
 
     @Override

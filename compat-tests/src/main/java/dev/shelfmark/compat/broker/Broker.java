@@ -76,14 +76,6 @@ public final class Broker {
         properties.putAll(settings);
     }
 
-    /** Sets properties for the next start, after removing those that have one of the prefixes. */
-    public void reconfigure(Map<String, String> next, String... prefixes) {
-        for (String prefix : prefixes) {
-            properties.keySet().removeIf(key -> key.startsWith(prefix));
-        }
-        properties.putAll(next);
-    }
-
     /** Whether the process is running or paused. */
     public boolean alive() {
         return process != null && process.alive();

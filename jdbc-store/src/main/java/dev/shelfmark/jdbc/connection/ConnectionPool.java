@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
 import com.zaxxer.hikari.SQLExceptionOverride;
+import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.QuietLog;
 import java.sql.Connection;
@@ -24,8 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class ConnectionPool extends PlainDataSource implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionPool.class);
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofMillis(500));
 
     /** HikariCP accepts no shorter limit. */
     private static final Duration SHORTEST_ATTEMPT = Duration.ofMillis(250);
@@ -111,8 +111,8 @@ public final class ConnectionPool extends PlainDataSource implements AutoCloseab
             throw new SQLException("the connection pool is closed");
         }
         Deadline deadline = Deadline.in(wait);
-        Duration pause = FIRST_PAUSE;
-        while (true) {
+        for (int attempts = 1; ; attempts++) {
+            Duration pause = BACKOFF.limit(attempts);
             SQLException failure;
             try {
                 Connection connection = pool.getConnection();
@@ -127,11 +127,9 @@ public final class ConnectionPool extends PlainDataSource implements AutoCloseab
             boolean refused = failure instanceof ConnectFailure known && known.refused();
             boolean late =
                     deadline.nanosLeft() - pause.toNanos() < attempt(wait).toNanos();
-            if (refused || late || !sleep(pause)) {
+            if (refused || late || !Backoff.sleep(pause)) {
                 throw failure;
             }
-            pause = pause.multipliedBy(2);
-            pause = pause.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause;
         }
     }
 
@@ -155,16 +153,6 @@ public final class ConnectionPool extends PlainDataSource implements AutoCloseab
                         : "no answer within " + wait.toMillis() + " ms (" + JdbcStoreConfig.POOL_WAIT
                                 + "); check the network and whether PostgreSQL hangs",
                 timeout);
-    }
-
-    private static boolean sleep(Duration pause) {
-        try {
-            Thread.sleep(pause.toMillis());
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 
     /**

@@ -9,7 +9,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import javax.sql.DataSource;
@@ -84,7 +83,10 @@ public final class Database implements AutoCloseable {
                     pool.leave();
                 }
                 String code = SqlErrors.repeatable(e);
-                if (!request.changes() || code == null || !pause(attempt)) {
+                if (!request.changes()
+                        || code == null
+                        || attempt >= ATTEMPTS
+                        || !Backoff.sleep(BACKOFF.pause(attempt))) {
                     StoreException failure =
                             SqlErrors.translate(request, e, dataSource.toString(), config.statementTimeoutSetting());
                     if (failure instanceof StoreException.OutcomeUnknown) {
@@ -94,23 +96,6 @@ public final class Database implements AutoCloseable {
                 }
                 listener.retried(request.operation(), code);
             }
-        }
-    }
-
-    /**
-     * Waits before the next attempt. Returns false if there is none, because all are used up or the thread was
-     * interrupted. The interrupt flag is then still set.
-     */
-    private static boolean pause(int attempt) {
-        if (attempt >= ATTEMPTS) {
-            return false;
-        }
-        try {
-            TimeUnit.NANOSECONDS.sleep(BACKOFF.pause(attempt).toNanos());
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
         }
     }
 

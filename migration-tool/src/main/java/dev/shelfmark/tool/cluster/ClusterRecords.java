@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.cluster;
 
+import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -98,7 +99,9 @@ public final class ClusterRecords {
                     throw unknown(next, e);
                 }
             }
-            pause();
+            if (!Backoff.sleep(PAUSE)) {
+                throw ToolFailure.refused("interrupted");
+            }
         }
     }
 
@@ -107,14 +110,5 @@ public final class ClusterRecords {
                 "whether cluster " + next.clusterId() + " is " + StateMeaning.name(next.state()) + " now is not known: "
                         + failure.getMessage() + "; check 'shelfmark state'",
                 failure);
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(PAUSE.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw ToolFailure.refused("interrupted");
-        }
     }
 }

@@ -39,7 +39,7 @@ public final class StateMeaning {
     }
 
     /** The operator's next step; empty if there is none. */
-    public static Optional<String> nextStep(ClusterState state, String clusterId) {
+    public static Optional<String> nextStep(ClusterState state) {
         return switch (state) {
             case IMPORTING -> Optional.of("run 'shelfmark migrate', unless it is running; it says what it waits for");
             case DRAINING_TO_READY ->

@@ -58,7 +58,7 @@ public interface Brokers extends AutoCloseable {
      */
     Map<Integer, Boolean> registeredBrokers();
 
-    /** Creates a reader of the metadata topic. Call {@link MetadataReader#seek} before reading. */
+    /** Creates a reader of the metadata topic. */
     MetadataReader reader();
 
     MetadataWriter writer();

@@ -2,8 +2,6 @@ package dev.shelfmark.tool.kafka;
 
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
@@ -23,17 +21,6 @@ public final class EventDecoder {
     /** @param skip asked about each record that cannot be read, which is an error unless this returns true */
     public EventDecoder(Predicate<MetadataRecord> skip) {
         this.skip = skip;
-    }
-
-    /**
-     * Decodes records in order.
-     *
-     * @throws ToolFailure if a record cannot be read
-     */
-    public List<TopicEvent> decode(List<MetadataRecord> records) {
-        List<TopicEvent> events = new ArrayList<>(records.size());
-        records.forEach(record -> events.add(decode(record)));
-        return events;
     }
 
     /**

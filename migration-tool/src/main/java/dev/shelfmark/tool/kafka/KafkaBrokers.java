@@ -2,12 +2,14 @@ package dev.shelfmark.tool.kafka;
 
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.kafka.TopicStatus.Presence;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,6 +32,8 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -38,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class KafkaBrokers implements Brokers {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
-    private static final int CONFIGS_PER_REQUEST = 500;
+    private static final int TOPICS_PER_REQUEST = 500;
 
     private final KafkaConnection connection;
     private final Admin admin;
@@ -152,7 +156,47 @@ public final class KafkaBrokers implements Brokers {
 
     @Override
     public Map<Uuid, TopicStatus> topicStatuses(Map<Uuid, String> names) {
-        return new TopicStatuses(admin, limit).of(names);
+        Map<Uuid, String> known = new HashMap<>(names);
+        // A name that is not known is empty, or the topic's id.
+        known.entrySet()
+                .removeIf(topic -> topic.getValue().isEmpty()
+                        || topic.getValue().equals(topic.getKey().toString()));
+        Map<Uuid, TopicStatus> statuses = new HashMap<>();
+        names.keySet().forEach(id -> statuses.put(id, TopicStatus.of(Presence.HIDDEN)));
+        for (List<Map.Entry<Uuid, String>> batch : batches(known.entrySet())) {
+            var answers = admin.describeTopics(
+                            batch.stream().map(Map.Entry::getValue).distinct().toList())
+                    .topicNameValues();
+            for (Map.Entry<Uuid, String> topic : batch) {
+                KafkaFuture<TopicDescription> answer = Objects.requireNonNull(answers.get(topic.getValue()));
+                statuses.put(topic.getKey(), status(topic.getKey(), topic.getValue(), answer));
+            }
+        }
+        return statuses;
+    }
+
+    private TopicStatus status(Uuid id, String name, KafkaFuture<TopicDescription> answer) {
+        try {
+            // With another id, the topic was deleted, and a new one has its name.
+            return ifExists("describe the topic " + name, answer)
+                    .filter(topic -> topic.topicId().equals(id))
+                    .map(topic -> new TopicStatus(Presence.PRESENT, PartitionLogs.leaders(topic)))
+                    .orElse(TopicStatus.of(Presence.GONE));
+        } catch (ToolFailure e) {
+            if (e.getCause() instanceof TopicAuthorizationException || e.getCause() instanceof InvalidTopicException) {
+                return TopicStatus.of(Presence.HIDDEN);
+            }
+            throw e;
+        }
+    }
+
+    private static <T> List<List<T>> batches(Collection<T> topics) {
+        List<T> all = List.copyOf(topics);
+        List<List<T>> batches = new ArrayList<>();
+        for (int from = 0; from < all.size(); from += TOPICS_PER_REQUEST) {
+            batches.add(all.subList(from, Math.min(all.size(), from + TOPICS_PER_REQUEST)));
+        }
+        return batches;
     }
 
     @Override
@@ -235,11 +279,10 @@ public final class KafkaBrokers implements Brokers {
 
     private Map<String, Config> configs(List<String> topics) {
         Map<String, Config> configs = new HashMap<>();
-        for (int from = 0; from < topics.size(); from += CONFIGS_PER_REQUEST) {
-            List<ConfigResource> resources =
-                    topics.subList(from, Math.min(topics.size(), from + CONFIGS_PER_REQUEST)).stream()
-                            .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
-                            .toList();
+        for (List<String> batch : batches(topics)) {
+            List<ConfigResource> resources = batch.stream()
+                    .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
+                    .toList();
             admin.describeConfigs(resources)
                     .values()
                     .forEach((topic, answer) -> ifExists("describe the settings of topics", answer)

@@ -2,11 +2,8 @@ package dev.shelfmark.tool.kafka;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -28,7 +25,7 @@ final class KafkaMetadataReader implements MetadataReader {
 
     private final KafkaConnection connection;
     private final KafkaConsumer<byte[], byte[]> consumer;
-    private Collection<TopicPartition> assigned = List.of();
+    private TopicPartition assigned = new TopicPartition(MetadataTopic.NAME, 0);
 
     KafkaMetadataReader(KafkaConnection connection) {
         this.connection = connection;
@@ -47,12 +44,10 @@ final class KafkaMetadataReader implements MetadataReader {
     }
 
     @Override
-    public void seek(Map<Integer, Long> offsets) {
-        Map<TopicPartition, Long> begin = new HashMap<>();
-        offsets.forEach((partition, offset) -> begin.put(new TopicPartition(MetadataTopic.NAME, partition), offset));
-        assigned = begin.keySet();
-        consumer.assign(assigned);
-        begin.forEach(consumer::seek);
+    public void seek(int partition, long offset) {
+        assigned = new TopicPartition(MetadataTopic.NAME, partition);
+        consumer.assign(List.of(assigned));
+        consumer.seek(assigned, offset);
     }
 
     @Override
@@ -68,12 +63,8 @@ final class KafkaMetadataReader implements MetadataReader {
     }
 
     @Override
-    public Map<Integer, Long> positions() {
-        return call("read offsets of " + MetadataTopic.NAME, () -> {
-            Map<Integer, Long> positions = new TreeMap<>();
-            assigned.forEach(partition -> positions.put(partition.partition(), consumer.position(partition)));
-            return positions;
-        });
+    public long position() {
+        return call("read offsets of " + MetadataTopic.NAME, () -> consumer.position(assigned));
     }
 
     private <T> T call(String action, Supplier<T> call) {

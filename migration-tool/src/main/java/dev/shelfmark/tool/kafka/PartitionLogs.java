@@ -18,6 +18,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 
 /** Asks the leaders about their logs. What one of them does not answer is unknown, and the rest is still reported. */
 final class PartitionLogs {
@@ -38,13 +39,9 @@ final class PartitionLogs {
     /** See {@link Brokers#logs}. */
     Map<TopicIdPartition, PartitionLog> of(Map<TopicDescription, TopicInfo> topics) {
         Map<TopicPartition, Integer> leaders = new HashMap<>();
-        topics.keySet()
-                .forEach(topic -> topic.partitions().stream()
-                        .filter(partition -> partition.leader() != null
-                                && !partition.leader().isEmpty())
-                        .forEach(partition -> leaders.put(
-                                new TopicPartition(topic.name(), partition.partition()),
-                                partition.leader().id())));
+        for (TopicDescription topic : topics.keySet()) {
+            leaders(topic).forEach((number, leader) -> leaders.put(new TopicPartition(topic.name(), number), leader));
+        }
         ListOffsetsResult starts = list(leaders.keySet(), OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED);
         ListOffsetsResult local = list(leaders.keySet(), OffsetSpec.earliestLocal(), IsolationLevel.READ_UNCOMMITTED);
         ListOffsetsResult newest = list(leaders.keySet(), OffsetSpec.maxTimestamp(), IsolationLevel.READ_UNCOMMITTED);
@@ -129,5 +126,16 @@ final class PartitionLogs {
             }
             return Optional.empty();
         }
+    }
+
+    /** The leader of each partition that has one. */
+    static Map<Integer, Integer> leaders(TopicDescription topic) {
+        Map<Integer, Integer> leaders = new HashMap<>();
+        for (TopicPartitionInfo partition : topic.partitions()) {
+            if (partition.leader() != null && !partition.leader().isEmpty()) {
+                leaders.put(partition.partition(), partition.leader().id());
+            }
+        }
+        return leaders;
     }
 }

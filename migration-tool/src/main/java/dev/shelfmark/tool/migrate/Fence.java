@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.kafka.BoundedRead;
 import dev.shelfmark.tool.kafka.MetadataReader;
 import dev.shelfmark.tool.kafka.MetadataRecord;
 import dev.shelfmark.tool.kafka.MetadataTopic.Offsets;
@@ -39,11 +38,12 @@ final class Fence {
         try (MetadataReader reader = run.kafka.reader()) {
             for (Offsets offsets : run.topic().partitions()) {
                 long from = Math.max(offsets.start(), offsets.end() - 1);
-                new BoundedRead(reader, BoundedRead.STALL)
-                        .read(offsets.partition(), from, offsets.end(), (records, position) -> {
-                            last.addAll(records);
-                            return true;
-                        });
+                reader.read(
+                        offsets.partition(),
+                        from,
+                        offsets.end(),
+                        MetadataReader.STALL,
+                        (records, position) -> last.addAll(records));
             }
         }
         return (int) last.stream().filter(Fence::is).count();

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.BulkLoader;
@@ -160,10 +161,7 @@ final class Migration {
 
     /** Sleeps between two polls. */
     static void pause() {
-        try {
-            Thread.sleep(LOOK_AGAIN.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!Backoff.sleep(LOOK_AGAIN)) {
             throw ToolFailure.refused("interrupted");
         }
     }

@@ -1,6 +1,8 @@
 package dev.shelfmark.tool.setup;
 
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.bucket.BucketOptions;
 import dev.shelfmark.tool.cli.BrokerOptions;
@@ -11,6 +13,7 @@ import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Coverage;
+import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.KafkaConnection;
 import java.util.Optional;
@@ -95,9 +98,7 @@ public final class InitCommand extends ToolCommand {
         administration.migrate().forEach(step -> out().println("done: " + step));
         out().println("the schema is at version " + administration.schema().current());
         administration.rights().forEach(out()::println);
-        Registration registration =
-                new Registration(new ClusterRecords(administration, context.clock(), context.user()));
-        registration.register(cluster, newAlthoughMetadataExists).forEach(out()::println);
+        register(new ClusterRecords(administration, context.clock(), context.user()), cluster);
         return ExitCode.OK.code();
     }
 
@@ -162,5 +163,42 @@ public final class InitCommand extends ToolCommand {
             }
             return NewCluster.checked(actual, cluster.metadataTopic(), Coverage.remoteOnly(cluster));
         }
+    }
+
+    /** Registers a cluster as ready, unless it is already. Fails if the cluster is not new. */
+    private void register(ClusterRecords records, NewCluster cluster) {
+        String id = cluster.clusterId();
+        if (records.find(id).isEmpty()) {
+            if (cluster.objection().isPresent() && !newAlthoughMetadataExists) {
+                throw ToolFailure.refused(
+                        "cluster " + id + " is not new: " + cluster.objection().get()
+                                + ". Brokers would lose what is tiered. Import it with 'shelfmark migrate', bring a lost catalogue back with "
+                                + "'shelfmark repair', or give it up "
+                                + "with --new-although-metadata-exists. The schema is prepared; nothing was registered");
+            }
+            String note = "registered as new; " + cluster.howChecked()
+                    + cluster.objection()
+                            .map(objection -> "; given up: " + objection)
+                            .orElse("");
+            if (records.put(id, ClusterState.READY, 1, note).isPresent()) {
+                out().println(cluster.howChecked());
+                out().println("cluster " + id + " is registered as ready");
+                return;
+            }
+        }
+        ClusterRecord known = records.find(id)
+                .orElseThrow(() -> ToolFailure.refused("someone else removed cluster " + id
+                        + " meanwhile; check 'shelfmark state' and run this again"));
+        out().println(already(known));
+    }
+
+    private static String already(ClusterRecord record) {
+        if (record.state() != ClusterState.READY) {
+            throw ToolFailure.refused("cluster " + record.clusterId() + " is registered as "
+                    + StateMeaning.name(record.state()) + " (" + record.changedAt() + " by " + record.changedBy()
+                    + "), so it is not new; 'shelfmark state' shows the next step");
+        }
+        return "cluster " + record.clusterId() + " is already registered as ready (" + record.changedAt() + " by "
+                + record.changedBy() + "); nothing was changed";
     }
 }

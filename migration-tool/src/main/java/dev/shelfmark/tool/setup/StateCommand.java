@@ -82,7 +82,7 @@ public final class StateCommand extends ToolCommand {
                     record.changedAt(),
                     record.changedBy(),
                     record.note());
-            StateMeaning.nextStep(record.state(), record.clusterId())
+            StateMeaning.nextStep(record.state())
                     .ifPresent(step -> err().println("next     " + record.clusterId() + " is "
                             + StateMeaning.name(record.state()) + ": " + step));
             administration.heartbeats(record.clusterId()).stream()

@@ -245,12 +245,13 @@ public final class MemoryBrokers implements Brokers {
 
     private final class Reader implements MetadataReader {
 
-        private final Map<Integer, Long> positions = new TreeMap<>();
+        private int partition;
+        private int position;
 
         @Override
-        public void seek(Map<Integer, Long> offsets) {
-            positions.clear();
-            positions.putAll(offsets);
+        public void seek(int partition, long offset) {
+            this.partition = partition;
+            this.position = Math.toIntExact(offset);
         }
 
         @Override
@@ -258,20 +259,17 @@ public final class MemoryBrokers implements Brokers {
             onPoll.run();
             List<MetadataRecord> records = new ArrayList<>();
             synchronized (MemoryBrokers.this) {
-                for (Map.Entry<Integer, Long> position : positions.entrySet()) {
-                    List<MetadataRecord> log = partitions.get(position.getKey());
-                    while (records.size() < RECORDS_PER_POLL && position.getValue() < log.size()) {
-                        records.add(log.get(Math.toIntExact(position.getValue())));
-                        position.setValue(position.getValue() + 1);
-                    }
+                List<MetadataRecord> log = partitions.get(partition);
+                while (records.size() < RECORDS_PER_POLL && position < log.size()) {
+                    records.add(log.get(position++));
                 }
             }
             return records;
         }
 
         @Override
-        public Map<Integer, Long> positions() {
-            return Map.copyOf(positions);
+        public long position() {
+            return position;
         }
 
         @Override

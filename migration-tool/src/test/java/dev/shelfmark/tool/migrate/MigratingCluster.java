@@ -94,11 +94,11 @@ abstract class MigratingCluster {
     /** The metadata partitions that Kafka's own manager cannot read to their end. */
     Set<Integer> fenced() {
         Set<Integer> fenced = new TreeSet<>();
-        new EventDecoder(unreadable -> {
-                    fenced.add(unreadable.partition());
-                    return true;
-                })
-                .decode(shell.brokers.records());
+        EventDecoder decoder = new EventDecoder(unreadable -> {
+            fenced.add(unreadable.partition());
+            return true;
+        });
+        shell.brokers.records().forEach(decoder::decode);
         return fenced;
     }
 

@@ -84,7 +84,7 @@ public final class RowWriter implements AutoCloseable {
             }
             case JSON -> {
                 out.println(rows == 1 ? "[" : ",");
-                out.print(Json.pretty(object(columns, shown, row)).indent(2).stripTrailing());
+                out.print(Json.pretty(object(row)).indent(2).stripTrailing());
             }
             case CSV -> {
                 if (rows == 1) {
@@ -96,7 +96,7 @@ public final class RowWriter implements AutoCloseable {
     }
 
     /** A row as a JSON object. Values other than cells, numbers and booleans become strings. */
-    static Map<String, @Nullable Object> object(List<Column> columns, List<Integer> shown, List<@Nullable Object> row) {
+    private Map<String, @Nullable Object> object(List<@Nullable Object> row) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         for (int position : shown) {
             Object value = row.get(position);

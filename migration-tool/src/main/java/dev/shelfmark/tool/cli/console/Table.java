@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,11 +39,5 @@ public final class Table {
 
     public List<List<@Nullable Object>> rows() {
         return Collections.unmodifiableList(rows);
-    }
-
-    /** The rows as JSON objects. */
-    public List<Map<String, @Nullable Object>> objects() {
-        List<Integer> all = View.DEFAULT.positions(columns, true);
-        return rows.stream().map(row -> RowWriter.object(columns, all, row)).toList();
     }
 }

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.migrate.importing;
 
 import dev.shelfmark.catalogue.rules.MetadataEvent.AddSegment;
 import dev.shelfmark.catalogue.rules.MetadataEvent.UpdateSegment;
+import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionHead;
@@ -17,48 +18,112 @@ import dev.shelfmark.tool.kafka.TopicEvent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 
-/** Applies events to one partition by the catalogue's rules. Reads only the segments that the events name. */
+/**
+ * Applies events to one partition by the catalogue's rules. Like Kafka's cache, it drops a segment as soon as its
+ * deletion has finished, and keeps the highest offsets. So the result does not depend on how the events are divided
+ * into loads.
+ */
 final class PartitionReplay {
 
     private final CatalogueStore store;
-    private final SkippedEvents skipped;
     private final PartitionKey key;
+    private final List<TopicEvent.Change> events;
+    private final PartitionHead base;
+    private final Map<UUID, SegmentRecord> stored = new HashMap<>();
+    private final Map<UUID, SegmentRecord> current;
 
-    PartitionReplay(CatalogueStore store, SkippedEvents skipped, PartitionKey key) {
+    /**
+     * In the order of the events, which is nearly that of offsets and versions, so that inserts go to the right end of
+     * the indexes.
+     */
+    private final Set<UUID> touched = new LinkedHashSet<>();
+
+    private PartitionHead head;
+    private PartitionUpdate update;
+
+    /** Reads the partition's head, and only those segments that the events name. */
+    PartitionReplay(CatalogueStore store, PartitionKey key, List<TopicEvent.Change> events) {
         this.store = store;
-        this.skipped = skipped;
         this.key = key;
+        this.events = events;
+        this.base = readNamed();
+        this.current = new HashMap<>(stored);
+        this.head = base;
+        this.update = new PartitionUpdate(head, current::get);
     }
 
-    /** Applies the events in order. Returns the resulting load, or empty if they change nothing. */
-    Optional<PartitionLoad> fold(int source, List<TopicEvent.Change> events) {
-        Map<UUID, SegmentRecord> stored = new HashMap<>();
-        PartitionHead base = read(segmentIds(events), stored);
-        ReplayState state = new ReplayState(base, stored);
+    /** Applies the events in order. Returns the resulting load, or empty if they change nothing. Call it once. */
+    Optional<PartitionLoad> fold(int source, SkippedEvents skipped) {
         for (TopicEvent.Change change : events) {
-
-            WriteOutcome outcome = state.apply(change);
-            dropped(change, outcome)
-                    .ifPresent(reason -> skipped.add(change.record(), change.partition(), reason, detail(outcome)));
+            WriteOutcome outcome = apply(change);
+            if (outcome instanceof WriteOutcome.Ignored ignored) {
+                skipped.add(change.record(), change.partition(), SkipReason.DELETION_OF_UNKNOWN, ignored.reason());
+            } else if (outcome instanceof WriteOutcome.Refused refused) {
+                skipped.add(change.record(), change.partition(), reason(change, refused), refused.reason());
+            }
         }
-        if (!state.changed()) {
-            return Optional.empty();
-        }
-
+        settle();
         long next = events.get(events.size() - 1).record().offset() + 1;
-        return Optional.of(state.load(key, source, new Progress(next)));
+        return head.version() > base.version() ? Optional.of(load(source, new Progress(next))) : Optional.empty();
     }
 
-    private static Set<UUID> segmentIds(List<TopicEvent.Change> events) {
-        Set<UUID> ids = new HashSet<>();
-        events.forEach(change -> segmentId(change).ifPresent(ids::add));
-        return ids;
+    private WriteOutcome apply(TopicEvent.Change change) {
+        WriteOutcome outcome = update.apply(change.partition().topic(), change.event());
+        boolean forgets = change.event() instanceof UpdateSegment event
+                && event.state() == SegmentState.DELETE_SEGMENT_FINISHED
+                && outcome instanceof WriteOutcome.Done;
+        if (forgets) {
+            settle();
+        }
+        return outcome;
+    }
+
+    /** Applies what the rules have decided so far, and starts a new update from the result. */
+    private void settle() {
+        update.commit().ifPresent(commit -> commit.segments().forEach(this::settle));
+        head = update.head();
+        update = new PartitionUpdate(head, current::get);
+    }
+
+    private void settle(SegmentRecord segment) {
+        UUID id = segment.segmentId();
+        touched.add(id);
+        if (segment.state().live()) {
+            current.put(id, segment);
+        } else {
+            current.remove(id);
+        }
+    }
+
+    private PartitionLoad load(int source, Progress progress) {
+        List<SegmentRecord> added = new ArrayList<>();
+        List<SegmentRecord> replaced = new ArrayList<>();
+        Set<UUID> removed = new HashSet<>();
+        for (UUID id : touched) {
+            SegmentRecord now = current.get(id);
+            if (now == null && stored.containsKey(id)) {
+                removed.add(id);
+            } else if (now != null) {
+                (stored.containsKey(id) ? replaced : added).add(now);
+            }
+        }
+        return new PartitionLoad(key, base.version(), raised(), added, replaced, removed, source, progress);
+    }
+
+    private PartitionHead raised() {
+        NavigableMap<Integer, Long> raised = new TreeMap<>(head.highestOffsets());
+        raised.entrySet().removeAll(base.highestOffsets().entrySet());
+        return new PartitionHead(
+                head.version(), head.topicName(), head.liveSegments(), head.maxOffsetSpan(), head.deletion(), raised);
     }
 
     /** The id of the segment that an event is about; empty for an event about the whole partition. */
@@ -69,41 +134,31 @@ final class PartitionReplay {
         return change.event() instanceof UpdateSegment update ? Optional.of(update.segmentId()) : Optional.empty();
     }
 
-    private PartitionHead read(Set<UUID> ids, Map<UUID, SegmentRecord> stored) {
-        List<UUID> all = new ArrayList<>(ids);
+    private PartitionHead readNamed() {
+        List<UUID> all = events.stream()
+                .flatMap(change -> segmentId(change).stream())
+                .distinct()
+                .toList();
         int most = store.maxSegmentsPerCommit();
-        PartitionHead head = read(all.subList(0, Math.min(most, all.size())), stored);
-        for (int from = most; head.version() > 0 && from < all.size(); from += most) {
-            PartitionHead again = read(all.subList(from, Math.min(all.size(), from + most)), stored);
-            if (again.version() != head.version()) {
+        PartitionHead first = read(all.subList(0, Math.min(most, all.size())));
+        for (int from = most; first.version() > 0 && from < all.size(); from += most) {
+            PartitionHead again = read(all.subList(from, Math.min(all.size(), from + most)));
+            if (again.version() != first.version()) {
                 throw ToolFailure.refused("partition " + key + " is being changed by someone else during the "
                         + "import; find out who writes to this catalogue, then run the same command again");
             }
         }
-        return head;
+        return first;
     }
 
-    private PartitionHead read(List<UUID> ids, Map<UUID, SegmentRecord> stored) {
+    private PartitionHead read(List<UUID> ids) {
         return store.read(
                 key, new Selection.ById(Set.copyOf(ids)), segment -> stored.put(segment.segmentId(), segment));
     }
 
-    private static Optional<SkipReason> dropped(TopicEvent.Change change, WriteOutcome outcome) {
-        if (outcome instanceof WriteOutcome.Done) {
-            return Optional.empty();
-        } else if (outcome instanceof WriteOutcome.Ignored) {
-            return Optional.of(SkipReason.DELETION_OF_UNKNOWN);
-        }
-        boolean missing = ((WriteOutcome.Refused) outcome).missing();
+    private static SkipReason reason(TopicEvent.Change change, WriteOutcome.Refused refused) {
         boolean finished =
                 change.event() instanceof UpdateSegment update && update.state() == SegmentState.COPY_SEGMENT_FINISHED;
-        return Optional.of(missing && finished ? SkipReason.FINISHED_WITHOUT_START : SkipReason.ILLEGAL_TRANSITION);
-    }
-
-    private static String detail(WriteOutcome outcome) {
-        if (outcome instanceof WriteOutcome.Refused refused) {
-            return refused.reason();
-        }
-        return outcome instanceof WriteOutcome.Ignored ignored ? ignored.reason() : "";
+        return refused.missing() && finished ? SkipReason.FINISHED_WITHOUT_START : SkipReason.ILLEGAL_TRANSITION;
     }
 }

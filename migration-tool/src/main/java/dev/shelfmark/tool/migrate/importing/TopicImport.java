@@ -9,20 +9,29 @@ import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.tool.cli.console.ProgressListener;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
-import dev.shelfmark.tool.kafka.BoundedRead;
 import dev.shelfmark.tool.kafka.EventDecoder;
 import dev.shelfmark.tool.kafka.MetadataReader;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import dev.shelfmark.tool.kafka.MetadataTopic.Offsets;
+import dev.shelfmark.tool.kafka.TopicEvent;
+import dev.shelfmark.tool.migrate.importing.TopicImport.Limits;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.RetriableException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Imports each metadata partition from its checkpoint to a given end. After a temporary failure it continues from the
- * checkpoints. Only one thread at a time uses the store.
+ * checkpoints.
+ *
+ * <p>A window of records is loaded on a second thread while the next one is read, so at most two are in memory. The next
+ * load begins only after the last one has succeeded, so only one thread at a time uses the store.
  */
 public final class TopicImport {
 
@@ -42,6 +51,10 @@ public final class TopicImport {
     private final EventDecoder decoder;
     private WindowLoader windows;
     private boolean stale;
+    private long windowBegins;
+
+    /** The load that is under way. Its result is the number of records. */
+    private @Nullable CompletableFuture<Long> inFlight;
 
     /**
      * The limits of an import.
@@ -51,7 +64,7 @@ public final class TopicImport {
      * @param firstPause the pause after the first failure; it doubles with each further one without progress
      */
     public record Limits(int recordsPerWindow, Duration stall, Duration firstPause) {
-        public static final Limits DEFAULT = new Limits(25_000, BoundedRead.STALL, Duration.ofMillis(200));
+        public static final Limits DEFAULT = new Limits(25_000, MetadataReader.STALL, Duration.ofMillis(200));
     }
 
     /**
@@ -126,10 +139,72 @@ public final class TopicImport {
         return positions;
     }
 
+    /**
+     * Returns or throws only when no load is in flight. The failure of a load takes precedence over a failure to read
+     * what follows it.
+     */
     private void attempt() {
         Map<Integer, Long> from = positions();
-        try (BackgroundLoad load = new BackgroundLoad()) {
-            new ImportPass(reader, decoder, windows, load, listener, proceed, limits).run(topic.partitions(), from);
+        try {
+            topic.partitions()
+                    .forEach(offsets -> read(offsets, from.getOrDefault(offsets.partition(), offsets.start())));
+        } catch (RuntimeException | Error later) {
+            try {
+                settle();
+            } catch (RuntimeException earlier) {
+                earlier.addSuppressed(later);
+                throw earlier;
+            }
+            throw later;
+        }
+        settle();
+    }
+
+    private void read(Offsets offsets, long from) {
+        if (from >= offsets.end()) {
+            return;
+        }
+        List<TopicEvent> window = new ArrayList<>();
+        windowBegins = from;
+        reader.read(offsets.partition(), from, offsets.end(), limits.stall(), (records, position) -> {
+            proceed.run();
+            records.forEach(record -> window.add(decoder.decode(record)));
+            if (position >= offsets.end() || window.size() >= limits.recordsPerWindow()) {
+                settle();
+                beginLoad(offsets.partition(), List.copyOf(window), position);
+                window.clear();
+            } else if (inFlight != null && inFlight.isDone()) {
+                settle();
+            }
+        });
+    }
+
+    private void beginLoad(int partition, List<TopicEvent> window, long end) {
+        long records = end - windowBegins;
+        windowBegins = end;
+        Supplier<Long> load = () -> {
+            windows.load(partition, window, end);
+            return records;
+        };
+        inFlight = CompletableFuture.supplyAsync(load, task -> new Thread(task, "shelfmark-import-load").start());
+    }
+
+    /**
+     * Waits for the load in flight, if any, and rethrows its failure. An interrupt does not end the wait, because the
+     * load may still be applied.
+     */
+    private void settle() {
+        try {
+            if (inFlight != null) {
+                listener.read(inFlight.join());
+            }
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+        } finally {
+            inFlight = null;
         }
     }
 
@@ -179,15 +254,12 @@ public final class TopicImport {
     }
 
     private void pause(int attempt, RuntimeException failure) {
-        try {
-            Deadline over = Deadline.in(new Backoff(limits.firstPause(), LONGEST_PAUSE).pause(attempt));
-            while (!over.passed()) {
-                proceed.run();
-                Thread.sleep(Math.min(POLL.toMillis(), Math.max(1, TimeUnit.NANOSECONDS.toMillis(over.nanosLeft()))));
+        Deadline over = Deadline.in(new Backoff(limits.firstPause(), LONGEST_PAUSE).pause(attempt));
+        while (!over.passed()) {
+            proceed.run();
+            if (!Backoff.sleep(over.left(POLL))) {
+                throw failure;
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw failure;
         }
     }
 }

@@ -9,7 +9,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
-import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.BulkLoader.Progress;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.tool.kafka.SkipReason;
@@ -59,11 +58,11 @@ final class WindowLoader {
     }
 
     /**
-     * Loads a window and moves the metadata partition's checkpoint to its end.
+     * Loads a window and moves the metadata partition's checkpoint to its end. Throws if the store refuses.
      *
      * @param events all events between the checkpoint and {@code nextOffset}, in order
      */
-    LoadResult load(int source, List<TopicEvent> events, long nextOffset) {
+    void load(int source, List<TopicEvent> events, long nextOffset) {
         Map<PartitionKey, Progress> before =
                 interrupted.computeIfAbsent(source, unused -> new HashMap<>(loader.progress(source)));
 
@@ -78,21 +77,15 @@ final class WindowLoader {
             }
         }
 
-        LoadResult result = load(source, changes, before);
-        if (result != LoadResult.LOADED) {
-            return result;
-        }
+        load(source, changes, before);
 
         Checkpoint next = new Checkpoint(sourceId, nextOffset);
-        result = loader.checkpoint(source, next);
-        if (result == LoadResult.LOADED) {
-            checkpoints.put(source, next);
-            before.values().removeIf(progress -> progress.nextOffset() <= nextOffset);
-        }
-        return result;
+        TopicImport.require(loader.checkpoint(source, next));
+        checkpoints.put(source, next);
+        before.values().removeIf(progress -> progress.nextOffset() <= nextOffset);
     }
 
-    private LoadResult load(
+    private void load(
             int source, Map<PartitionKey, List<TopicEvent.Change>> changes, Map<PartitionKey, Progress> before) {
         List<PartitionLoad> step = new ArrayList<>();
         int segments = 0;
@@ -103,18 +96,16 @@ final class WindowLoader {
             List<TopicEvent.Change> rest = entry.getValue().stream()
                     .filter(change -> change.record().offset() >= done.nextOffset())
                     .toList();
-            PartitionReplay fold = new PartitionReplay(store, skipped, key);
             List<List<TopicEvent.Change>> chunks = chunks(rest);
             for (int i = 0; i < chunks.size(); i++) {
                 if (i > 0) {
                     // The next chunk is decided on the result of this one, which must be in the store by then.
-                    LoadResult result = load(step);
-                    if (result != LoadResult.LOADED) {
-                        return result;
-                    }
+                    load(step);
                     segments = 0;
                 }
-                PartitionLoad load = fold.fold(source, chunks.get(i)).orElse(null);
+                PartitionLoad load = new PartitionReplay(store, key, chunks.get(i))
+                        .fold(source, skipped)
+                        .orElse(null);
                 if (load != null) {
                     step.add(load);
                     segments += load.size();
@@ -122,21 +113,17 @@ final class WindowLoader {
             }
 
             if (segments >= SEGMENTS_PER_STEP) {
-                LoadResult result = load(step);
-                if (result != LoadResult.LOADED) {
-                    return result;
-                }
+                load(step);
                 segments = 0;
             }
         }
-        return load(step);
+        load(step);
     }
 
-    private LoadResult load(List<PartitionLoad> step) {
+    private void load(List<PartitionLoad> step) {
         skipped.flush();
-        LoadResult result = step.isEmpty() ? loader.renew() : loader.load(step);
+        TopicImport.require(step.isEmpty() ? loader.renew() : loader.load(step));
         step.clear();
-        return result;
     }
 
     /**

@@ -12,7 +12,6 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.cli.console.ProgressListener;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
-import dev.shelfmark.tool.kafka.BoundedRead;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.EventDecoder;
 import dev.shelfmark.tool.kafka.MetadataReader;
@@ -121,12 +120,15 @@ public final class Verification {
         try (MetadataReader reader = kafka.reader()) {
             for (Offsets offsets : topic.partitions()) {
                 KafkaCaches caches = new KafkaCaches();
-                new BoundedRead(reader, BoundedRead.STALL)
-                        .read(offsets.partition(), offsets.start(), offsets.end(), (records, position) -> {
+                reader.read(
+                        offsets.partition(),
+                        offsets.start(),
+                        offsets.end(),
+                        MetadataReader.STALL,
+                        (records, position) -> {
                             records.forEach(record -> decoder.read(record).ifPresent(caches::handle));
                             listener.read(records.size());
                             proceed.run();
-                            return true;
                         });
                 each.accept(caches, offsets.partition());
             }

@@ -5,7 +5,6 @@ import dev.shelfmark.tool.kafka.MetadataReader;
 import dev.shelfmark.tool.kafka.MetadataRecord;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.common.errors.TimeoutException;
 
@@ -23,8 +22,8 @@ class FaultyReader implements MetadataReader {
     }
 
     @Override
-    public void seek(Map<Integer, Long> offsets) {
-        reader.seek(offsets);
+    public void seek(int partition, long offset) {
+        reader.seek(partition, offset);
     }
 
     @Override
@@ -36,8 +35,8 @@ class FaultyReader implements MetadataReader {
     }
 
     @Override
-    public Map<Integer, Long> positions() {
-        return reader.positions();
+    public long position() {
+        return reader.position();
     }
 
     @Override

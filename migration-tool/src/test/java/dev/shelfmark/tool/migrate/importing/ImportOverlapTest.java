@@ -2,6 +2,7 @@ package dev.shelfmark.tool.migrate.importing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
@@ -197,31 +198,23 @@ class ImportOverlapTest {
     }
 
     @Test
-    void anInterruptedReaderWaitsForWhatIsInFlight() throws InterruptedException {
-        CountDownLatch release = new CountDownLatch(1);
-        CountDownLatch loading = new CountDownLatch(1);
-        AtomicLong loaded = new AtomicLong();
-        List<String> seen = new ArrayList<>();
-        Thread reading = new Thread(() -> {
-            try (BackgroundLoad load = new BackgroundLoad()) {
-                load.begin(() -> {
-                    loading.countDown();
-                    await(release);
-                    loaded.incrementAndGet();
-                    return BulkLoader.LoadResult.LOADED;
-                });
-                Thread.currentThread().interrupt();
-                seen.add(load.settle() + " " + loaded.get() + " "
-                        + Thread.currentThread().isInterrupted());
-            }
-        });
-        reading.start();
-        await(loading);
-        awaitState(reading, Thread.State.WAITING, Thread.State.TERMINATED);
-        release.countDown();
-        reading.join(TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+    void anInterruptedReaderWaitsForWhatIsInFlight() {
+        history(1);
+        Thread reading = Thread.currentThread();
+        StoreException.Corrupt outcome = new StoreException.Corrupt("the load's outcome", null);
+        Runnable interruptItsWait = () -> {
+            awaitState(reading, Thread.State.WAITING);
+            reading.interrupt();
+            throw outcome;
+        };
 
-        assertThat(seen).containsExactly("LOADED 1 true");
+        Throwable thrown = catchThrowable(() -> run(
+                new ImportFixture(brokers, directory),
+                loader -> new HeldUp(loader, interruptItsWait),
+                reader -> reader));
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(thrown).isSameAs(outcome);
     }
 
     private static void awaitState(Thread thread, Thread.State... states) {

@@ -7,11 +7,10 @@ import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-class BoundedReadTest {
+class MetadataReaderTest {
 
     private static final Duration STALL = Duration.ofMillis(50);
 
@@ -23,8 +22,8 @@ class BoundedReadTest {
         private boolean nothing;
 
         @Override
-        public void seek(Map<Integer, Long> offsets) {
-            position = offsets.getOrDefault(0, 0L);
+        public void seek(int partition, long offset) {
+            position = offset;
         }
 
         @Override
@@ -39,8 +38,8 @@ class BoundedReadTest {
         }
 
         @Override
-        public Map<Integer, Long> positions() {
-            return Map.of(0, position);
+        public long position() {
+            return position;
         }
 
         @Override
@@ -54,17 +53,16 @@ class BoundedReadTest {
     @Test
     void theTimeThatTheTakerNeedsIsNotTheBrokers() {
         List<Long> offsets = new ArrayList<>();
-        new BoundedRead(reader, STALL).read(0, 0, 3, (records, now) -> {
+        reader.read(0, 0, 3, STALL, (records, now) -> {
             records.forEach(record -> offsets.add(record.offset()));
             pause(STALL.multipliedBy(2));
-            return true;
         });
         assertThat(offsets).containsExactly(0L, 1L, 2L);
     }
 
     @Test
     void brokersThatSendNothingAreGivenUp() {
-        assertThatThrownBy(() -> new BoundedRead(reader, STALL).read(0, 0, 4, (records, now) -> true))
+        assertThatThrownBy(() -> reader.read(0, 0, 4, STALL, (records, now) -> {}))
                 .isInstanceOf(ToolFailure.class)
                 .hasMessageContaining("has records from offset 3 on");
         assertThat(empty).isGreaterThan(3);
