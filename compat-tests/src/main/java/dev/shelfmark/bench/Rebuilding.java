@@ -2,7 +2,6 @@ package dev.shelfmark.bench;
 
 import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
-import dev.shelfmark.compat.remote.AivenLayoutRemoteStorageManager;
 import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
 import dev.shelfmark.servers.S3Server;
 import dev.shelfmark.tool.bucket.S3Bucket;
@@ -73,7 +72,7 @@ final class Rebuilding {
         Path tier = directory.resolve(BUCKET);
         Path file = Files.writeString(directory.resolve("content"), "only the manifest is read");
         LogSegmentData data = new LogSegmentData(file, file, file, Optional.empty(), file, ByteBuffer.allocate(1));
-        try (AivenLayoutRemoteStorageManager storage = new AivenLayoutRemoteStorageManager()) {
+        try (FileSystemRemoteStorageManager storage = new FileSystemRemoteStorageManager()) {
             storage.configure(Map.of(FileSystemRemoteStorageManager.DIRECTORY, tier));
             for (TopicIdPartition partition : layout.all()) {
                 for (long segment = 0; segment < layout.live(); segment++) {

@@ -12,11 +12,9 @@ import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.broker.catalogue.PluginDirectory;
-import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Demonstration implements AutoCloseable {
 
     private static final String TOPIC = "quickstart";
-    private static final String ROW = "    %-22s  %13s  %-21s  %6s  %-8s  %s";
+    private static final String ROW = "    %-22s  %13s  %-21s  %6s  %s";
     private static final int ROWS_SHOWN = 5;
 
     /** The values of {@code --store}. */
@@ -165,16 +163,14 @@ final class Demonstration implements AutoCloseable {
         rows.sort(Comparator.comparingLong(SegmentRecord::startOffset));
         narrator.say("");
         narrator.say("The first of the " + rows.size() + " segments of " + TOPIC + "-0 in the catalogue:");
-        narrator.say(ROW.formatted("segment", "offsets", "state", "bytes", "epochs", "custom metadata"));
+        narrator.say(ROW.formatted("segment", "offsets", "state", "bytes", "epochs"));
         for (SegmentRecord record : rows.subList(0, Math.min(ROWS_SHOWN, rows.size()))) {
-            CustomMetadata custom = record.customMetadata();
             narrator.say(ROW.formatted(
                     TextualId.of(record.segmentId()),
                     record.startOffset() + "-" + record.endOffset(),
                     record.state(),
                     record.sizeInBytes(),
-                    record.leaderEpochs(),
-                    custom == null ? "" : new String(custom.bytes(), StandardCharsets.US_ASCII)));
+                    record.leaderEpochs()));
         }
     }
 

@@ -201,7 +201,7 @@ public final class TieredTopic {
 
     /** The ids of the segments in the remote tier. */
     public Set<String> remoteSegments(int partition) {
-        return cluster.remoteTier().segments(id, partition);
+        return cluster.remoteTier().segments(name, id, partition);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.shelfmark.compat.layout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.tool.bucket.DirectoryStorage;
 import dev.shelfmark.tool.bucket.ObjectName;
 import dev.shelfmark.tool.bucket.SegmentDescription;
@@ -19,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -83,7 +83,9 @@ public abstract class SegmentLayoutContract {
         }
 
         SegmentName name = new SegmentName(
-                id(PARTITION.topicId()), 7, id(metadata.remoteLogSegmentId().id()));
+                KafkaMapping.uuid(PARTITION.topicId()),
+                7,
+                KafkaMapping.uuid(metadata.remoteLogSegmentId().id()));
         DirectoryStorage source = new DirectoryStorage(root);
         List<StoredObject> objects = source.list("").toList();
         Map<String, StoredObject> files = new HashMap<>();
@@ -125,10 +127,6 @@ public abstract class SegmentLayoutContract {
         List<String> files = new ArrayList<>(layout.required());
         files.addAll(layout.optional());
         return files;
-    }
-
-    private static UUID id(Uuid id) {
-        return new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 
     /** Two batches of ten records, whose timestamps are their offsets. */

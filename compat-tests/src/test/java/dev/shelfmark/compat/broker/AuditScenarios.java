@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -160,7 +161,7 @@ abstract class AuditScenarios {
         }
 
         private List<String> check(String age) {
-            String command = "check --each --output csv --columns kind,topic,segmentId,detail --layout directory"
+            String command = "check --each --output csv --columns kind,topic,segmentId,detail"
                     + " --rows-per-second 1000000 --age " + age
                     + " --bucket " + cluster.remoteTier().directory().toAbsolutePath()
                     + " --bootstrap-server " + auditor.bootstrapServers()
@@ -173,8 +174,18 @@ abstract class AuditScenarios {
                     .toList();
         }
 
+        private Path object(TieredTopic topic, String segmentId, String suffix) {
+            long start = catalogue.records(cluster.clusterId(), topic.id(), 0).stream()
+                    .filter(record -> TextualId.of(record.segmentId()).equals(segmentId))
+                    .findAny()
+                    .orElseThrow()
+                    .startOffset();
+            String key = String.format(
+                    Locale.ROOT, "%s-%s/0/%020d-%s.%s", topic.name(), topic.id(), start, segmentId, suffix);
+            return cluster.remoteTier().directory().resolve(key);
+        }
+
         private void plantInTheStorage(TieredTopic kept, TieredTopic expiring) {
-            Path segments = cluster.remoteTier().directory().resolve(kept.id() + "/0");
             List<String> live = catalogue.records(cluster.clusterId(), kept.id(), 0).stream()
                     .filter(record -> record.state() == SegmentState.COPY_SEGMENT_FINISHED)
                     .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
@@ -186,10 +197,11 @@ abstract class AuditScenarios {
                     .findFirst()
                     .orElseThrow();
             try {
-                FileTrees.delete(segments.resolve(live.get(0)));
-                Files.delete(segments.resolve(live.get(1)).resolve("OFFSET"));
-                Path back = cluster.remoteTier().directory().resolve(expiring.id() + "/0/" + deleted);
-                Files.writeString(Files.createDirectories(back).resolve("TIMESTAMP"), "left");
+                for (String suffix : List.of("log", "indexes", "rsm-manifest")) {
+                    Files.delete(object(kept, live.get(0), suffix));
+                }
+                Files.delete(object(kept, live.get(1), "indexes"));
+                Files.writeString(object(expiring, deleted, "indexes"), "left");
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -199,7 +211,7 @@ abstract class AuditScenarios {
                     .filteredOn(row -> !row.matches("(NOT_COVERED|GAP|MISSING_ROW),kept,.*"))
                     .hasSize(3)
                     .anyMatch(row -> row.startsWith("ROW_WITHOUT_OBJECT,kept," + live.get(0)))
-                    .anyMatch(row -> row.matches("ROW_WITHOUT_OBJECT,kept," + live.get(1) + ",.*OFFSET.*"))
+                    .anyMatch(row -> row.matches("ROW_WITHOUT_OBJECT,kept," + live.get(1) + ",.*indexes.*"))
                     .anyMatch(row -> row.startsWith("ORPHAN,expiring," + deleted));
         }
     }

@@ -6,8 +6,6 @@ import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
-import dev.shelfmark.compat.remote.AivenLayoutRemoteStorageManager;
-import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
 import dev.shelfmark.servers.LocalPostgres;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -43,7 +41,7 @@ class RecoveryBrokerTest {
     void postgresIsLostThenOlderThenTheRegionIsLost() throws IOException {
         SkippedBackEnds.abortIfNamed("postgres");
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
-                TestCluster cluster = start(catalogue, AivenLayoutRemoteStorageManager.class);
+                TestCluster cluster = start(catalogue);
                 Site site = new Site(catalogue, cluster, "--aiven-custom-metadata", "REMOTE_SIZE,OBJECT_KEY")) {
             site.recoverFrom(() -> lose(catalogue), DATABASE);
 
@@ -61,8 +59,8 @@ class RecoveryBrokerTest {
     void anOlderDynamoDbTableComesBackWhileTheBrokerIsDown() throws IOException {
         SkippedBackEnds.abortIfNamed("dynamodb");
         try (CatalogueServer catalogue = DynamoDbCatalogue.start();
-                TestCluster cluster = start(catalogue, FileSystemRemoteStorageManager.class);
-                Site site = new Site(catalogue, cluster, "--layout", "directory");
+                TestCluster cluster = start(catalogue);
+                Site site = new Site(catalogue, cluster, "--aiven-custom-metadata", "REMOTE_SIZE,OBJECT_KEY");
                 TableBackup backup = TableBackup.of(catalogue.ownerSettings())) {
             site.work();
             Runnable goBack = () -> {
@@ -77,11 +75,10 @@ class RecoveryBrokerTest {
         }
     }
 
-    private static TestCluster start(CatalogueServer catalogue, Class<?> storageManager) {
+    private static TestCluster start(CatalogueServer catalogue) {
         return TestCluster.builder()
                 .brokers(1)
                 .catalogue(catalogue.brokerProperties())
-                .brokerConfig("remote.log.storage.manager.class.name", storageManager.getName())
                 .startAfter(catalogue::register);
     }
 

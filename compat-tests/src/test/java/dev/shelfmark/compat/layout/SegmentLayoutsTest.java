@@ -1,10 +1,8 @@
 package dev.shelfmark.compat.layout;
 
-import dev.shelfmark.compat.remote.AivenLayoutRemoteStorageManager;
 import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
 import dev.shelfmark.tool.bucket.AivenCustomMetadata;
 import dev.shelfmark.tool.bucket.AivenLayout;
-import dev.shelfmark.tool.bucket.DirectoryLayout;
 import dev.shelfmark.tool.bucket.SegmentLayout;
 import java.nio.file.Path;
 import java.util.Map;
@@ -29,19 +27,6 @@ final class SegmentLayoutsTest {
         @Override
         protected SegmentLayout layout() {
             return new AivenLayout(Set.of(AivenCustomMetadata.REMOTE_SIZE, AivenCustomMetadata.OBJECT_KEY));
-        }
-
-        @Override
-        protected RemoteStorageManager storage(Path root) {
-            return configured(new AivenLayoutRemoteStorageManager(), root);
-        }
-    }
-
-    @Nested
-    final class Directory extends SegmentLayoutContract {
-        @Override
-        protected SegmentLayout layout() {
-            return new DirectoryLayout();
         }
 
         @Override
