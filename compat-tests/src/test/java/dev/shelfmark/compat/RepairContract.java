@@ -143,11 +143,11 @@ abstract class RepairContract extends StoreContract {
         return output.toString();
     }
 
-    private String repair(int exit) {
+    private String repair(int exit, String... more) {
         return run(
                 exit,
                 "repair CONFIG --yes --unknown-topics --retire orders --cluster=" + key.clusterId() + " --bucket "
-                        + directory.resolve("bucket"));
+                        + directory.resolve("bucket") + String.join("", more));
     }
 
     private void close() {
@@ -196,6 +196,21 @@ abstract class RepairContract extends StoreContract {
 
         assertThat(repair(0)).contains("1 x HEAD_MISMATCH", "1 x MISSING_ROW");
         assertThat(listed()).containsExactly(0L, 100L);
+    }
+
+    /** For stores whose harness can damage a row. */
+    final void rewritesWrongRows() throws IOException {
+        row(upload(segment(0)).toBuilder().sizeInBytes(1).build());
+        for (SegmentRecord row : List.of(row(upload(segment(100))), row(upload(segment(200))))) {
+            ((CorruptibleHarness) harness()).corruptSegmentState(key, row.segmentId());
+        }
+        close();
+        assertThat(repair(1)).contains("2 x UNREADABLE_ROW", "--rewrite");
+
+        repair(0, " --rewrite");
+
+        assertThat(listed()).containsExactly(0L, 100L, 200L);
+        assertThat(store().listing().segments(key, Kept.LIVE)).allMatch(row -> row.sizeInBytes() == 1000);
     }
 
     @Test

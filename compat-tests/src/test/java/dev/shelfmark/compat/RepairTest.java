@@ -21,6 +21,11 @@ final class RepairTest {
     final class Postgres extends RepairContract {
 
         @Test
+        void wrongRows() throws IOException {
+            rewritesWrongRows();
+        }
+
+        @Test
         void aCommitThatWasCutInHalf() throws IOException {
             mendsACommitThatWasCutInHalf();
         }
@@ -29,6 +34,12 @@ final class RepairTest {
     @Nested
     @ExtendWith(DynamoDbBackEnd.class)
     final class DynamoDb extends RepairContract {
+
+        @Test
+        @Tag("long")
+        void wrongRows() throws IOException {
+            rewritesWrongRows();
+        }
 
         @Test
         @Tag("long")

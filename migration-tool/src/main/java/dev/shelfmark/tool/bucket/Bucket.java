@@ -79,6 +79,7 @@ public final class Bucket implements AutoCloseable {
         private final Consumer<StoredSegment> consumer;
         private final Map<String, StoredObject> files = new HashMap<>();
         private @Nullable SegmentName current;
+        private String currentPath = "";
 
         Grouping(Consumer<StoredSegment> consumer) {
             this.consumer = consumer;
@@ -89,8 +90,11 @@ public final class Bucket implements AutoCloseable {
             if (name == null) {
                 return;
             }
-            if (!name.segment().equals(current) || files.containsKey(name.file())) {
+            String path = object.key()
+                    .substring(0, object.key().length() - name.file().length());
+            if (!path.equals(currentPath)) {
                 endSegment();
+                currentPath = path;
                 current = name.segment();
             }
             files.put(name.file(), object);
@@ -110,6 +114,12 @@ public final class Bucket implements AutoCloseable {
                 ? layout.parse(key.substring(prefix.length()))
                         .filter(name -> name.folder().isEmpty())
                 : Optional.empty();
+    }
+
+    /** Whether a segment is in its topic's folder. A longer prefix without a slash looks like another name of the topic. */
+    public boolean inFolderOf(String topic, StoredSegment segment) {
+        String folder = prefix + layout.topicPrefix(topic, segment.name().topicId());
+        return segment.files().values().stream().allMatch(object -> object.key().startsWith(folder));
     }
 
     /** The required files that a segment lacks, sorted. */

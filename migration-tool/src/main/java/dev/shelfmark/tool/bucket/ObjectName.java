@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 public record ObjectName(String folder, SegmentName segment, String file) {
 
     /** A regular expression with one group, for an id as Kafka prints it. */
-    static final String ID = "([A-Za-z0-9_-]{22})";
+    public static final String ID = "([A-Za-z0-9_-]{22})";
 
     /**
      * Matches the end of a key. A pattern that skips the folders before it by itself takes several times as long.
@@ -23,7 +23,7 @@ public record ObjectName(String folder, SegmentName segment, String file) {
      * @param pattern has groups for the topic's id, the partition of at most nine digits, the segment's id and the file
      * @param parts the number of parts that it matches, separated by slashes
      */
-    static Optional<ObjectName> match(Pattern pattern, int parts, String key) {
+    public static Optional<ObjectName> match(Pattern pattern, int parts, String key) {
         int slash = key.length();
         for (int i = 0; i < parts; i++) {
             slash = key.lastIndexOf('/', slash - 1);

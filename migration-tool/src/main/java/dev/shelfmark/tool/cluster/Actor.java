@@ -6,5 +6,12 @@ public final class Actor {
     /** Marks changes made by {@code shelfmark repair}. */
     public static final int REPAIR = -2;
 
+    /** Marks a deletion that a broker began and {@code shelfmark repair} ended. Its segment never comes back. */
+    public static final int REPAIR_OF_DELETION = -3;
+
     private Actor() {}
+
+    public static boolean isRepair(int id) {
+        return id == REPAIR || id == REPAIR_OF_DELETION;
+    }
 }

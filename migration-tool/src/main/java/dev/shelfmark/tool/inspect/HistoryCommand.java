@@ -201,7 +201,7 @@ public final class HistoryCommand extends InspectCommand {
 
     /** Returns null for an ordinary upload, and if the reason is not known. */
     private static @Nullable String why(OfSegment change, @Nullable SegmentRecord segment, @Nullable TopicInfo topic) {
-        if (change.brokerId() == Actor.REPAIR) {
+        if (Actor.isRepair(change.brokerId())) {
             return "repair";
         } else if (change.to() == SegmentState.COPY_SEGMENT_STARTED
                 || change.to() == SegmentState.COPY_SEGMENT_FINISHED) {
@@ -225,7 +225,7 @@ public final class HistoryCommand extends InspectCommand {
     }
 
     private static @Nullable Object broker(int id) {
-        if (id == Actor.REPAIR) {
+        if (Actor.isRepair(id)) {
             return "repair";
         }
         return id < 0 ? null : id;

@@ -128,13 +128,18 @@ final class BucketIndex implements AutoCloseable {
     /**
      * Lists the bucket.
      *
-     * @param only the names of the topics to list, by id; null for everything
+     * @param names the names of the selected topics that are known, by id
+     * @param only whether to list only those
      * @param readNow selects the topics whose segments are read while the listing goes on
      */
-    void list(@Nullable Map<UUID, String> only, Predicate<UUID> readNow, LongConsumer progress) {
+    void list(Map<UUID, String> names, boolean only, Predicate<UUID> readNow, LongConsumer progress) {
         AtomicLong count = new AtomicLong();
         Consumer<StoredSegment> add = stored -> {
             progress.accept(count.incrementAndGet());
+            String topic = names.get(stored.name().topicId());
+            if (topic != null && !bucket.inFolderOf(topic, stored)) {
+                return;
+            }
             partitions.add(key(stored.name()));
             if (readNow.test(stored.name().topicId())) {
                 requests.start(() -> spill(read(listed(stored))));
@@ -142,10 +147,10 @@ final class BucketIndex implements AutoCloseable {
                 spill(listed(stored));
             }
         };
-        if (only == null) {
-            bucket.list(add);
+        if (only) {
+            names.forEach((id, name) -> bucket.list(name, id, add));
         } else {
-            only.forEach((id, name) -> bucket.list(name, id, add));
+            bucket.list(add);
         }
         requests.finish();
     }
@@ -165,10 +170,14 @@ final class BucketIndex implements AutoCloseable {
     }
 
     private Segment read(Segment segment) {
+        if (!unread(segment)) {
+            return segment;
+        }
         try {
-            return unread(segment)
-                    ? new Segment(segment.stored(), true, bucket.describe(segment.stored()), "")
-                    : segment;
+            SegmentDescription description = bucket.describe(segment.stored());
+            String problem =
+                    RowRules.wrongEpochs(description.started(segment.id())).orElse("");
+            return new Segment(segment.stored(), true, problem.isEmpty() ? description : null, problem);
         } catch (UnreadableSegmentException e) {
             return new Segment(segment.stored(), true, null, String.valueOf(e.getMessage()));
         }
@@ -217,17 +226,34 @@ final class BucketIndex implements AutoCloseable {
     /** Adds to the evidence what the objects say, wherever the rules need that. */
     void describe(Evidence evidence) {
         Map<UUID, Segment> segments = Objects.requireNonNull(evidence.objects());
+        List<UUID> candidates = segments.keySet().stream()
+                .filter(id -> SegmentRules.mayComeBack(evidence.rows().byId().get(id)))
+                .toList();
+        readEach(candidates.stream(), segments);
+        // A segment is a duplicate only of others that are intact.
+        RecordCover doubled = new RecordCover();
+        candidates.stream()
+                .map(segments::get)
+                .flatMap(segment -> Stream.ofNullable(segment.row(evidence.now())))
+                .forEach(doubled::add);
         boolean fill = lacksCustomMetadata(evidence);
-        for (Segment segment : segments.values()) {
-            SegmentRecord row = evidence.rows().byId().get(segment.id());
-            boolean needed = (row != null && row.state() == COPY_SEGMENT_FINISHED)
-                    ? !evidence.belowLogStart(row) && (readAll || (fill && row.customMetadata() == null))
-                    : SegmentRules.mayComeBack(row);
-            if (needed && unread(segment)) {
-                requests.start(() -> segments.put(segment.id(), read(segment)));
-            }
-        }
+        Stream<SegmentRecord> compared = evidence.rows().in(COPY_SEGMENT_FINISHED).stream()
+                .filter(row -> !evidence.belowLogStart(row))
+                .filter(row -> readAll || (fill && row.customMetadata() == null) || doubled.touches(row));
+        readEach(compared.map(SegmentRecord::segmentId), segments);
+    }
+
+    private void readEach(Stream<UUID> ids, Map<UUID, Segment> segments) {
+        ids.map(segments::get)
+                .filter(segment -> segment != null && unread(segment))
+                .forEach(segment -> requests.start(() -> segments.put(segment.id(), read(segment))));
         requests.finish();
+    }
+
+    /** When a segment was uploaded, by its description if possible: a copy's objects have the time of the copying. */
+    long uploadedMs(Segment segment) {
+        SegmentDescription description = read(segment).description();
+        return description == null ? -1 : description.started(segment.id()).eventTimestampMs();
     }
 
     /** Reads one segment whose row has no custom metadata, to see whether it should have some. */

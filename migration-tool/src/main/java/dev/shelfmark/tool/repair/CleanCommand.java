@@ -131,7 +131,7 @@ public final class CleanCommand extends SurveyCommand {
             table.complete();
         }
         warnOfDoubts(survey);
-        if (!survey.localStartsKnown()) {
+        if (!survey.sawAllGaps()) {
             throw ToolFailure.refused(
                     "objects may be the last copy of records that brokers miss, so nothing is deleted; run this again when every partition has a leader");
         }

@@ -53,7 +53,7 @@ record Evidence(
 
     /** Whether a broker may still be working on a segment. */
     boolean inFlight(SegmentRecord row) {
-        return !closed && row.brokerId() != Actor.REPAIR && young(row.eventTimestampMs());
+        return !closed && !Actor.isRepair(row.brokerId()) && young(row.eventTimestampMs());
     }
 
     boolean belowLogStart(SegmentRecord row) {
@@ -87,7 +87,7 @@ record Evidence(
     Finding.PutRow move(SegmentRecord row, SegmentState to) {
         SegmentRecord after = row.toBuilder()
                 .state(to)
-                .brokerId(Actor.REPAIR)
+                .brokerId(row.state() == SegmentState.DELETE_SEGMENT_STARTED ? Actor.REPAIR_OF_DELETION : Actor.REPAIR)
                 .eventTimestampMs(now.toEpochMilli())
                 .build();
         return new Finding.PutRow(row, after);

@@ -7,6 +7,7 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.bucket.StoredSegment;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -64,8 +65,8 @@ public record Finding(
      */
     record PutRow(@Nullable SegmentRecord before, SegmentRecord after) implements Action {}
 
-    /** Replaces a head that is still at the version at which its rows were counted. */
-    record PutHead(long expectedVersion, PartitionHead head) implements Action {}
+    /** Replaces a head that is still at the version at which its rows were read, and some rows with it. */
+    record PutHead(long expectedVersion, PartitionHead head, List<SegmentRecord> rows) implements Action {}
 
     record RaiseHighestOffset(int epoch, long offset) implements Action {}
 

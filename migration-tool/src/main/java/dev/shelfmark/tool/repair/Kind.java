@@ -28,10 +28,9 @@ public enum Kind {
             "It may run Kafka's own manager: restart it with the plugin (docs/migration.md)."),
     UNREADABLE_ROW(
             Severity.LOSS,
-            Remedy.BY_HAND,
+            Remedy.REWRITE,
             "A row cannot be read, so brokers do not answer for its partition.",
-            "If a newer build wrote it, use that build. Otherwise remove what is left of the row, and follow"
-                    + " docs/restore.md."),
+            "If a newer build wrote it, use that build. Otherwise the row is written anew from its objects."),
     HEAD_MISMATCH(
             Severity.ERROR,
             Remedy.RECOVER,
@@ -94,14 +93,15 @@ public enum Kind {
             "Restore them and run 'shelfmark repair', or give them up."),
     CONTRADICTION(
             Severity.ERROR,
-            Remedy.BY_HAND,
-            "A row and its objects describe different segments.",
-            "Restore the objects if they are wrong. Otherwise remove the row, and follow docs/restore.md."),
+            Remedy.REWRITE,
+            "A row and its objects describe different segments, or the objects are damaged.",
+            "The row is written anew from its objects. If they are what is wrong, restore them, or remove them and"
+                    + " use --retire."),
     EPOCHS_OUTSIDE_SEGMENT(
             Severity.ERROR,
-            Remedy.BY_HAND,
+            Remedy.REWRITE,
             "The leader epochs of a row lie outside its offsets, or go back. Some lookups fail.",
-            "No broker writes this. Remove the row, and follow docs/restore.md."),
+            "The row is written anew from its objects."),
     STALLED_UPLOAD(
             Severity.ERROR,
             Remedy.BY_HAND,
@@ -142,7 +142,7 @@ public enum Kind {
     OBJECT_OF_UNKNOWN_TOPIC(
             Severity.WARNING,
             Remedy.CLEAN_IF_NAMED,
-            "Objects belong to a topic that neither the catalogue nor the brokers know.",
+            "Objects have no row, and the brokers do not know their topic.",
             "Delete them only if no cluster of another catalogue uses this bucket and prefix."),
     OVERLAP(
             Severity.WARNING,
@@ -182,6 +182,8 @@ public enum Kind {
         REPAIR("shelfmark repair"),
         /** The catalogue has lost something. Rows are changed only while it is closed, and nothing is deleted. */
         RECOVER("shelfmark repair --bootstrap-server ... --bucket ..."),
+        /** If the operator asks for it, wrong rows are retired in a recovery, which then finds them missing. */
+        REWRITE("shelfmark repair --bootstrap-server ... --bucket ... --rewrite"),
         /** Finished rows are given up, but only those of topics that the operator names. */
         RETIRE("shelfmark repair --retire TOPIC"),
         /** Objects are deleted, while every cluster is ready. */

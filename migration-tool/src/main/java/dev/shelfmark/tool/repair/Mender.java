@@ -84,7 +84,7 @@ final class Mender {
     private boolean putHead(PartitionKey key, Finding.PutHead put) {
         PartitionHead head = put.head();
         retry(key, () -> {
-            commit(key, put.expectedVersion(), head);
+            store.commit(key, new PartitionCommit(put.expectedVersion(), head, put.rows(), List.of()));
             commit(key, head.version(), next(head, Map.of()));
             return true;
         });

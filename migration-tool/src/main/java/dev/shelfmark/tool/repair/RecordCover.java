@@ -51,6 +51,14 @@ final class RecordCover {
         return true;
     }
 
+    /** Whether the set has any record of a segment. */
+    boolean touches(SegmentRecord segment) {
+        return EpochRange.of(segment).stream().anyMatch(range -> {
+            Map.Entry<Long, Long> held = ranges(range.epoch()).floorEntry(range.end());
+            return held != null && held.getValue() >= range.start();
+        });
+    }
+
     private NavigableMap<Long, Long> ranges(int epoch) {
         return byEpoch.computeIfAbsent(epoch, unused -> new TreeMap<>());
     }

@@ -8,12 +8,12 @@ import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.kafka.Brokers;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,6 +32,8 @@ import java.util.concurrent.locks.LockSupport;
  * way leaves it closed, with a note that says so.
  */
 final class Recovery implements AutoCloseable {
+
+    static final Duration RENEWAL = Duration.ofSeconds(10);
 
     private static final Duration TERM = Duration.ofSeconds(60);
     private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
@@ -57,11 +59,12 @@ final class Recovery implements AutoCloseable {
     }
 
     /** Closes a cluster's catalogue. Registers the cluster if it is unknown. */
-    static Recovery begin(StoreAdministration administration, String clusterId, ToolContext context) {
-        ClusterRecords records = new ClusterRecords(administration, context.clock(), context.user());
+    static Recovery begin(
+            StoreAdministration administration, String clusterId, Clock clock, String user, Duration renewal) {
+        ClusterRecords records = new ClusterRecords(administration, clock, user);
         records.registerIfUnknown(clusterId, ClusterState.RESTORING, StateMeaning.REPAIR_UNFINISHED);
         ClusterRecord cluster = records.find(clusterId).orElseThrow();
-        LoadClaim claim = administration.claimLoad(clusterId, ClusterState.RESTORING, context.user(), TERM);
+        LoadClaim claim = administration.claimLoad(clusterId, ClusterState.RESTORING, user, TERM);
         if (claim instanceof LoadClaim.Held held) {
             throw ToolFailure.refused("another migration or repair of cluster " + clusterId + " is running, by "
                     + held.holder() + ", or was killed less than " + TERM.toSeconds() + " s ago; run this again after "
@@ -75,9 +78,8 @@ final class Recovery implements AutoCloseable {
             throw e;
         }
         // Nothing is written while a large partition is read from the bucket.
-        long seconds = TERM.toSeconds() / 6;
-        Future<?> unused =
-                recovery.renewals.scheduleWithFixedDelay(recovery::renew, seconds, seconds, TimeUnit.SECONDS);
+        long ms = renewal.toMillis();
+        Future<?> unused = recovery.renewals.scheduleWithFixedDelay(recovery::renew, ms, ms, TimeUnit.MILLISECONDS);
         return recovery;
     }
 

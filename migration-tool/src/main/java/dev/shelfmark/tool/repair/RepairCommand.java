@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.repair;
 
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -63,6 +64,12 @@ public final class RepairCommand extends SurveyCommand {
     private List<String> retire = new ArrayList<>();
 
     @Option(
+            names = "--rewrite",
+            description =
+                    "Write rows anew from their objects if they cannot be read, or contradict them. Implies --compare.")
+    private boolean rewrite;
+
+    @Option(
             names = "--yes-lose-history-of",
             paramLabel = "CLUSTER",
             description =
@@ -105,6 +112,10 @@ public final class RepairCommand extends SurveyCommand {
 
     @Override
     void validate() {
+        if (rewrite && !bucketOptions.given()) {
+            throw ToolFailure.usage("--rewrite needs --bucket");
+        }
+        compare |= rewrite;
         if (unknownTopics && brokerOptions.connection().isPresent()) {
             throw ToolFailure.usage("the brokers know their topics: leave out --unknown-topics");
         }
@@ -133,6 +144,9 @@ public final class RepairCommand extends SurveyCommand {
             throw refusal(
                     reason.get(),
                     "A recovery needs --bootstrap-server and --bucket (docs/restore.md). Nothing was changed");
+        }
+        if (yes && closed.isEmpty()) {
+            requireThatItWouldOpen(survey, reason.get());
         }
         // What has closed the catalogue before may concern any topic.
         recover(survey, bucket, narrowed() && closed.isPresent());
@@ -165,17 +179,45 @@ public final class RepairCommand extends SurveyCommand {
         }
     }
 
-    private static Optional<Finding> reasonToRecover(List<Finding> findings) {
+    private Optional<Finding> reasonToRecover(List<Finding> findings) {
         return findings.stream()
-                .filter(finding -> finding.kind().remedy() == Remedy.RECOVER)
+                .filter(finding -> finding.kind().remedy() == Remedy.RECOVER || rewrites(finding))
                 .findFirst();
     }
 
+    private boolean rewrites(Finding finding) {
+        return rewrite && finding.kind().remedy() == Remedy.REWRITE && finding.action() != null;
+    }
+
     /** Looks at everything first: a catalogue that has lost something must not be changed while brokers use it. */
-    private static Optional<Finding> reasonToRecover(Survey survey) {
+    private Optional<Finding> reasonToRecover(Survey survey) {
         List<Finding> reasons = new ArrayList<>();
-        survey.run(false, findings -> reasonToRecover(findings).ifPresent(reasons::add));
+        survey.run(false, findings -> {
+            reasonToRecover(findings).ifPresent(reasons::add);
+            noteLosses(findings, true);
+        });
         return reasons.stream().findFirst();
+    }
+
+    /** Brokers use the catalogue, and one partition must not cost them all the others without a warning. */
+    private void requireThatItWouldOpen(Survey survey, Finding reason) {
+        Brokers brokers = survey.sources().brokers();
+        if (brokers == null) {
+            return;
+        }
+        if (narrowed()
+                && Coverage.gaps(brokers, target().recordingStore()).stream()
+                        .map(Coverage.Gap::partition)
+                        .anyMatch(other ->
+                                !filter().passes(KafkaMapping.key(brokers.clusterId(), other), other.topic()))) {
+            losses.add(Kind.GAP);
+        }
+        obstacle(survey).ifPresent(why -> {
+            throw refusal(
+                    reason,
+                    "To mend it the catalogue must be closed, and it would stay closed: " + why
+                            + ". Nothing was changed; to close it all the same, follow docs/restore.md");
+        });
     }
 
     private void recover(Survey survey, @Nullable Bucket bucket, boolean partial) {
@@ -193,7 +235,11 @@ public final class RepairCommand extends SurveyCommand {
             return;
         }
         try (Recovery recovery = Recovery.begin(
-                survey.sources().administration(), survey.sources().clusterId(), context)) {
+                survey.sources().administration(),
+                survey.sources().clusterId(),
+                context.clock(),
+                context.user(),
+                Recovery.RENEWAL)) {
             progress().line("the catalogue of cluster " + survey.sources().clusterId() + " is closed");
             if (brokers != null && !recovery.awaitBrokers(brokers, wait)) {
                 if (brokers.metadataTopic().isPresent()) {
@@ -205,6 +251,9 @@ public final class RepairCommand extends SurveyCommand {
                         .line("warning: not every broker has shown that it uses this database. If one refuses the"
                                 + " catalogue later, run this again");
             }
+            if (rewrite) {
+                retireWrongRows(survey, new Mender(target().recordingStore(), recovery::check));
+            }
             mend(survey, bucket, true, recovery::check);
             requireComplete(survey, partial);
             if (brokers == null) {
@@ -214,6 +263,18 @@ public final class RepairCommand extends SurveyCommand {
                 open(recovery, brokers);
             }
         }
+    }
+
+    /** The next pass brings them back from their objects, or reports what is left. */
+    private void retireWrongRows(Survey survey, Mender mender) {
+        survey.run(true, findings -> {
+            List<Finding> wrong = findings.stream()
+                    .filter(finding -> rewrites(finding) || finding.action() instanceof Finding.PutHead)
+                    .toList();
+            if (wrong.stream().anyMatch(this::rewrites)) {
+                mender.mend(wrong.get(0).place(), wrong);
+            }
+        });
     }
 
     private void open(Recovery recovery, Brokers brokers) {
@@ -233,21 +294,36 @@ public final class RepairCommand extends SurveyCommand {
     private void requireComplete(Survey survey, boolean partial) {
         if (partial) {
             throw staysClosed("only " + filter() + " was looked at; run this again for all topics");
-        } else if (lostRowsStay) {
-            throw staysClosed(
+        }
+        Optional<String> obstacle = obstacle(survey);
+        if (obstacle.isPresent()) {
+            throw staysClosed(obstacle.get());
+        } else if (loseHistoryOf == null && failed > 0) {
+            throw staysClosed(Human.count(failed) + " changes did not apply; run this again" + accept(survey));
+        }
+    }
+
+    /** Says why the catalogue must not open after the last pass. */
+    private Optional<String> obstacle(Survey survey) {
+        String doubts = String.join("; ", survey.doubts());
+        if (lostRowsStay) {
+            return Optional.of(
                     "consumers would get stuck at rows that they cannot read; restore what is missing, or add --retire");
+        } else if (survey.skippedSome()) {
+            return Optional.of(doubts);
         } else if (loseHistoryOf != null) {
-            return;
+            return Optional.empty();
+        } else if (!survey.sawAllGaps()) {
+            return Optional.of(doubts + accept(survey));
         }
-        String accept = " To give up what is missing for good, add --yes-lose-history-of "
+        return losses.isEmpty()
+                ? Optional.empty()
+                : Optional.of("records cannot be read: 'shelfmark check' shows " + losses + accept(survey));
+    }
+
+    private static String accept(Survey survey) {
+        return ". To give up what is missing for good, add --yes-lose-history-of "
                 + survey.sources().clusterId();
-        if (failed > 0) {
-            throw staysClosed(Human.count(failed) + " changes did not apply; run this again." + accept);
-        } else if (!survey.doubts().isEmpty()) {
-            throw staysClosed(String.join("; ", survey.doubts()) + "." + accept);
-        } else if (!losses.isEmpty()) {
-            throw staysClosed("records cannot be read: see " + losses + " above." + accept);
-        }
     }
 
     private ToolFailure staysClosed(String why) {
@@ -256,6 +332,9 @@ public final class RepairCommand extends SurveyCommand {
 
     /** @param permission throws if rows may no longer be changed */
     private void mend(Survey survey, @Nullable Bucket bucket, boolean closed, Runnable permission) {
+        toRetire.clear();
+        losses.clear();
+        lostRowsStay = false;
         FindingsTable table = table();
         CatalogueStore store = target().recordingStore();
         try (table) {
@@ -281,31 +360,41 @@ public final class RepairCommand extends SurveyCommand {
     private void mendPartition(List<Finding> findings, boolean closed, Mender mender, FindingsTable table) {
         // The store changes nothing in a partition that it cannot read.
         boolean readable = findings.stream().noneMatch(finding -> finding.kind() == Kind.UNREADABLE_ROW);
-        Predicate<Finding> chosen = finding -> readable
+        Predicate<Finding> mendable = finding -> readable
                 && finding.action() != null
                 && OF_ROWS.contains(finding.kind().remedy())
                 && (closed || finding.kind().remedy() != Remedy.RECOVER)
                 && !needsNaming(finding);
+        Predicate<Finding> chosen = mendable.or(finding -> !yes && rewrites(finding));
         List<Finding> planned = findings.stream().filter(chosen).toList();
         Set<Finding> refused =
                 yes && !planned.isEmpty() ? mender.mend(planned.get(0).place(), planned) : Set.of();
         mended += planned.size() - refused.size();
         failed += refused.size();
-        for (Finding finding : findings) {
-            boolean loss = finding.kind().severity() == Severity.LOSS;
-            if (needsNaming(finding)) {
-                toRetire.add(finding.place().topic());
-                lostRowsStay |= loss;
-            } else if (loss && !chosen.test(finding)) {
-                losses.add(finding.kind());
-            }
-        }
+        noteLosses(findings, !yes);
         table.add(findings, finding -> {
             if (!chosen.test(finding)) {
                 return needsNaming(finding) ? "needs --retire" : "left";
             }
             return refused.contains(finding) ? "not applied" : yes ? "mended" : "would mend";
         });
+    }
+
+    /** @param preview whether unreadable rows are yet to be written anew, so that their gaps mean nothing */
+    private void noteLosses(List<Finding> findings, boolean preview) {
+        if (preview
+                && findings.stream().anyMatch(finding -> finding.kind() == Kind.UNREADABLE_ROW && rewrites(finding))) {
+            return;
+        }
+        for (Finding finding : findings) {
+            boolean loss = finding.kind().severity() == Severity.LOSS;
+            if (needsNaming(finding)) {
+                toRetire.add(finding.place().topic());
+                lostRowsStay |= loss;
+            } else if (loss && finding.kind().remedy() != Remedy.RETIRE) {
+                losses.add(finding.kind());
+            }
+        }
     }
 
     private boolean needsNaming(Finding finding) {

@@ -7,6 +7,7 @@ import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.tool.bucket.ObjectName;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.kafka.TopicInfo;
 import java.time.Instant;
@@ -14,7 +15,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -49,7 +52,12 @@ final class RowRules {
         RowRules rules = new RowRules(evidence);
         rules.unreadable();
         rules.head();
-        rules.live.forEach(rules::epochs);
+        for (SegmentRecord row : rules.live) {
+            // It needs no action: the row also contradicts its objects.
+            wrongEpochs(row)
+                    .ifPresent(
+                            why -> rules.findings.add(Finding.of(Kind.EPOCHS_OUTSIDE_SEGMENT, rules.place, row, why)));
+        }
         rules.overlaps();
         rules.logStart();
         rules.purgeBacklog();
@@ -58,9 +66,35 @@ final class RowRules {
     }
 
     private void unreadable() {
-        rows.unreadable()
-                .forEach((id, why) ->
-                        findings.add(Finding.of(Kind.UNREADABLE_ROW, place, why).segment(id)));
+        long version = rows.head().version();
+        for (Map.Entry<String, String> row : rows.unreadable().entrySet()) {
+            Finding.PutHead retire = null;
+            if (evidence.objects() != null && row.getKey().matches(ObjectName.ID)) {
+                retire = overwrite(TextualId.parse(row.getKey()), version);
+                // The mender commits each head twice.
+                version += 2;
+            }
+            findings.add(Finding.of(Kind.UNREADABLE_ROW, place, row.getValue())
+                    .segment(row.getKey())
+                    .mendedBy(retire));
+        }
+    }
+
+    /** Puts a retired row without content in the place of an unreadable one. The next pass counts the head anew. */
+    private Finding.PutHead overwrite(UUID id, long version) {
+        SegmentRecord blank = SegmentRecord.builder(id, 0, 0, LeaderEpochs.of(0, 0))
+                .sizeInBytes(0)
+                .version(version + 1)
+                .finishedVersion(version + 1)
+                .build();
+        PartitionHead head = new PartitionHead(
+                version + 1,
+                place.topic(),
+                live.size(),
+                rows.head().maxOffsetSpan(),
+                rows.head().deletion(),
+                new TreeMap<>());
+        return new Finding.PutHead(version, head, List.of(evidence.retire(blank).after()));
     }
 
     /** The one definition of a correct head. A highest offset above all segments is normal: it survives them. */
@@ -90,7 +124,10 @@ final class RowRules {
                     head.deletion(),
                     raised);
             findings.add(Finding.of(Kind.HEAD_MISMATCH, place, mismatch)
-                    .mendedBy(rows.unreadable().isEmpty() ? new Finding.PutHead(head.version(), counted) : null));
+                    .mendedBy(
+                            rows.unreadable().isEmpty()
+                                    ? new Finding.PutHead(head.version(), counted, List.of())
+                                    : null));
         }
         if (rows.torn() == null && head.version() > 0) {
             raised.forEach((epoch, end) -> {
@@ -119,7 +156,7 @@ final class RowRules {
     }
 
     /** The first epoch begins inside the segment if records were deleted. An epoch right after the end is empty. */
-    private void epochs(SegmentRecord row) {
+    static Optional<String> wrongEpochs(SegmentRecord row) {
         LeaderEpochs epochs = row.leaderEpochs();
         for (int i = 0; i < epochs.size(); i++) {
             long start = epochs.startOffset(i);
@@ -130,11 +167,10 @@ final class RowRules {
                 wrong = "after the segment's end " + row.endOffset();
             }
             if (wrong != null) {
-                String detail = "epoch " + epochs.epoch(i) + " begins at " + start + ", " + wrong;
-                findings.add(Finding.of(Kind.EPOCHS_OUTSIDE_SEGMENT, place, row, detail));
-                return;
+                return Optional.of("epoch " + epochs.epoch(i) + " begins at " + start + ", " + wrong);
             }
         }
+        return Optional.empty();
     }
 
     private void overlaps() {

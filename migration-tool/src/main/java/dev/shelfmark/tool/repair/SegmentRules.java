@@ -117,10 +117,11 @@ final class SegmentRules {
             found(Kind.ROW_OUTSIDE_LOG, row, outside, evidence.retire(row));
         } else {
             readable.put(row.segmentId(), row);
-            if (!evidence.lacksObjects(row)) {
+            if (!evidence.lacksObjects(row)
+                    && (objects == null || objects.problem().isEmpty())) {
                 cover.add(row);
             }
-            if (objects != null && objects.complete()) {
+            if (objects != null && objects.complete() && !evidence.belowLogStart(row)) {
                 compare(row, objects);
             }
         }
@@ -160,13 +161,15 @@ final class SegmentRules {
         if (row.txnIndexEmpty()) {
             compare.accept("empty transaction index", SegmentRecord::txnIndexEmpty);
         }
-        if (row.customMetadata() != null
-                && described.customMetadata() != null
-                && row.state().live()) {
+        if (row.customMetadata() != null && described.customMetadata() != null) {
             compare.accept("custom metadata", segment -> Objects.requireNonNull(segment.customMetadata()));
         }
         if (!differences.isEmpty()) {
-            found(Kind.CONTRADICTION, row, String.join("; ", differences), null);
+            found(
+                    Kind.CONTRADICTION,
+                    row,
+                    String.join("; ", differences),
+                    new Finding.PutRow(row, evidence.retire(described).after()));
         }
         return differences.isEmpty();
     }
@@ -212,7 +215,11 @@ final class SegmentRules {
         for (int i = candidates.size() - 1; i >= 0; i--) {
             SegmentRecord segment = candidates.get(i);
             SegmentRecord row = rows.byId().get(segment.segmentId());
-            if (row != null && mayComeBack(row) && !evidence.inFlight(row) && !replaced(row) && agree(row, segment)) {
+            if (row != null
+                    && mayComeBack(row)
+                    && !evidence.inFlight(row)
+                    && !replaced(row, segment)
+                    && (!row.state().live() || agree(row, segment))) {
                 // A retired row still has the custom metadata that the plugin gave it.
                 comesBack(
                         row.customMetadata() == null
@@ -247,10 +254,10 @@ final class SegmentRules {
      * Whether other segments have the records of a row. Without the log start, an unfinished upload also counts as
      * replaced if others had them once: retention may have deleted those.
      */
-    private boolean replaced(SegmentRecord row) {
+    private boolean replaced(SegmentRecord row, SegmentRecord described) {
         int lastEpoch = row.leaderEpochs().epoch(row.leaderEpochs().size() - 1);
         boolean everFinished = rows.head().highestOffsets().getOrDefault(lastEpoch, -1L) >= row.endOffset();
-        return covered(row) || (evidence.log().start() < 0 && row.finishedVersion() == 0 && everFinished);
+        return covered(described) || (evidence.log().start() < 0 && row.finishedVersion() == 0 && everFinished);
     }
 
     /**
@@ -288,10 +295,16 @@ final class SegmentRules {
             return;
         }
         SegmentRecord described = objects.row(evidence.now());
-        SegmentRecord segment = described == null ? row : described;
+        // A row without a size stands in for an unreadable one, and its offsets mean nothing.
+        SegmentRecord segment = described == null && row != null && row.sizeInBytes() > 0 ? row : described;
         String outside = described == null ? null : outsideLog(described);
         if (standing == Topics.Standing.UNKNOWN) {
             deletable(Kind.OBJECT_OF_UNKNOWN_TOPIC, objects, "its topic is not known to be this cluster's");
+        } else if (standing == Topics.Standing.DELETED && row == null) {
+            deletable(
+                    Kind.OBJECT_OF_UNKNOWN_TOPIC,
+                    objects,
+                    "its topic is deleted here, but a copy of the cluster may have uploaded it");
         } else if (standing == Topics.Standing.DELETED) {
             deletable(Kind.ORPHAN, objects, "its topic is deleted");
         } else if (!mayComeBack(row)) {

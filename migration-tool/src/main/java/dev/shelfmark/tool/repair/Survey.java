@@ -22,6 +22,7 @@ import dev.shelfmark.tool.repair.Kind.Remedy;
 import dev.shelfmark.tool.repair.Kind.Severity;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -81,6 +82,7 @@ public final class Survey {
     private long partitions;
     private long segments;
     private boolean localStartsKnown;
+    private boolean leaderless;
 
     /** Reads the cluster's topics. */
     public Survey(Sources sources, SurveyOptions options, ToolContext context, ProgressDisplay progress) {
@@ -119,9 +121,14 @@ public final class Survey {
         return doubts;
     }
 
-    /** Whether the last run could see gaps before the first segment and after the last. */
-    boolean localStartsKnown() {
-        return localStartsKnown;
+    /** Whether the brokers, if any are named, let the last run see gaps before the first segment and after the last. */
+    boolean sawAllGaps() {
+        return brokers == null || (localStartsKnown && !topics.all().isEmpty());
+    }
+
+    /** Whether the last run has left out the objects of some partitions, because the brokers did not speak of them. */
+    boolean skippedSome() {
+        return leaderless || !topics.hidden().isEmpty();
     }
 
     /** Whether the filter selects anything that the catalogue or the brokers have. */
@@ -142,15 +149,16 @@ public final class Survey {
     void list(BucketIndex bucket, boolean ours) {
         index = bucket;
         allTopicsAreOurs = ours;
-        Map<UUID, String> only = new HashMap<>();
+        Map<UUID, String> names = new HashMap<>();
         topics.expected().stream()
                 .filter(this::selected)
-                .forEach(key -> only.put(
+                .forEach(key -> names.put(
                         key.topicId(),
                         Objects.requireNonNull(topics.all().get(key.topicId())).name()));
         // An empty catalogue needs every segment, so reading need not wait for the end of the listing.
         bucket.list(
-                sources.filter().topic() == null ? null : only,
+                names,
+                sources.filter().topic() != null,
                 topicId -> topics.listed().isEmpty() && isOurs(topicId),
                 listed -> step(() -> "listed " + Human.count(listed) + " segments"));
         topics = readTopics();
@@ -184,7 +192,7 @@ public final class Survey {
         }
         LongSummaryStatistics there = new LongSummaryStatistics();
         LongSummaryStatistics lost = new LongSummaryStatistics();
-        Set<UUID> ours = topics.expected().stream().map(PartitionKey::topicId).collect(Collectors.toSet());
+        List<BucketIndex.Segment> lastWithoutRow = new ArrayList<>();
         forEach(closed, Map.of(), read -> {
             Evidence evidence = read.get();
             bucket.lookForLost(evidence);
@@ -196,12 +204,22 @@ public final class Survey {
                     lost.accept(row.eventTimestampMs());
                 }
             }
-            Objects.requireNonNull(evidence.objects()).values().stream()
-                    .filter(segment -> ours.contains(evidence.key().topicId())
-                            && !evidence.rows().byId().containsKey(segment.id()))
-                    .forEach(segment -> there.accept(segment.writtenMs()));
+            if (evidence.topic().standing() != Topics.Standing.UNKNOWN) {
+                List<BucketIndex.Segment> withoutRow = Objects.requireNonNull(evidence.objects()).values().stream()
+                        .filter(segment ->
+                                segment.complete() && !evidence.rows().byId().containsKey(segment.id()))
+                        .toList();
+                // Only some layouts have the offset in their keys.
+                withoutRow.stream()
+                        .max(Comparator.comparing(BucketIndex.Segment::firstKey))
+                        .ifPresent(lastWithoutRow::add);
+                withoutRow.stream()
+                        .max(Comparator.comparing(BucketIndex.Segment::writtenMs))
+                        .ifPresent(lastWithoutRow::add);
+            }
         });
         return lost.getMax() > there.getMax()
+                        && lastWithoutRow.stream().allMatch(segment -> bucket.uploadedMs(segment) < lost.getMax())
                 ? Optional.of("lacks the newest segment of the catalogue, of " + Instant.ofEpochMilli(lost.getMax())
                         + ", and " + Human.count(lost.getCount() - 1) + " more")
                 : Optional.empty();
@@ -247,6 +265,7 @@ public final class Survey {
     private void examineAll(
             boolean closed, BiConsumer<Evidence, List<Finding>> examined, Consumer<List<Finding>> unreadable) {
         doubts.clear();
+        leaderless = false;
         forEach(closed, localStarts(), read -> examine(read, examined));
         // Last, so that a head that was mended meanwhile is not among them.
         sources.listing()
@@ -377,10 +396,13 @@ public final class Survey {
             index.lookForLost(evidence);
         }
         if (standing == Topics.Standing.PRESENT && evidence.log().start() < 0) {
+            leaderless = true;
             doubts.add("a partition of " + evidence.topic().name() + " has no leader");
         }
         List<Finding> findings = SegmentRules.judge(evidence);
-        if (findings.stream().anyMatch(finding -> finding.kind().severity() == Severity.LOSS)) {
+        if (findings.stream()
+                .anyMatch(finding -> finding.kind().severity() == Severity.LOSS
+                        || (finding.kind().severity() == Severity.ERROR && !evidence.closed()))) {
             // Retention and producers have moved the log since it was asked for.
             LogRange log = topics.logs(List.of(evidence.key())).getOrDefault(evidence.key(), evidence.log());
             findings = SegmentRules.judge(evidence.with(log));

@@ -39,7 +39,7 @@ abstract class SurveyCommand extends InspectCommand {
             description =
                     "Read what describes each segment in the bucket, and compare it with its row. Without this only"
                             + " segments that may need mending are read.")
-    private boolean compare;
+    boolean compare;
 
     @Option(
             names = "--trust-bucket",

@@ -129,7 +129,7 @@ final class Topics {
         }
         for (Kept kept : Kept.values()) {
             for (SegmentRecord row : listing.segments(key, kept).onUnreadable(reportedLater -> {})) {
-                if (row.brokerId() != Actor.REPAIR && row.eventTimestampMs() >= lately.toEpochMilli()) {
+                if (!Actor.isRepair(row.brokerId()) && row.eventTimestampMs() >= lately.toEpochMilli()) {
                     put(key.topicId(), topic.name(), Standing.UNCERTAIN);
                     return;
                 }

@@ -11,6 +11,7 @@ import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.ClusterRecords;
+import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -38,6 +39,11 @@ public final class DeleteClusterCommand extends ToolCommand {
     @Option(names = "--yes", description = "Delete it. Without this, the command shows what it would delete.")
     private boolean yes;
 
+    @Option(
+            names = "--brokers-are-gone",
+            description = "Confirm that brokers which have refused the catalogue no longer run.")
+    private boolean brokersAreGone;
+
     public DeleteClusterCommand(ToolContext context) {
         super(context);
     }
@@ -51,6 +57,11 @@ public final class DeleteClusterCommand extends ToolCommand {
                         ToolFailure.refused("the catalogue has no cluster " + clusterId + "; see 'shelfmark state'"));
         out().println("cluster " + clusterId + " is " + StateMeaning.name(cluster.state()) + ": " + cluster.note());
         showContents();
+        if (!brokersAreGone && !Refusals.ofCatalogue(administration, clusterId).isEmpty()) {
+            throw ToolFailure.refused(
+                    "brokers of cluster " + clusterId + " may still run: they refuse the catalogue, and then"
+                            + " write no heartbeat. Follow docs/restore.md, or add --brokers-are-gone");
+        }
         Silence silence = cluster.state() == ClusterState.RESTORING ? Silence.SHORT : Silence.LONG;
         administration.heartbeats(clusterId).stream()
                 .max(Comparator.comparing(BrokerHeartbeat::at))

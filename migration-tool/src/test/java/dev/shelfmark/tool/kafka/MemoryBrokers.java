@@ -57,6 +57,9 @@ public final class MemoryBrokers implements Brokers {
     public boolean away;
     /** Done whenever somebody asks which brokers there are. */
     public Runnable onRegistered = () -> {};
+
+    /** Runs before each answer about where logs begin and end. */
+    public Runnable onLogRanges = () -> {};
     /** Done whenever somebody has asked for the topic, before he has the answer. */
     public Runnable onDescribed = () -> {};
     /** Done whenever somebody reads. */
@@ -190,6 +193,7 @@ public final class MemoryBrokers implements Brokers {
 
     @Override
     public Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions) {
+        onLogRanges.run();
         Map<TopicPartition, LogRange> asked = new HashMap<>();
         partitions.forEach(partition ->
                 asked.put(partition, logRanges.getOrDefault(partition, new LogRange(0, 0, Long.MAX_VALUE))));

@@ -178,4 +178,36 @@ final class CleanCommandTest extends TieredCluster {
         shell.brokers.leader = null;
         assertThat(clean("").exits(1).err()).contains("nothing is deleted");
     }
+
+    @Test
+    void segmentsOfADeletedTopicThatNeverHadARowHereMustBeNamed() {
+        // A copy of the cluster has deleted the topic, and the original goes on with a catalogue of its own.
+        AuditFixture gone = AuditFixture.of(shell.store(), "gone", 0);
+        gone.put(in(DELETE_SEGMENT_FINISHED, segment(0, 99)));
+        Path theirs = object(gone, upload(gone, segment(100, 199)), "log");
+
+        planAndApply("");
+
+        assertThat(theirs).exists();
+        assertThat(kinds()).contains("OBJECT_OF_UNKNOWN_TOPIC");
+    }
+
+    @Test
+    void aCopyBelowALongerPrefixWithoutASlashStays() {
+        AuditFixture copy = new AuditFixture(shell.store(), orders.key(), "backup-" + TOPIC);
+        SegmentRecord expired = row(in(DELETE_SEGMENT_FINISHED, segment(0, 99)));
+        Path kept = object(copy, upload(copy, expired), "log");
+
+        planAndApply("");
+
+        assertThat(kept).exists();
+    }
+
+    @Test
+    void theOnlyGoodCopyIsNoDuplicateOfADamagedOne() {
+        write(object(orders, live, "rsm-manifest"), new byte[0], MONTH_AGO);
+        upload(segment(100, 199));
+
+        assertThat(clean("").exits(1).err()).contains("MISSING_ROW", "nothing is deleted");
+    }
 }

@@ -5,10 +5,12 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
@@ -17,10 +19,13 @@ import dev.shelfmark.tool.cluster.StateMeaning;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -351,5 +356,61 @@ final class RecoveryTest extends TieredCluster {
         // A restore ends with deleting the replaced cluster's rows.
         shell.provider.administration().deleteCluster(Shell.CLUSTER, deleted -> {});
         assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("cluster successor has the topic orders");
+    }
+
+    @Test
+    void givingUpWhatIsLostDoesNotGiveUpWhatWasNotLookedAt() {
+        upload(segment(0, 99));
+        shell.brokers.leader = null;
+
+        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("stays closed", "no leader");
+    }
+
+    @Test
+    void aManifestWithImpossibleEpochsGetsNoRow() {
+        upload(SegmentRecord.builder(UUID.randomUUID(), 100, 199, LeaderEpochs.of(2, 0))
+                .build());
+
+        assertThat(repair(" --yes").err()).contains("1 x UNREADABLE_SEGMENT");
+        assertThat(rows()).isEmpty();
+    }
+
+    @Test
+    void aClusterWhoseBrokersWaitForARecoveryIsNotDeleted() {
+        shell.registered(ClusterState.RESTORING);
+        brokerRefuses();
+        String delete = "state delete --yes " + Shell.CLUSTER;
+
+        assertThat(shell.runConfigured(delete).exits(1).err()).contains("may still run");
+        shell.runConfigured(delete + " --brokers-are-gone").exits(0);
+    }
+
+    private Recovery begin(Duration renewal) {
+        return Recovery.begin(shell.provider.administration(), Shell.CLUSTER, Clock.systemUTC(), "ada", renewal);
+    }
+
+    private LoadClaim rival() {
+        return shell.provider
+                .administration()
+                .claimLoad(Shell.CLUSTER, ClusterState.RESTORING, "eve", Duration.ofHours(1));
+    }
+
+    @Test
+    void theClaimIsRenewedWhileNothingIsWritten() {
+        try (Recovery recovery = begin(Duration.ofMillis(5))) {
+            Instant first = ((LoadClaim.Held) rival()).until();
+            Awaitility.await().until(() -> ((LoadClaim.Held) rival()).until().isAfter(first));
+            recovery.check();
+        }
+        assertThat(rival()).isInstanceOf(LoadClaim.Granted.class);
+    }
+
+    @Test
+    void aRecoveryThatHasLostItsClaimWritesNothingMore() {
+        try (Recovery paused = begin(Duration.ofDays(1))) {
+            shell.provider.ahead = Duration.ofMinutes(2);
+            assertThat(rival()).isInstanceOf(LoadClaim.Granted.class);
+            assertThatThrownBy(paused::check).hasMessageContaining("took over");
+        }
     }
 }

@@ -6,6 +6,7 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -14,6 +15,7 @@ import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import dev.shelfmark.tool.kafka.TopicInfo;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -201,16 +203,6 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
-    void aRowThatContradictsItsObjectsStays() {
-        row(upload(segment(100, 199)).toBuilder().sizeInBytes(1).build());
-        List<SegmentRecord> before = rows();
-
-        assertThat(repair(" --yes --compare --wide").out())
-                .contains("CONTRADICTION", "size 1 in the catalogue, 4711 in the bucket");
-        assertThat(rows()).isEqualTo(before);
-    }
-
-    @Test
     void aHighestOffsetIsRaisedWhileBrokersWork() {
         orders.headOf(1, 99, Map.of(2, 50L));
 
@@ -234,5 +226,71 @@ final class RepairCommandTest extends TieredCluster {
 
         heartbeat(1, 1);
         check("").exits(0);
+    }
+
+    @Test
+    void wrongRowsAreWrittenAnewFromTheirObjectsOnlyIfAsked() {
+        row(upload(segment(100, 199)).toBuilder().sizeInBytes(1).build());
+        row(SegmentRecord.builder(upload(segment(200, 299)).segmentId(), 200, 299, LeaderEpochs.of(2, 150))
+                .state(COPY_SEGMENT_FINISHED)
+                .build());
+        localStart(300);
+        List<SegmentRecord> before = rows();
+
+        assertThat(repair(" --yes --compare --retire * --wide").out())
+                .contains("CONTRADICTION", "size 1 in the catalogue, 4711 in the bucket", "EPOCHS_OUTSIDE_SEGMENT");
+        assertThat(repair(" --rewrite").exits(0).err()).contains("would mend 2", "closed meanwhile");
+        assertThat(rows()).isEqualTo(before);
+
+        assertThat(repair(" --yes --rewrite").exits(0).err()).contains("is closed", "is ready");
+        check(" --compare").exits(0);
+    }
+
+    @Test
+    void aDeletionThatRepairHasEndedDoesNotComeBack() {
+        whole(in(DELETE_SEGMENT_STARTED, segment(100, 199)));
+
+        repair(" --yes").exits(0);
+
+        assertThat(kinds()).containsExactly("ORPHAN");
+    }
+
+    @Test
+    void aBackupOfTheBucketThatWasRestoredTodayRetiresNothing() throws IOException {
+        Path purged = object(orders, upload(segment(0, 49)), "rsm-manifest");
+        write(purged, Files.readAllBytes(purged), Shell.NOW);
+        shell.logStart(TOPIC, 7, 50, 2);
+        SegmentRecord newer = row(segment(100, 199));
+
+        assertThat(repair(" --yes --retire *").exits(1).err()).contains("old copy");
+        assertThat(state(newer)).isEqualTo(COPY_SEGMENT_FINISHED);
+
+        upload(segment(200, 299));
+        assertThat(kinds()).as("it has a later upload").contains("ROW_WITHOUT_OBJECT");
+    }
+
+    @Test
+    void aCatalogueInUseIsNotClosedIfAnOldGapWouldKeepItClosed() {
+        upload(segment(100, 199));
+        UUID other = UUID.randomUUID();
+        shell.topic(other, "other", -1);
+        shell.localStart(other, "other", 0, 50);
+
+        for (String options : List.of(" --yes", " --yes --topic orders")) {
+            String error = repair(options).exits(1).err();
+            assertThat(state()).isEqualTo(ClusterState.READY);
+            assertThat(error).contains("would stay closed", LOSE, "Nothing was changed");
+        }
+        assertThat(repair(" --yes" + LOSE).exits(0).err()).contains("mended 1");
+    }
+
+    @Test
+    void retentionDuringTheRunClosesNothing() {
+        whole(in(COPY_SEGMENT_STARTED, segment(100, 199)));
+        row(at(Shell.NOW, in(DELETE_SEGMENT_FINISHED, segment(100, 199))));
+        // Only the first answer is from before retention has deleted the second attempt.
+        shell.brokers.onLogRanges = () -> shell.brokers.onLogRanges = () -> shell.logStart(TOPIC, 7, 200, 2);
+
+        assertThat(repair(" --yes").exits(0).err()).doesNotContain("closed");
     }
 }
