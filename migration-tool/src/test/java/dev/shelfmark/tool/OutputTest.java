@@ -6,11 +6,16 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.bucket.SpillFiles;
+import dev.shelfmark.tool.cli.console.EscapingWriter;
+import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,6 +50,13 @@ final class OutputTest {
                 .contains("\\u001b")
                 .hasLineCount(1)
                 .doesNotContainPattern(CONTROL);
+    }
+
+    @Test
+    void aFormattedMessageIsNotLeftInABuffer() {
+        StringWriter shown = new StringWriter();
+        new EscapingWriter(new PrintWriter(new BufferedWriter(shown), true)).printf(Locale.ROOT, "wrote %d%n", 1);
+        assertThat(shown.toString()).startsWith("wrote 1");
     }
 
     @Test

@@ -12,7 +12,8 @@ public final class EscapingWriter extends PrintWriter {
     private final PrintWriter target;
 
     public EscapingWriter(PrintWriter target) {
-        super(target);
+        // Flushes after printf, which the target cannot tell from other writes.
+        super(target, true);
         this.target = target;
     }
 
