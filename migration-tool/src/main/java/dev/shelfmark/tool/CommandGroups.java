@@ -48,6 +48,11 @@ final class CommandGroups implements IHelpSectionRenderer {
                         "Mend rows, or recover a lost catalogue from the bucket.",
                         "clean",
                         "Delete objects that nothing needs."));
+        groups.put(
+                "Recover a lost cluster",
+                lines(
+                        "backup", "Save topic settings, ACLs, quotas and group offsets.",
+                        "restore", "Bring a cluster back from the remote storage, without its disks."));
         return groups;
     }
 

@@ -20,6 +20,10 @@ import dev.shelfmark.tool.repair.CheckCommand;
 import dev.shelfmark.tool.repair.CleanCommand;
 import dev.shelfmark.tool.repair.RepairCommand;
 import dev.shelfmark.tool.report.ReportCommand;
+import dev.shelfmark.tool.restore.BackupCommand;
+import dev.shelfmark.tool.restore.RestoreClusterCommand;
+import dev.shelfmark.tool.restore.RestoreCommand;
+import dev.shelfmark.tool.restore.RestoreFinishCommand;
 import dev.shelfmark.tool.setup.DeleteClusterCommand;
 import dev.shelfmark.tool.setup.ForgetBrokerCommand;
 import dev.shelfmark.tool.setup.InitCommand;
@@ -129,6 +133,10 @@ public final class Shelfmark {
                 .addSubcommand(command(new CleanCommand(context)))
                 .addSubcommand(command(new ReportCommand(context)));
         root.addSubcommand(command(new RepairCommand(context)));
+        root.addSubcommand(command(new BackupCommand(context)))
+                .addSubcommand(command(new RestoreCommand())
+                        .addSubcommand(command(new RestoreClusterCommand(context)))
+                        .addSubcommand(command(new RestoreFinishCommand(context))));
         root.registerConverter(Duration.class, new Durations.AgeConverter())
                 .registerConverter(Instant.class, new Durations.MomentConverter(context.clock()));
         CommandGroups.show(root);

@@ -86,7 +86,7 @@ public final class Broker {
         if (alive()) {
             throw new IllegalStateException(this + " is already running");
         }
-        FileTrees.writeProperties(propertiesFile(), properties);
+        writeProperties();
         earlierStarts = Files.exists(log()) ? logLines(STARTED).size() : 0;
         process = ChildProcess.start(toString(), runtime.broker(propertiesFile()), log(), runtime.tiedToParent());
     }
@@ -126,7 +126,7 @@ public final class Broker {
     }
 
     void format(String clusterId) {
-        FileTrees.writeProperties(propertiesFile(), properties);
+        writeProperties();
         Program.run(directory.resolve("format.log"), runtime.format(clusterId, propertiesFile()));
     }
 
@@ -158,7 +158,16 @@ public final class Broker {
         return process;
     }
 
-    private Path propertiesFile() {
+    /** Gives properties Kafka's defaults from the next start on. */
+    void unset(String... keys) {
+        List.of(keys).forEach(properties::remove);
+    }
+
+    void writeProperties() {
+        FileTrees.writeProperties(propertiesFile(), properties);
+    }
+
+    Path propertiesFile() {
         return directory.resolve("server.properties");
     }
 

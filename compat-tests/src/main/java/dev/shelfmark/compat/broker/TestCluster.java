@@ -229,7 +229,8 @@ public final class TestCluster implements AutoCloseable {
             }
         }
 
-        private TestCluster create() {
+        /** Creates the cluster without formatting or starting any node. */
+        TestCluster create() {
             try {
                 Path place = directory != null
                         ? Files.createDirectories(directory)

@@ -1,0 +1,129 @@
+package dev.shelfmark.compat.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Loses a test cluster's disks, and runs the commands of "The whole cluster is lost" in docs/restore.md on it. */
+final class LostCluster {
+    /** The page's commands, in their order. */
+    enum Step {
+        BACKUP,
+        SCHEMA,
+        REPAIR,
+        PLAN,
+        WRITE,
+        COPY,
+        FINISH,
+        RETENTION,
+        DELETE
+    }
+
+    private final TestCluster cluster;
+    private final List<String> commands;
+    private final Map<String, String> placeholders = new HashMap<>();
+    private final Path restored;
+    private boolean backedUp;
+
+    LostCluster(TestCluster cluster, CatalogueServer catalogue) throws IOException {
+        this.cluster = cluster;
+        String page = Files.readString(Path.of("../docs/restore.md"));
+        int start = page.indexOf("## The whole cluster is lost");
+        commands = Pattern.compile("(?s)```sh\n(.*?)```")
+                .matcher(page.substring(start, page.indexOf("\n## ", start)))
+                .results()
+                .flatMap(block -> block.group(1).replace("\\\n", "").strip().lines())
+                .map(String::strip)
+                .toList();
+        assertThat(commands).hasSameSizeAs(Step.values());
+
+        Path work = ShelfmarkCommand.in(cluster.directory().resolve("tool"), catalogue.ownerSettings(), "")
+                .directory();
+        restored = work.resolve("restored");
+        for (String file : List.of("owner.properties", "backup.json", "restored")) {
+            placeholders.put(file, work.resolve(file).toString());
+        }
+        placeholders.put("CLUSTER", cluster.clusterId());
+        placeholders.put("broker:9092", cluster.bootstrapServers());
+        placeholders.put("s3://tiered", cluster.remoteTier().directory().toString());
+        placeholders.put("/opt/kafka", KafkaDistribution.locate().directory().toString());
+    }
+
+    /** Describes a cluster whose brokers stay registered on a busy machine. */
+    static TestCluster.Builder builder(CatalogueServer catalogue) {
+        return TestCluster.builder()
+                .catalogue(catalogue.brokerProperties())
+                .brokerConfig("broker.session.timeout.ms", "60000");
+    }
+
+    private String command(Step step) {
+        return commands.get(List.of(Step.values()).indexOf(step));
+    }
+
+    private List<Broker> nodes() {
+        return Stream.concat(cluster.controller().stream(), cluster.brokers().stream())
+                .toList();
+    }
+
+    Path restored() {
+        return restored;
+    }
+
+    void loseDisks() {
+        nodes().stream().filter(Broker::alive).forEach(Broker::kill);
+        nodes().forEach(node -> FileTrees.delete(node.data()));
+    }
+
+    void copyDirectories() throws IOException, InterruptedException {
+        for (Broker node : nodes()) {
+            String command = command(Step.COPY)
+                    .replace("node-1", "node-" + node.id())
+                    .replace("/var/lib/kafka", "'" + Files.createDirectories(node.data()) + "'");
+            Process copy = new ProcessBuilder("sh", "-c", command)
+                    .directory(restored.resolve("..").toFile())
+                    .start();
+            assertThat(copy.waitFor()).as(command).isZero();
+        }
+    }
+
+    void startNodes() {
+        nodes().forEach(Broker::start);
+    }
+
+    /** Runs one of the page's commands in this process, ten minutes after the disaster. */
+    ShelfmarkCommand.Result run(Step step, String... more) {
+        backedUp |= step == Step.BACKUP;
+        String command = command(step).substring("shelfmark ".length());
+        List<String> arguments = new ArrayList<>();
+        for (String word : (backedUp ? command : command.replace("--backup backup.json", "")).split(" +", -1)) {
+            if (word.equals("nodes/*.properties")) {
+                nodes().forEach(Broker::writeProperties);
+                nodes().forEach(node -> arguments.add(node.propertiesFile().toString()));
+            } else {
+                arguments.add(placeholders.getOrDefault(word, word));
+            }
+        }
+        arguments.addAll(List.of(more));
+        Clock later = Clock.offset(Clock.systemUTC(), Duration.ofMinutes(10));
+        ShelfmarkCommand.Result result = ShelfmarkCommand.inProcess(later, arguments.toArray(String[]::new));
+        System.out.println("$ shelfmark " + command);
+        result.output().lines().limit(30).forEach(System.out::println);
+        return result;
+    }
+
+    /** Brings the bucket's segments into the catalogue, with the custom metadata that this storage plugin keeps. */
+    void repair() {
+        run(Step.REPAIR, "--aiven-custom-metadata", "REMOTE_SIZE,OBJECT_KEY").exits(0);
+    }
+}

@@ -1,0 +1,238 @@
+package dev.shelfmark.tool.restore;
+
+import dev.shelfmark.catalogue.CatalogueListener;
+import dev.shelfmark.catalogue.CatalogueSettings;
+import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.cli.Target;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.ProgressDisplay;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cluster.ClusterRecords;
+import dev.shelfmark.tool.cluster.StateMeaning;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Hands segments over from the lost cluster to the new one, in the catalogue. The new cluster has another id and a copy of
+ * the rows, and the lost one stays closed. So a broker that comes back cannot join the new cluster, change its rows, or
+ * report anything that closes it.
+ */
+final class Handover {
+
+    private static final String REPLACED = "replaced by cluster ";
+    private static final int THREADS = 4;
+    private static final int EVENTS_PER_COMMIT = 1_000;
+    private static final Duration COMMIT_LIMIT = Duration.ofMinutes(1);
+    private static final Duration ASK_EVERY = Duration.ofMillis(200);
+
+    private final StoreAdministration administration;
+    private final CatalogueStore store;
+    private final ClusterRecords records;
+    private final ProgressDisplay progress;
+    private final BooleanSupplier stopped;
+
+    Handover(Target target, ToolContext context, ProgressDisplay progress) {
+        this.administration = target.administration();
+        this.store = target.store();
+        this.records = new ClusterRecords(administration, context.clock(), context.user());
+        this.progress = progress;
+        this.stopped = context.stopped();
+    }
+
+    /** Returns a cluster's record, or fails. */
+    ClusterRecord cluster(String clusterId) {
+        store.verify();
+        return records.find(clusterId)
+                .orElseThrow(() -> ClusterRecords.notRegistered(clusterId, administration.clusters()));
+    }
+
+    /** Fails if the catalogue may lack segments. The new cluster would give their offsets to other records. */
+    void requireComplete(ClusterRecord lost) {
+        boolean reconciled = lost.state() == ClusterState.RESTORING
+                && (lost.note().startsWith(StateMeaning.RECONCILED)
+                        || lost.note().startsWith(REPLACED));
+        if (lost.state() != ClusterState.READY && !reconciled) {
+            throw ToolFailure.refused(
+                    "cluster " + lost.clusterId() + " is " + StateMeaning.name(lost.state())
+                            + ", so its catalogue may lack segments; first run 'shelfmark repair --bucket' to its end (docs/restore.md)");
+        }
+        store.progress(lost.clusterId()).ifPresent(found -> {
+            for (BrokerProgress broker : found.brokers()) {
+                if (broker.regression().catalogueId().equals(found.catalogueId())) {
+                    throw ToolFailure.refused(
+                            "broker " + broker.brokerId() + " has outlived the catalogue of cluster " + lost.clusterId()
+                                    + " (" + broker.regression().reason()
+                                    + "); if it is gone too, run 'shelfmark state forget-broker', then 'shelfmark repair --bucket'");
+                }
+            }
+        });
+    }
+
+    /** Asks each broker that did not shut down whether it lives, and fails if one answers within this time. */
+    void requireSilence(String clusterId, Duration silence) {
+        List<BrokerProgress> asked = present(clusterId);
+        if (asked.isEmpty()) {
+            return;
+        }
+        progress.line("waiting " + Human.duration(silence.toMillis()) + " to see whether a broker of cluster "
+                + clusterId + " answers");
+        asked.forEach(broker -> store.putPresence(
+                clusterId, broker.brokerId(), new Presence(broker.presence().process(), "shelfmark restore")));
+        Deadline deadline = Deadline.in(silence);
+        do {
+            LockSupport.parkNanos(ASK_EVERY.toNanos());
+            step(() -> "waiting");
+            for (BrokerProgress broker : present(clusterId)) {
+                if (broker.presence().askedBy().isEmpty()) {
+                    throw ToolFailure.refused("cluster " + clusterId + " still lives: broker " + broker.brokerId()
+                            + " answers as " + broker.presence().process()
+                            + ". Two clusters would delete each other's segments; stop all its brokers first");
+                }
+            }
+        } while (!deadline.passed());
+    }
+
+    private List<BrokerProgress> present(String clusterId) {
+        return store.progress(clusterId).stream()
+                .flatMap(found -> found.brokers().stream())
+                .filter(broker -> !broker.presence().process().isEmpty())
+                .toList();
+    }
+
+    /** Fails if a cluster other than {@code owner} uses one of the plan's topics, as after an earlier restore. */
+    void requireSoleOwner(Plan plan, String owner) {
+        Set<UUID> topics =
+                plan.topics().stream().map(topic -> TextualId.parse(topic.id())).collect(Collectors.toSet());
+        for (ClusterRecord other : administration.clusters()) {
+            boolean neverOpenedOrReplaced = other.state() == ClusterState.RESTORING
+                    && (other.revision() == 1 || other.note().startsWith(REPLACED));
+            if (other.clusterId().equals(owner) || neverOpenedOrReplaced) {
+                continue;
+            }
+            for (PartitionSummary partition : store.listing().partitions(other.clusterId())) {
+                if (topics.contains(partition.key().topicId())) {
+                    throw ToolFailure.refused(
+                            "cluster " + other.clusterId() + " uses the segments of topic " + partition.topicName()
+                                    + ", and two clusters would delete each other's; if that cluster is lost, restore it instead");
+                }
+            }
+        }
+    }
+
+    /** Gives every partition of a cluster to the planner. Only a few partitions' segments are in memory at a time. */
+    void read(String clusterId, Planner planner) {
+        List<PartitionSummary> partitions = new ArrayList<>();
+        store.listing().partitions(clusterId).forEach(partitions::add);
+        partitions.removeIf(partition -> partition.deletion() != PartitionDeletion.NONE);
+        Batches.inParallel(
+                partitions, THREADS, partition -> lineage(partition.key(), planner), (partition, lineage) -> {
+                    planner.add(partition, lineage);
+                    step(() -> "reading " + partition.key());
+                });
+        progress.end();
+    }
+
+    private Lineage lineage(PartitionKey key, Planner planner) {
+        Map<UUID, SegmentRecord> rows = new HashMap<>();
+        PartitionHead head = store.read(key, new Selection.All(), row -> rows.put(row.segmentId(), row));
+        rows.values().removeIf(row -> !row.state().live());
+        if (rows.size() != head.liveSegments()) {
+            throw ToolFailure.refused(
+                    "the catalogue has " + rows.size() + " of the " + head.liveSegments() + " segments of "
+                            + head.topicName() + "-" + key.partition() + "; run 'shelfmark repair --bucket' first");
+        }
+        return new Lineage(head, rows.values(), planner.logStart(key));
+    }
+
+    /** Closes the lost cluster, and registers the new one with the planned segments. It is closed until {@link #open}. */
+    void handOver(ClusterRecord lost, Plan plan, Planner planner) {
+        put(lost.clusterId(), ClusterState.RESTORING, lost.revision() + 1, REPLACED + plan.clusterId());
+        put(plan.clusterId(), ClusterState.RESTORING, 1, "waits for 'shelfmark restore finish'");
+        SegmentCatalogue catalogue =
+                new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, unused -> {});
+        try {
+            Batches.inParallel(
+                    plan.tiered(),
+                    THREADS,
+                    partition -> copy(plan, partition, planner, catalogue),
+                    (partition, copied) -> {
+                        if (!copied) {
+                            throw ToolFailure.refused(
+                                    partition.name() + " changed during the restore, so a broker may still run");
+                        }
+                        step(() -> "copying the rows of " + partition.name());
+                    });
+        } catch (RuntimeException e) {
+            throw ToolFailure.as(
+                    e,
+                    e.getMessage() + ". Remove the unfinished copy with 'shelfmark state delete " + plan.clusterId()
+                            + "', and run this again");
+        }
+        progress.end();
+    }
+
+    /** Returns whether the copy is what the plan says. */
+    private boolean copy(Plan plan, Plan.Partition partition, Planner planner, SegmentCatalogue catalogue) {
+        UUID topicId = TextualId.parse(partition.topicId());
+        Lineage lineage = lineage(new PartitionKey(plan.lostClusterId(), topicId, partition.number()), planner);
+        List<MetadataEvent> events = new ArrayList<>();
+        for (SegmentRecord row : lineage.segments()) {
+            events.add(new MetadataEvent.AddSegment(
+                    row.toBuilder().state(SegmentState.COPY_SEGMENT_STARTED).build()));
+            events.add(new MetadataEvent.UpdateSegment(
+                    row.segmentId(), row.state(), row.customMetadata(), row.brokerId(), row.eventTimestampMs()));
+        }
+        PartitionKey key = new PartitionKey(plan.clusterId(), topicId, partition.number());
+        for (List<MetadataEvent> batch :
+                Batches.of(events, Math.min(EVENTS_PER_COMMIT, store.maxSegmentsPerCommit()))) {
+            catalogue.write(key, partition.topic(), batch, Deadline.in(COMMIT_LIMIT));
+        }
+        return lineage.log().equals(partition.log())
+                && store.listing().head(key).liveSegments() == partition.log().segments();
+    }
+
+    /** Lets the new cluster's brokers use the catalogue. */
+    void open(Plan plan) {
+        put(plan.clusterId(), ClusterState.READY, 2, "restored from cluster " + plan.lostClusterId());
+    }
+
+    private void put(String clusterId, ClusterState state, long revision, String note) {
+        if (records.put(clusterId, state, revision, note).isEmpty()) {
+            throw ToolFailure.refused(
+                    "someone else changed cluster " + clusterId + " meanwhile; check 'shelfmark state'");
+        }
+    }
+
+    private void step(Supplier<String> text) {
+        if (stopped.getAsBoolean()) {
+            throw ToolFailure.refused("stopped");
+        }
+        progress.soFar(text);
+    }
+}

@@ -1,0 +1,64 @@
+package dev.shelfmark.tool.restore;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.shelfmark.tool.cli.failure.FileErrors;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+
+/** Reads and writes a {@link Backup} or a {@link Plan}. */
+final class JsonFile {
+    /** The format that this build reads and writes. */
+    static final int VERSION = 1;
+
+    private static final ObjectMapper MAPPER = new ObjectMapper()
+            .enable(
+                    DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+                    DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+
+    private JsonFile() {}
+
+    /**
+     * Reads a file.
+     *
+     * @param writer the command that writes such files, for messages
+     * @throws ToolFailure if the file cannot be read, is damaged, or has another format
+     */
+    static <T> T read(Path file, Class<T> type, String writer) {
+        try {
+            JsonNode content = MAPPER.readTree(Files.readAllBytes(file));
+            if (content.path("version").asInt() != VERSION) {
+                throw ToolFailure.usage(file + " is not a file of 'shelfmark " + writer + "' in format " + VERSION
+                        + "; name another file, or use the version of Shelfmark that wrote it");
+            }
+            return MAPPER.treeToValue(content, type);
+        } catch (JacksonException e) {
+            throw ToolFailure.usage(
+                    file + " is damaged, or 'shelfmark " + writer + "' did not write it; name another file", e);
+        } catch (IOException e) {
+            throw ToolFailure.usage("cannot read " + file + ": " + FileErrors.reason(e), e);
+        }
+    }
+
+    /** Replaces a file atomically with one that only its owner can read. Follows a symbolic link. */
+    static void write(Path file, Object content) {
+        try {
+            Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
+            Path next = Files.createTempFile(target.resolveSibling("."), ".shelfmark-", ".tmp");
+            try {
+                Files.write(next, MAPPER.writeValueAsBytes(content), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+                Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(next);
+            }
+        } catch (IOException e) {
+            throw ToolFailure.usage("cannot write " + file + ": " + FileErrors.reason(e), e);
+        }
+    }
+}

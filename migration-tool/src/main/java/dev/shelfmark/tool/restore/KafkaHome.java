@@ -1,0 +1,115 @@
+package dev.shelfmark.tool.restore;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The Kafka installation that the new cluster runs. Its classes write the nodes' directories, in a process of their own. */
+final class KafkaHome {
+    private static final String SUPPORTED = "4.4";
+    private static final Pattern JAR = Pattern.compile("kafka-metadata-(\\d.*)\\.jar");
+    private static final Duration LIMIT = Duration.ofHours(1);
+
+    private final Path libs;
+
+    /**
+     * Checks the installation.
+     *
+     * @throws ToolFailure if there is none, or it has another version
+     */
+    KafkaHome(Path home) {
+        libs = home.resolve("libs");
+        List<String> versions = Stream.ofNullable(libs.toFile().list())
+                .flatMap(Stream::of)
+                .map(JAR::matcher)
+                .filter(Matcher::matches)
+                .map(jar -> jar.group(1))
+                .toList();
+        if (versions.size() != 1 || !versions.get(0).startsWith(SUPPORTED + ".")) {
+            String found =
+                    versions.isEmpty() ? "no libs/kafka-metadata-*.jar" : "Kafka " + String.join(" and ", versions);
+            throw ToolFailure.usage("--kafka-home: " + home + " has " + found + "; the new cluster must begin on Kafka "
+                    + SUPPORTED + ", whatever the lost one ran");
+        }
+    }
+
+    /**
+     * Runs {@link NodeWriter}.
+     *
+     * @throws ToolFailure if it fails, takes too long, or the command is stopped
+     */
+    void write(NodeWriter.Job job, BooleanSupplier stopped) throws IOException {
+        // Not read, because a plugin may log its secrets.
+        Process process = new ProcessBuilder(command())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try {
+
+            send(job, process);
+            Deadline.in(LIMIT).await(() -> !process.isAlive() || stopped.getAsBoolean());
+            if (process.isAlive()) {
+                throw ToolFailure.refused(
+                        stopped.getAsBoolean()
+                                ? "stopped"
+                                : "the directories were not written within an hour; check the way to the remote storage");
+            }
+        } finally {
+            process.destroyForcibly().onExit().join();
+        }
+        if (process.exitValue() != 0) {
+            Path file = Path.of(job.directory(), NodeWriter.FAILURE);
+            String reason = Files.exists(file)
+                    ? Files.readString(file)
+                    : "Java ended with exit code " + process.exitValue() + " on the jars in " + libs
+                            + "; check that installation";
+            throw process.exitValue() == ExitCode.STORAGE.code()
+                    ? ToolFailure.storage(reason, new IOException(reason))
+                    : ToolFailure.usage(reason);
+        }
+    }
+
+    private static void send(NodeWriter.Job job, Process process) throws IOException {
+        byte[] content = new ObjectMapper().writeValueAsBytes(job);
+        try (OutputStream input = process.getOutputStream()) {
+            input.write(content);
+        } catch (IOException e) {
+            // The process has ended before it read its job. The caller reports its exit code.
+        }
+    }
+
+    private List<String> command() throws IOException {
+        try {
+            Path own = Path.of(KafkaHome.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
+            String java =
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString();
+            String classPath = libs + File.separator + "*" + File.pathSeparator + own;
+            // By name, because only that process can load the class.
+            return List.of(
+                    java,
+                    "-XX:TieredStopAtLevel=1",
+                    "-cp",
+                    classPath,
+                    KafkaHome.class.getPackageName() + ".NodeWriter");
+        } catch (URISyntaxException e) {
+            throw new IOException(e);
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package dev.shelfmark.tool.restore;
+
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The log that a partition's segments form. After an unclean election some segments hold records that the log no longer
+ * had. So the leader epochs are followed back from the newest one, as its leader saw them.
+ */
+final class Lineage {
+    /**
+     * Kafka drops the epochs of a log that are not below its leader's. The margin also covers the epochs of records that
+     * were never tiered, so that no pair of epoch and offset names two records.
+     */
+    private static final int EPOCH_MARGIN = 1_000;
+
+    /**
+     * The records of one epoch in one segment.
+     *
+     * @param end exclusive
+     * @param previous the epoch before it in the segment, or -1
+     */
+    private record Run(int epoch, long start, long end, int previous, SegmentRecord segment) {}
+
+    private final PartitionHead head;
+    private final long logStart;
+    private final NavigableMap<Integer, List<Run>> runs = new TreeMap<>();
+    private final NavigableMap<Integer, Long> epochs = new TreeMap<>();
+    private final Set<SegmentRecord> segments = new HashSet<>();
+    private final List<String> gaps = new ArrayList<>();
+    private @Nullable SegmentRecord last;
+
+    /**
+     * Finds the log.
+     *
+     * @param rows the partition's live segments, in any order
+     * @param logStart records below this offset are known to be deleted
+     */
+    Lineage(PartitionHead head, Collection<SegmentRecord> rows, long logStart) {
+        this.head = head;
+        this.logStart = logStart;
+        rows.stream()
+                .filter(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED)
+                .forEach(this::addRuns);
+        runs.values().forEach(ofEpoch -> ofEpoch.sort(Comparator.comparingLong(Run::start)));
+        Optional<Run> first = Optional.ofNullable(runs.lastEntry())
+                .map(newest -> newest.getValue().get(0));
+        while (first.isPresent()) {
+            Run run = first.get();
+            epochs.put(run.epoch(), run.start());
+            first = epochBefore(run);
+        }
+        collectSegments();
+    }
+
+    private void addRuns(SegmentRecord segment) {
+        LeaderEpochs own = segment.leaderEpochs();
+        int previous = -1;
+        for (int i = 0; i < own.size(); i++) {
+            long start = Math.max(logStart, Math.max(segment.startOffset(), own.startOffset(i)));
+            long end = own.heldEndOffset(i, segment.endOffset()) + 1;
+            if (start < end) {
+                runs.computeIfAbsent(own.epoch(i), epoch -> new ArrayList<>())
+                        .add(new Run(own.epoch(i), start, end, previous, segment));
+                previous = own.epoch(i);
+            }
+        }
+    }
+
+    /**
+     * Returns the first run of the preceding epoch. That is the epoch that a segment names, else one that ends where the
+     * next begins, else the newest.
+     */
+    private Optional<Run> epochBefore(Run next) {
+        List<List<Run>> earlier = runs.headMap(next.epoch(), false).descendingMap().values().stream()
+                .filter(ofEpoch -> ofEpoch.get(0).start() < next.start())
+                .toList();
+        int named = runsOf(next.epoch()).stream().mapToInt(Run::previous).max().orElseThrow();
+        return firstWith(earlier, run -> run.epoch() == named)
+                .or(() -> firstWith(earlier, run -> run.end() == next.start()))
+                .or(() -> firstWith(earlier, run -> true));
+    }
+
+    private static Optional<Run> firstWith(List<List<Run>> epochs, Predicate<Run> wanted) {
+        return epochs.stream()
+                .filter(ofEpoch -> ofEpoch.stream().anyMatch(wanted))
+                .findFirst()
+                .map(ofEpoch -> ofEpoch.get(0));
+    }
+
+    private List<Run> runsOf(int epoch) {
+        return Objects.requireNonNull(runs.get(epoch));
+    }
+
+    private void collectSegments() {
+        long covered = epochs.isEmpty() ? 0 : epochs.firstEntry().getValue();
+        for (int epoch : epochs.keySet()) {
+            var next = epochs.higherEntry(epoch);
+            long epochEnd = next == null ? Long.MAX_VALUE : next.getValue();
+            runsOf(epoch).sort(Comparator.comparingLong(Run::start).thenComparing(run -> !endsInLog(run.segment())));
+            for (Run run : runsOf(epoch)) {
+                if (run.start() >= epochEnd) {
+                    break;
+                }
+                if (run.start() > covered) {
+                    gaps.add(covered + " to " + (run.start() - 1));
+                }
+                long end = Math.min(run.end(), epochEnd);
+                if (end > covered || endsInLog(run.segment())) {
+                    segments.add(run.segment());
+                }
+                if (end > covered) {
+                    covered = end;
+                    last = run.segment();
+                }
+            }
+        }
+    }
+
+    /** A segment that does not is a last resort: Kafka reads on into its stale records. */
+    private boolean endsInLog(SegmentRecord segment) {
+        int epoch = segment.leaderEpochs().epoch(segment.leaderEpochs().size() - 1);
+        var next = epochs.higherEntry(epoch);
+        return epochs.containsKey(epoch) && (next == null || segment.endOffset() < next.getValue());
+    }
+
+    Plan.Log log() {
+        var highest = head.highestOffsets().lastEntry();
+        int leaderEpoch = EPOCH_MARGIN
+                + Math.max(highest == null ? 0 : highest.getKey(), epochs.isEmpty() ? 0 : epochs.lastKey());
+        if (last == null) {
+            // Offsets go on, even if retention has deleted every segment.
+            long end = Math.max(logStart, highest == null ? 0 : highest.getValue() + 1);
+            return new Plan.Log(end, end, epochs, leaderEpoch, 0, 0, head.version());
+        }
+        long bytes = segments.stream().mapToLong(SegmentRecord::sizeInBytes).sum();
+        return new Plan.Log(
+                epochs.firstEntry().getValue(),
+                last.endOffset() + 1,
+                epochs,
+                leaderEpoch,
+                segments.size(),
+                bytes,
+                head.version());
+    }
+
+    /** Returns the segments of the log. Of two with the same record, lookups must prefer the later one in this list. */
+    List<SegmentRecord> segments() {
+        return segments.stream()
+                .sorted(Comparator.comparing(this::endsInLog).thenComparingLong(SegmentRecord::finishedVersion))
+                .toList();
+    }
+
+    /** Returns the segment that holds the last record. */
+    Optional<SegmentRecord> last() {
+        return Optional.ofNullable(last);
+    }
+
+    /** Returns the offsets within the log that no segment holds, such as "100 to 199". */
+    List<String> gaps() {
+        return gaps;
+    }
+}

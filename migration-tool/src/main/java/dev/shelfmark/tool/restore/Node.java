@@ -1,0 +1,151 @@
+package dev.shelfmark.tool.restore;
+
+import dev.shelfmark.tool.cli.ConfigFile;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * A broker or controller of the new cluster.
+ *
+ * @param file the name of its {@code server.properties}
+ * @param settings that file's content; may hold secrets
+ */
+record Node(String file, Map<String, String> settings) {
+
+    /**
+     * Reads the files of all nodes.
+     *
+     * @throws ToolFailure if the nodes do not form a cluster that can serve tiered records
+     */
+    static List<Node> read(List<Path> files) {
+        Map<Integer, Node> nodes = new TreeMap<>();
+        for (Path file : files) {
+            Node node = new Node(file.toString(), Utils.propsToStringMap(ConfigFile.properties(file)));
+            node.validate();
+            node.require(nodes.put(node.id(), node) == null, "another file has node.id=" + node.id() + " too");
+        }
+        Set<String> controllers = nodes.values().stream()
+                .filter(Node::controller)
+                .map(node -> node.get("node.id"))
+                .collect(Collectors.toSet());
+        if (controllers.isEmpty() || nodes.values().stream().noneMatch(Node::broker)) {
+            throw ToolFailure.usage("--nodes needs the server.properties of every controller and every broker");
+        }
+        for (Node node : nodes.values()) {
+            for (String voter : node.list("controller.quorum.voters")) {
+                node.require(
+                        controllers.contains(voter.replaceFirst("@.*", "")),
+                        "the controller " + voter
+                                + " is not among --nodes; add its file, or it may start the cluster without any topic");
+            }
+        }
+        return List.copyOf(nodes.values());
+    }
+
+    private void validate() {
+        require(get("node.id").matches("\\d{1,9}"), "set node.id to a number");
+        require(broker() || controller(), "set process.roles");
+        require(!list("controller.listener.names").isEmpty(), "set controller.listener.names");
+        require(broker() ? !logDirectories().isEmpty() : !directories().isEmpty(), "set log.dirs");
+        require(
+                Boolean.parseBoolean(get("remote.log.storage.system.enable")),
+                "set remote.log.storage.system.enable=true");
+        if (broker()) {
+            require(
+                    !get("remote.log.storage.manager.class.name").isEmpty(),
+                    "set remote.log.storage.manager.class.name");
+            require(
+                    get("remote.log.metadata.manager.class.name").startsWith("dev.shelfmark."),
+                    "set remote.log.metadata.manager.class.name to Shelfmark's class, or the broker finds nothing tiered");
+            require(
+                    !get("rlmm.config.migration.mode").equalsIgnoreCase("bridge"),
+                    "remove rlmm.config.migration.mode: the new cluster has nothing to migrate");
+        }
+        if (controller() && dynamicQuorum()) {
+            require(
+                    controllerAddress().matches("(?!0\\.0\\.0\\.0:).+:\\d+"),
+                    "add the host and port of " + controllerListener() + " to advertised.listeners");
+        }
+    }
+
+    private void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw ToolFailure.usage(file + ": " + otherwise);
+        }
+    }
+
+    /** Returns a setting, or an empty string. */
+    String get(String key) {
+        return settings.getOrDefault(key, "").strip();
+    }
+
+    private List<String> list(String key) {
+        return Stream.of(get(key).split(","))
+                .map(String::strip)
+                .filter(item -> !item.isEmpty())
+                .toList();
+    }
+
+    int id() {
+        return Integer.parseInt(get("node.id"));
+    }
+
+    boolean broker() {
+        return list("process.roles").contains("broker");
+    }
+
+    boolean controller() {
+        return list("process.roles").contains("controller");
+    }
+
+    boolean dynamicQuorum() {
+        return get("controller.quorum.voters").isEmpty();
+    }
+
+    String controllerListener() {
+        return list("controller.listener.names").get(0);
+    }
+
+    /** Returns the host and port at which others reach this controller, or an empty string. */
+    String controllerAddress() {
+        String scheme = controllerListener() + "://";
+        return Stream.concat(list("advertised.listeners").stream(), list("listeners").stream())
+                .filter(listener -> listener.regionMatches(true, 0, scheme, 0, scheme.length()))
+                .map(listener -> listener.substring(scheme.length()))
+                .findFirst()
+                .orElse("");
+    }
+
+    List<String> logDirectories() {
+        return list(get("log.dirs").isEmpty() ? "log.dir" : "log.dirs");
+    }
+
+    String metadataDirectory() {
+        return get("metadata.log.dir").isEmpty() ? logDirectories().get(0) : get("metadata.log.dir");
+    }
+
+    /** Returns all directories, as paths on the node's machine. */
+    List<String> directories() {
+        return Stream.concat(logDirectories().stream(), list("metadata.log.dir").stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns where the content of one of the {@link #directories} is written. */
+    Path written(Path root, String directory) {
+        return root.resolve("node-" + id()).resolve("dir-" + (directories().indexOf(directory) + 1));
+    }
+
+    /** Leaves out the settings. */
+    @Override
+    public String toString() {
+        return file;
+    }
+}

@@ -1,0 +1,308 @@
+package dev.shelfmark.tool.restore;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.failure.FileErrors;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.DirectoryId;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.metadata.ClientQuotaRecord;
+import org.apache.kafka.common.metadata.ConfigRecord;
+import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.ProducerIdsRecord;
+import org.apache.kafka.common.metadata.TopicRecord;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.utils.internals.ChildFirstClassLoader;
+import org.apache.kafka.metadata.authorizer.StandardAcl;
+import org.apache.kafka.metadata.authorizer.StandardAclWithId;
+import org.apache.kafka.metadata.storage.Formatter;
+import org.apache.kafka.raft.DynamicVoters;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
+import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
+import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
+import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
+
+/**
+ * Writes the directories that the new nodes start from. {@link KafkaHome} runs it with Kafka's jars and this module's jar
+ * only, so it must use no other library, and nothing of the catalogue.
+ */
+final class NodeWriter {
+    /** The file in the job's directory that says why the process failed. */
+    static final String FAILURE = "failure";
+
+    /**
+     * What the controller takes as the previous epoch of a broker that it has never seen. With any other, the first
+     * registration counts as an unclean shutdown, and no replica stays in sync.
+     */
+    private static final long NEVER_REGISTERED = -2;
+
+    private static final int REQUESTS = 16;
+
+    /**
+     * What to write. It holds secrets, so it is passed on the standard input.
+     *
+     * @param lastSegments the last segment of each partition, in the format of Kafka's metadata topic
+     * @param scram values as for {@code kafka-storage.sh format --add-scram}
+     */
+    record Job(String directory, Plan plan, List<Node> nodes, List<byte[]> lastSegments, List<String> scram) {}
+
+    private final Job job;
+    private final Path root;
+    private final Map<TopicPartition, List<Path>> replicas = new HashMap<>();
+
+    private NodeWriter(Job job) {
+        this.job = job;
+        this.root = Path.of(job.directory());
+    }
+
+    public static void main(String[] args) throws IOException {
+        Job job = new ObjectMapper().readValue(System.in, Job.class);
+        ExitCode exit = ExitCode.OK;
+        try {
+            new NodeWriter(job).write();
+        } catch (ToolFailure e) {
+            Files.writeString(Path.of(job.directory(), FAILURE), String.valueOf(e.getMessage()));
+            exit = e.exitCode();
+        }
+        // The storage plugin may have left threads behind.
+        System.exit(exit.code());
+    }
+
+    private void write() {
+        // Every controller gets the same records, because any of them may win the first election.
+        List<ApiMessageAndVersion> records = records(job.plan());
+        String voters = job.nodes().stream()
+                .filter(Node::controller)
+                .map(node -> node.id() + "@" + node.controllerAddress() + ":" + Uuid.randomUuid())
+                .collect(Collectors.joining(","));
+        for (Node node : job.nodes()) {
+            try {
+                format(node, records, voters);
+                if (node.broker()) {
+                    seed(node);
+                }
+            } catch (Exception | LinkageError e) {
+                boolean mayQuotePassword = Stream.of(e.getStackTrace())
+                        .anyMatch(frame -> frame.getClassName().contains("ScramParser"));
+                throw ToolFailure.usage(
+                        mayQuotePassword
+                                ? "--scram-file: each line must look like SCRAM-SHA-256=[name=alice,password=secret]"
+                                : "cannot write the directories for " + node + ": " + reason(e),
+                        e);
+            }
+        }
+        addProducerSnapshots(
+                job.nodes().stream().filter(Node::broker).findFirst().orElseThrow());
+    }
+
+    private static List<ApiMessageAndVersion> records(Plan plan) {
+        List<ApiMessage> records = new ArrayList<>();
+        for (Plan.Topic topic : plan.topics()) {
+            records.add(new TopicRecord().setName(topic.name()).setTopicId(Uuid.fromString(topic.id())));
+            topic.config()
+                    .forEach((key, value) -> records.add(new ConfigRecord()
+                            .setResourceType(ConfigResource.Type.TOPIC.id())
+                            .setResourceName(topic.name())
+                            .setName(key)
+                            .setValue(value)));
+            topic.partitions()
+                    .forEach(partition -> records.add(new PartitionRecord()
+                            .setTopicId(Uuid.fromString(topic.id()))
+                            .setPartitionId(partition.number())
+                            .setReplicas(partition.replicas())
+                            .setIsr(partition.replicas())
+                            .setDirectories(
+                                    Collections.nCopies(partition.replicas().size(), DirectoryId.MIGRATING))
+                            .setLeader(-1)
+                            .setLeaderEpoch(partition.log().leaderEpoch())
+                            .setPartitionEpoch(partition.log().leaderEpoch())));
+        }
+        for (Backup.Acl acl : plan.acls()) {
+            StandardAcl entry = new StandardAcl(
+                    acl.resourceType(),
+                    acl.resourceName(),
+                    acl.patternType(),
+                    acl.principal(),
+                    acl.host(),
+                    acl.operation(),
+                    acl.permission());
+            records.add(new StandardAclWithId(Uuid.randomUuid(), entry).toRecord());
+        }
+        for (Backup.Quota quota : plan.quotas()) {
+            var entity = quota.entity().entrySet().stream()
+                    .map(part -> new ClientQuotaRecord.EntityData()
+                            .setEntityType(part.getKey())
+                            .setEntityName(part.getValue()))
+                    .toList();
+            quota.values()
+                    .forEach((key, value) -> records.add(new ClientQuotaRecord()
+                            .setEntity(entity)
+                            .setKey(key)
+                            .setValue(value)));
+        }
+        records.add(
+                new ProducerIdsRecord().setBrokerId(-1).setBrokerEpoch(-1).setNextProducerId(plan.firstProducerId()));
+        // A partition has directories from version 1.
+        return records.stream()
+                .map(record -> new ApiMessageAndVersion(record, (short) (record instanceof PartitionRecord ? 1 : 0)))
+                .toList();
+    }
+
+    private void format(Node node, List<ApiMessageAndVersion> records, String voters) throws Exception {
+        Formatter formatter = new Formatter()
+                .setClusterId(job.plan().clusterId())
+                .setNodeId(node.id())
+                .setControllerListenerName(node.controllerListener())
+                .setMetadataLogDirectory(
+                        node.written(root, node.metadataDirectory()).toString())
+                .setHasDynamicQuorum(node.dynamicQuorum())
+                .setWriteBootstrapSnapshot(node.controller());
+        node.directories()
+                .forEach(directory ->
+                        formatter.addDirectory(node.written(root, directory).toString()));
+        if (node.controller()) {
+            formatter.setAdditionalBootstrapRecords(records).setScramArguments(job.scram());
+            if (node.dynamicQuorum()) {
+                formatter.setInitialControllers(DynamicVoters.parse(voters));
+            }
+        }
+        formatter.run();
+    }
+
+    /** Writes a broker's log directories as if it had tiered everything, deleted its local copies, and shut down. */
+    private void seed(Node broker) throws Exception {
+        List<Plan.Partition> own = job.plan().partitions().stream()
+                .filter(partition -> partition.replicas().contains(broker.id()))
+                .toList();
+        List<String> directories = broker.logDirectories();
+        for (int first = 0; first < directories.size(); first++) {
+            Path directory = broker.written(root, directories.get(first));
+            List<String> starts = new ArrayList<>();
+            List<String> ends = new ArrayList<>();
+            for (int i = first; i < own.size(); i += directories.size()) {
+                Plan.Partition partition = own.get(i);
+                seed(
+                        partition,
+                        Files.createDirectory(directory.resolve(partition.name().toString())));
+                starts.add(partition.topic() + " " + partition.number() + " "
+                        + partition.log().start());
+                ends.add(partition.topic() + " " + partition.number() + " "
+                        + partition.log().end());
+            }
+            checkpoint(directory.resolve("log-start-offset-checkpoint"), starts);
+            checkpoint(directory.resolve("recovery-point-offset-checkpoint"), ends);
+            checkpoint(directory.resolve("replication-offset-checkpoint"), ends);
+            new CleanShutdownFileHandler(directory.toString()).write(NEVER_REGISTERED);
+        }
+    }
+
+    private void seed(Plan.Partition partition, Path directory) throws IOException {
+        Files.createFile(directory.resolve(fileName(partition.log().end(), "log")));
+        // Without an index the broker logs an error and recovers the segment.
+        Files.createFile(directory.resolve(fileName(partition.log().end(), "index")));
+        Files.writeString(directory.resolve("partition.metadata"), "version: 0\ntopic_id: " + partition.topicId());
+        checkpoint(
+                directory.resolve("leader-epoch-checkpoint"),
+                partition.log().epochs().entrySet().stream()
+                        .map(epoch -> epoch.getKey() + " " + epoch.getValue())
+                        .toList());
+        replicas.computeIfAbsent(partition.name(), name -> new ArrayList<>()).add(directory);
+    }
+
+    private static String fileName(long offset, String suffix) {
+        return String.format(Locale.ROOT, "%020d.%s", offset, suffix);
+    }
+
+    /** Kafka's own writer waits for the disk after each file, and these files are copied anyway. */
+    private static void checkpoint(Path file, List<String> entries) throws IOException {
+        Files.write(
+                file,
+                Stream.concat(Stream.of("0", Integer.toString(entries.size())), entries.stream())
+                        .toList());
+    }
+
+    /**
+     * Gives each replica the state of the producers at the end of its log. Without it, records whose abort marker was
+     * never tiered would count as committed. The brokers' own plugin fetches it, because it may be encrypted.
+     */
+    private void addProducerSnapshots(Node broker) {
+        RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
+        var segments = job.lastSegments().stream()
+                .map(bytes -> (RemoteLogSegmentMetadata) serde.deserialize(bytes))
+                .toList();
+        RemoteStorageManager storage = storage(broker);
+        Batches.inParallel(
+                segments, REQUESTS, segment -> producerSnapshot(storage, segment, broker), (segment, snapshot) -> {
+                    for (Path replica : Objects.requireNonNull(
+                            replicas.get(segment.topicIdPartition().topicPartition()))) {
+                        try {
+                            Files.write(replica.resolve(fileName(segment.endOffset() + 1, "snapshot")), snapshot);
+                        } catch (IOException e) {
+                            throw ToolFailure.usage("cannot write into " + replica + ": " + FileErrors.reason(e), e);
+                        }
+                    }
+                });
+    }
+
+    private static byte[] producerSnapshot(
+            RemoteStorageManager storage, RemoteLogSegmentMetadata segment, Node broker) {
+        try (InputStream content = storage.fetchIndex(segment, RemoteStorageManager.IndexType.PRODUCER_SNAPSHOT)) {
+            return content.readAllBytes();
+        } catch (IOException | RemoteStorageException | RuntimeException | LinkageError e) {
+            throw ToolFailure.storage(
+                    "cannot read the last segment of "
+                            + segment.topicIdPartition().topicPartition() + " with the settings in " + broker + ": "
+                            + reason(e) + "; check the bucket and the rights to it, or run 'shelfmark check --bucket'",
+                    e);
+        }
+    }
+
+    /** Loads the storage plugin as a broker does. */
+    private static RemoteStorageManager storage(Node broker) {
+        try {
+            AbstractConfig resolved = new AbstractConfig(RemoteLogManagerConfig.configDef(), broker.settings(), false);
+            RemoteLogManagerConfig config = new RemoteLogManagerConfig(resolved);
+            String classPath = Objects.requireNonNullElse(config.remoteStorageManagerClassPath(), "");
+            ClassLoader loader = new ChildFirstClassLoader(classPath, NodeWriter.class.getClassLoader());
+            Thread.currentThread().setContextClassLoader(loader);
+            RemoteStorageManager storage = loader.loadClass(config.remoteStorageManagerClassName())
+                    .asSubclass(RemoteStorageManager.class)
+                    .getConstructor()
+                    .newInstance();
+            Map<String, Object> settings = new HashMap<>(config.remoteStorageManagerProps());
+            settings.put("broker.id", broker.id());
+            settings.put("node.id", broker.id());
+            storage.configure(settings);
+            return storage;
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+            throw ToolFailure.usage(
+                    "cannot start the RemoteStorageManager of " + broker + ": " + reason(e)
+                            + "; run this command on a machine that is set up as that broker",
+                    e);
+        }
+    }
+
+    private static String reason(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return cause != null ? reason(cause) : failure.toString().replaceAll("\\R", " ");
+    }
+}

@@ -1,0 +1,295 @@
+package dev.shelfmark.tool.restore;
+
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.tool.cli.BrokerOptions;
+import dev.shelfmark.tool.cli.ToolCommand;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.console.Column;
+import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.OutputOption;
+import dev.shelfmark.tool.cli.console.Table;
+import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.failure.FileErrors;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.kafka.Brokers;
+import dev.shelfmark.tool.kafka.KafkaConnection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code shelfmark restore cluster}: plans a new cluster, and writes the directories that its nodes start from. */
+@Command(
+        name = "cluster",
+        description = {
+            "Writes the directories from which a new cluster on Kafka 4.4 starts with the tiered records of a lost one.",
+            "Shows the plan, and changes nothing without --yes. The new cluster gets a new id, and the lost one is closed. No object is changed. Needs the owner's rights, and a machine that can load the brokers' RemoteStorageManager."
+        },
+        footer = {
+            "",
+            "Example:",
+            "  shelfmark restore cluster --config owner.properties --backup backup.json \\",
+            "      --cluster MkU3OEVBNTcwNTJENDM2Qg --kafka-home /opt/kafka \\",
+            "      --nodes nodes/*.properties --to restored --yes"
+        })
+public final class RestoreClusterCommand extends ToolCommand {
+    private static final Duration PROBE = Duration.ofSeconds(3);
+    private static final List<Column> COLUMNS = List.of(
+            Column.of("topic"),
+            Column.of("topicId").onlyWide(),
+            Column.of("partition"),
+            Column.of("replicas"),
+            Column.of("startOffset"),
+            Column.of("nextOffset"),
+            Column.count("segments"),
+            Column.bytes("bytes"),
+            Column.count("lostAtLeast"));
+
+    @Option(
+            names = "--cluster",
+            required = true,
+            paramLabel = "ID",
+            description = "The lost cluster's id in the catalogue.")
+    private String clusterId = "";
+
+    @Option(
+            names = "--backup",
+            paramLabel = "FILE",
+            description = "The last file of 'shelfmark backup'. Without it the plan says what it assumes.")
+    private @Nullable Path backupFile;
+
+    @Option(
+            names = "--nodes",
+            required = true,
+            arity = "1..*",
+            paramLabel = "FILE",
+            description = "The server.properties of every new controller and broker.")
+    private List<Path> nodeFiles = new ArrayList<>();
+
+    @Option(
+            names = "--kafka-home",
+            required = true,
+            paramLabel = "DIR",
+            description = "The Kafka that the new nodes run.")
+    private Path kafkaHome = Path.of("");
+
+    @Option(
+            names = "--to",
+            required = true,
+            paramLabel = "DIR",
+            description = "Where to write; must be empty or not exist.")
+    private Path to = Path.of("");
+
+    @Option(
+            names = "--exclude",
+            split = ",",
+            paramLabel = "TOPIC",
+            description = "Leave out the topics with these names or ids.")
+    private Set<String> excluded = new HashSet<>();
+
+    @Option(names = "--accept-gaps", description = "Restore partitions that lack segments in the middle, too.")
+    private boolean acceptGaps;
+
+    @Option(
+            names = "--scram-file",
+            paramLabel = "FILE",
+            description =
+                    "SCRAM users that the nodes need to start: on each line a value as for 'kafka-storage.sh format --add-scram'.")
+    private @Nullable Path scramFile;
+
+    @Option(
+            names = "--silence",
+            paramLabel = "TIME",
+            defaultValue = "15s",
+            description =
+                    "How long the old brokers have to show that they live; at least twice their cluster.state.poll.ms. The default is ${DEFAULT-VALUE}.")
+    private Duration silence = Duration.ZERO;
+
+    @Option(names = "--yes", description = "Carry out the plan.")
+    private boolean yes;
+
+    @Mixin
+    private final BrokerOptions oldBrokers = new BrokerOptions();
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    public RestoreClusterCommand(ToolContext context) {
+        super(context);
+    }
+
+    @Override
+    public Integer call() {
+        output.require(COLUMNS);
+        KafkaHome kafka = new KafkaHome(kafkaHome);
+        List<Node> nodes = Node.read(nodeFiles);
+        Backup backup = backup();
+        requireEmptyDirectory();
+        Handover catalogue = new Handover(target(), context, progress());
+        try {
+            ClusterRecord lost = catalogue.cluster(clusterId);
+            catalogue.requireComplete(lost);
+            if (yes) {
+                requireNoAnswer(backup);
+                catalogue.requireSilence(clusterId, silence);
+            }
+            Planner planner = new Planner(backup, nodes);
+            catalogue.read(clusterId, planner);
+            Plan plan = planner.plan(clusterId, excluded, context.clock().instant());
+            catalogue.requireSoleOwner(plan, clusterId);
+            show(plan, planner, backup);
+            if (yes) {
+                write(kafka, nodes, plan, planner, () -> catalogue.handOver(lost, plan, planner));
+                showNextSteps(plan, nodes);
+            } else {
+                err().println("nothing was changed; add --yes to write the directories and close cluster " + clusterId);
+            }
+        } catch (IOException e) {
+            throw ToolFailure.usage("cannot write the directories into " + to + ": " + FileErrors.reason(e), e);
+        }
+        return ExitCode.OK.code();
+    }
+
+    private Backup backup() {
+        if (backupFile == null) {
+            return Backup.NONE;
+        }
+        Backup backup = JsonFile.read(backupFile, Backup.class, "backup");
+        if (!backup.clusterId().equals(clusterId)) {
+            throw ToolFailure.usage(backupFile + " is the backup of cluster " + backup.clusterId() + ", not of "
+                    + clusterId + "; correct --cluster or --backup");
+        }
+        return backup;
+    }
+
+    private void requireEmptyDirectory() {
+        String[] entries = to.toFile().list();
+        if (Files.exists(to) && (entries == null || entries.length > 0)) {
+            throw ToolFailure.usage("--to: " + to + " is not an empty directory; name a new one");
+        }
+    }
+
+    /** Finds a cluster that lives on with another database, which the catalogue cannot know. */
+    private void requireNoAnswer(Backup backup) {
+        KafkaConnection connection =
+                oldBrokers.connection().orElse(new KafkaConnection(backup.bootstrapServers(), new Properties()));
+        if (connection.bootstrapServers().isEmpty()) {
+            return;
+        }
+        String answer;
+        try (Brokers brokers = context.brokers().connect(connection)) {
+            brokers.endBy(Deadline.in(PROBE));
+            answer = brokers.clusterId();
+        } catch (ToolFailure e) {
+            if (e.getCause() instanceof AuthenticationException) {
+                throw e;
+            }
+            err().println("no cluster answers at " + connection);
+            return;
+        }
+        if (answer.equals(clusterId)) {
+            throw ToolFailure.refused("cluster " + clusterId + " still lives at " + connection
+                    + ". Two clusters would delete each other's segments; stop all its brokers first");
+        }
+    }
+
+    /** Shows the plan, and refuses one that restores nothing or has gaps. */
+    private void show(Plan plan, Planner planner, Backup backup) {
+        if (plan.tiered().isEmpty()) {
+            throw ToolFailure.refused("the catalogue has no segment of cluster " + clusterId
+                    + " to restore; bring them in with 'shelfmark repair --bucket'");
+        }
+        Table table = new Table(COLUMNS);
+        for (Plan.Partition partition : plan.partitions()) {
+            Plan.Log log = partition.log();
+            Long lost = partition.savedEnd() < 0 ? null : Math.max(0, partition.savedEnd() - log.end());
+            table.row(
+                    partition.topic(),
+                    partition.topicId(),
+                    partition.number(),
+                    Planner.some(partition.replicas()),
+                    log.start(),
+                    log.end(),
+                    log.segments(),
+                    log.bytes(),
+                    lost);
+        }
+        output.print(table, out());
+        out().flush();
+        long bytes = plan.tiered().stream()
+                .mapToLong(partition -> partition.log().bytes())
+                .sum();
+        err().println(Human.bytes(bytes) + " come back (topics: "
+                + plan.topics().size() + ", partitions: " + plan.partitions().size() + ", groups: "
+                + plan.groups().size() + ", ACLs: " + plan.acls().size() + ", quotas: "
+                + plan.quotas().size() + ")");
+        err().println("lost: records that were never tiered, Kafka's internal topics, and "
+                + (backupFile == null
+                        ? "without --backup all group offsets, ACLs, quotas, and topics that are compacted or not tiered"
+                        : "offsets and settings that changed after the backup of "
+                                + Instant.ofEpochMilli(backup.takenAtMs())));
+        planner.notes().forEach(err()::println);
+        if (!planner.gaps().isEmpty()) {
+            String gaps = "no segment holds " + Planner.some(planner.gaps())
+                    + ", and consumers do not get past a gap by themselves";
+            if (!acceptGaps) {
+                throw ToolFailure.refused(gaps + "; check that the bucket is complete, or add --accept-gaps");
+            }
+            err().println(gaps);
+        }
+    }
+
+    /** The nodes' directories get their names last, so nobody starts a cluster from a restore that failed. */
+    private void write(KafkaHome kafka, List<Node> nodes, Plan plan, Planner planner, Runnable handOver)
+            throws IOException {
+        List<String> scram = scramFile == null
+                ? List.of()
+                : Files.readAllLines(scramFile).stream()
+                        .filter(line -> !line.isBlank())
+                        .toList();
+        List<byte[]> lastSegments = planner.lastSegments().stream()
+                .map(new RemoteLogMetadataSerde()::serialize)
+                .toList();
+        Path unfinished = Files.createTempDirectory(Files.createDirectories(to), "unfinished-")
+                .toAbsolutePath();
+        try {
+            progress().line("writing the nodes' directories");
+            kafka.write(new NodeWriter.Job(unfinished.toString(), plan, nodes, lastSegments, scram), context.stopped());
+            JsonFile.write(unfinished.resolve(Plan.FILE), plan);
+            handOver.run();
+            try (Stream<Path> written = Files.list(unfinished)) {
+                for (Path each : written.sorted().toList()) {
+                    Files.move(each, to.resolve(each.getFileName()));
+                }
+            }
+        } finally {
+            Utils.delete(unfinished.toFile());
+        }
+    }
+
+    private void showNextSteps(Plan plan, List<Node> nodes) {
+        err().println("cluster " + clusterId + " is closed, and the new cluster is " + plan.clusterId()
+                + ". Copy into empty directories, with hidden files:");
+        for (Node node : nodes) {
+            for (String directory : node.directories()) {
+                err().println("  " + node.written(to, directory) + "/. to " + directory + " on node " + node.id());
+            }
+        }
+        err().println("next: start all nodes, keep clients away, and run 'shelfmark restore finish --from " + to + "'");
+    }
+}

@@ -1,0 +1,279 @@
+package dev.shelfmark.tool.restore;
+
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.cli.console.ProgressDisplay;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.kafka.KafkaClients;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RetriableException;
+
+/** The new cluster after its start. Every step is safe to repeat, and fails with a {@link ToolFailure}. */
+final class RestoredCluster {
+    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final int PER_REQUEST = 500;
+
+    /** A broker queues 100 remote reads by default, and fails the others. */
+    private static final int READS_AT_ONCE = 50;
+
+    private static final Map<String, Object> READER = Map.of(
+            "auto.offset.reset",
+            "none",
+            "isolation.level",
+            "read_uncommitted",
+            "max.partition.fetch.bytes",
+            64 * 1024,
+            "fetch.max.wait.ms",
+            10);
+    private static final String START_AGAIN =
+            "; stop all nodes, empty their directories, copy the restored ones with their hidden files, and start the nodes again";
+
+    private final KafkaClients kafka;
+    private final Admin admin;
+    private final Plan plan;
+    private final Duration timeout;
+    private final ProgressDisplay progress;
+    private final BooleanSupplier stopped;
+
+    RestoredCluster(
+            KafkaClients kafka, Plan plan, Duration timeout, ProgressDisplay progress, BooleanSupplier stopped) {
+        this.kafka = kafka;
+        this.admin = kafka.admin();
+        this.plan = plan;
+        this.timeout = timeout;
+        this.progress = progress;
+        this.stopped = stopped;
+    }
+
+    /** Waits until the cluster answers with the planned id and topics, and every partition has a leader. */
+    void awaitLeaders() {
+        String clusterId =
+                ask("read the cluster's id", () -> admin.describeCluster().clusterId());
+        if (!clusterId.equals(plan.clusterId())) {
+            throw ToolFailure.refused("the brokers form cluster " + clusterId + ", not the restored cluster "
+                    + plan.clusterId() + "; correct --bootstrap-server or --from");
+        }
+        Set<String> ids = ask("list the topics", () -> admin.listTopics().listings()).stream()
+                .map(topic -> topic.topicId().toString())
+                .collect(Collectors.toSet());
+        List<String> missing = plan.topics().stream()
+                .filter(topic -> !ids.contains(topic.id()))
+                .map(Plan.Topic::name)
+                .toList();
+        if (!missing.isEmpty()) {
+            throw ToolFailure.refused("the cluster lacks the topics " + Planner.some(missing)
+                    + ". Unless they were deleted or are hidden from this login, a controller did not start from its restored directory"
+                    + START_AGAIN);
+        }
+        Deadline deadline = Deadline.in(timeout);
+        for (List<String> waiting = leaderless(); !waiting.isEmpty(); waiting = leaderless()) {
+            if (deadline.passed()) {
+                throw ToolFailure.refused("no broker leads " + Planner.some(waiting)
+                        + ". If all brokers run, their directories were incomplete" + START_AGAIN);
+            }
+            pause("partitions without a leader: " + waiting.size());
+        }
+    }
+
+    private List<String> leaderless() {
+        List<String> names = plan.topics().stream().map(Plan.Topic::name).toList();
+        return ask("describe the topics", () -> admin.describeTopics(names).allTopicNames()).values().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(partition ->
+                                partition.leader() == null || partition.leader().isEmpty())
+                        .map(partition -> topic.name() + "-" + partition.partition()))
+                .toList();
+    }
+
+    /** Fails unless each leader has its restored log. Any other leader deletes the segments as soon as it sees them. */
+    void requireRestoredLogs() {
+        var starts = offsets(OffsetSpec.earliest());
+        var localStarts = offsets(OffsetSpec.earliestLocal());
+        List<TopicPartition> wrong = new ArrayList<>();
+        for (Plan.Partition partition : plan.tiered()) {
+            Plan.Log log = partition.log();
+            if (starts.apply(partition).offset() != log.start()
+                    || !starts.apply(partition)
+                            .leaderEpoch()
+                            .equals(Optional.of(log.epochs().firstKey()))
+                    || localStarts.apply(partition).offset() != log.end()) {
+                wrong.add(partition.name());
+            }
+        }
+        if (!wrong.isEmpty()) {
+            throw ToolFailure.refused("the leaders of " + Planner.some(wrong)
+                    + " lack their restored logs and would delete the tiered segments, so the catalogue stays closed"
+                    + START_AGAIN);
+        }
+    }
+
+    private Function<Plan.Partition, ListOffsetsResultInfo> offsets(OffsetSpec which) {
+        var asked = plan.tiered().stream().collect(Collectors.toMap(Plan.Partition::name, partition -> which));
+        var found = ask("list offsets", () -> admin.listOffsets(asked).all());
+        return partition -> Objects.requireNonNull(found.get(partition.name()));
+    }
+
+    /** Commits the saved offsets, except where a group has one already. Returns how many groups were changed. */
+    int commitOffsets() {
+        int changed = 0;
+        for (var group : plan.groups().entrySet()) {
+            String id = group.getKey();
+            var present = ask(
+                    "read the offsets of group " + id,
+                    () -> admin.listConsumerGroupOffsets(id).partitionsToOffsetAndMetadata());
+            Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+            for (Backup.Position saved : group.getValue()) {
+                Optional<Integer> epoch = Optional.of(saved.leaderEpoch()).filter(known -> known >= 0);
+                offsets.put(
+                        new TopicPartition(saved.topic(), saved.partition()),
+                        new OffsetAndMetadata(saved.offset(), epoch, saved.metadata()));
+            }
+            offsets.keySet().removeIf(partition -> present.get(partition) != null);
+            if (!offsets.isEmpty()) {
+                ask(
+                        "commit offsets for group " + id + " (its consumers must be stopped)",
+                        () -> admin.alterConsumerGroupOffsets(id, offsets).all());
+                changed++;
+            }
+        }
+        return changed;
+    }
+
+    /**
+     * Aborts the transactions that began in a tiered segment and ended in a lost one. Their outcome is unknown, and no
+     * coordinator would ever end them.
+     */
+    void abortOpenTransactions(Consumer<String> report) {
+        for (List<TopicPartition> batch :
+                Batches.of(plan.tiered().stream().map(Plan.Partition::name).toList(), PER_REQUEST)) {
+            ask("describe the producers", () -> admin.describeProducers(batch).all())
+                    .forEach((partition, state) -> {
+                        for (ProducerState producer : state.activeProducers()) {
+                            OptionalLong start = producer.currentTransactionStartOffset();
+                            if (start.isPresent() && producer.producerId() < plan.firstProducerId()) {
+                                var transaction = new AbortTransactionSpec(
+                                        partition,
+                                        producer.producerId(),
+                                        (short) producer.producerEpoch(),
+                                        producer.coordinatorEpoch().orElse(0));
+                                ask(
+                                        "abort a transaction in " + partition,
+                                        () -> admin.abortTransaction(transaction)
+                                                .all());
+                                report.accept("aborted the transaction from offset " + start.getAsLong() + " of "
+                                        + partition + ", whose end was not tiered");
+                            }
+                        }
+                    });
+        }
+    }
+
+    /** Reads the first and the last restored record of each partition that still has any. Returns how many have. */
+    int readEnds() {
+        var starts = offsets(OffsetSpec.earliest());
+        List<Plan.Partition> partitions = plan.tiered().stream()
+                .filter(partition ->
+                        starts.apply(partition).offset() < partition.log().end())
+                .toList();
+        kafka.consume("serve the tiered records", READER, consumer -> {
+            for (List<Plan.Partition> batch : Batches.of(partitions, READS_AT_ONCE)) {
+                read(consumer, batch, partition -> starts.apply(partition).offset());
+                read(consumer, batch, partition -> partition.log().end() - 1);
+            }
+        });
+        return partitions.size();
+    }
+
+    private void read(
+            KafkaConsumer<byte[], byte[]> consumer,
+            List<Plan.Partition> partitions,
+            Function<Plan.Partition, Long> offset) {
+        Map<TopicPartition, Long> waiting = new HashMap<>();
+        partitions.forEach(partition -> waiting.put(partition.name(), offset.apply(partition)));
+        consumer.assign(waiting.keySet());
+        waiting.forEach(consumer::seek);
+        Deadline deadline = Deadline.in(timeout);
+        while (!waiting.isEmpty()) {
+            if (deadline.passed()) {
+                throw ToolFailure.kafka(
+                        "the brokers serve no tiered record of " + Planner.some(waiting.keySet())
+                                + "; their logs say why. Check their access to the catalogue and the bucket, and run this again",
+                        null);
+            }
+            step("reading " + partitions.get(0).name());
+            consumer.assign(waiting.keySet());
+            consumer.poll(PAUSE);
+            // By the position, because a consumer returns nothing for a transaction marker.
+            waiting.entrySet().removeIf(sought -> consumer.position(sought.getKey()) > sought.getValue());
+        }
+    }
+
+    /** Gives the topics the retention that was held back. */
+    void resumeRetention() {
+        for (List<Plan.Topic> batch : Batches.of(plan.topics(), PER_REQUEST)) {
+            Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
+            for (Plan.Topic topic : batch) {
+                ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
+                topic.retention()
+                        .forEach((key, value) -> changes.computeIfAbsent(resource, unused -> new ArrayList<>())
+                                .add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
+            }
+            ask(
+                    "set the topics' retention",
+                    () -> admin.incrementalAlterConfigs(changes).all());
+        }
+    }
+
+    /** Asks again while the brokers are starting. */
+    private <T> T ask(String action, Supplier<Future<T>> request) {
+        Deadline deadline = Deadline.in(timeout);
+        while (true) {
+            try {
+                return kafka.get(action, request.get());
+            } catch (ToolFailure e) {
+                if (deadline.passed() || !(e.getCause() instanceof RetriableException)) {
+                    throw e;
+                }
+                pause("waiting to " + action);
+            }
+        }
+    }
+
+    private void pause(String text) {
+        step(text);
+        LockSupport.parkNanos(PAUSE.toNanos());
+    }
+
+    private void step(String text) {
+        if (stopped.getAsBoolean()) {
+            throw ToolFailure.refused("stopped; run this again to finish the restore");
+        }
+        progress.soFar(() -> text);
+    }
+}

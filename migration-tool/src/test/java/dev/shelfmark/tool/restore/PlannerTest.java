@@ -1,0 +1,178 @@
+package dev.shelfmark.tool.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.PartitionSummary;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Which log, settings, replicas and offsets a restored cluster begins with. */
+class PlannerTest {
+    private static final UUID ORDERS = new UUID(1, 1);
+    private static final Instant NOW = Instant.parse("2026-05-03T10:15:30Z");
+    private static final long BACKUP_MS = 1_000;
+
+    private static SegmentRecord segment(long start, long end, Map<Integer, Long> epochs) {
+        return SegmentRecord.builder(UUID.randomUUID(), start, end, LeaderEpochs.of(new TreeMap<>(epochs)))
+                .state(SegmentState.COPY_SEGMENT_FINISHED)
+                .build();
+    }
+
+    private static Lineage lineage(long logStart, SegmentRecord... rows) {
+        return new Lineage(PartitionHead.NEW, List.of(rows), logStart);
+    }
+
+    @Test
+    void theLogIsThatOfTheNewestLeaderEvenIfAStaleOneGotFurther() {
+        SegmentRecord first = segment(0, 99, Map.of(3, 0L));
+        SegmentRecord stale = segment(100, 400, Map.of(3, 100L, 4, 110L));
+        SegmentRecord staleOnly = segment(401, 500, Map.of(4, 401L));
+        SegmentRecord newest = segment(100, 199, Map.of(3, 100L, 5, 150L));
+
+        Lineage lineage = lineage(0, staleOnly, newest, stale, first);
+
+        assertThat(lineage.log().epochs()).isEqualTo(Map.of(3, 0L, 5, 150L));
+        assertThat(lineage.log().end()).isEqualTo(200);
+        assertThat(lineage.segments()).containsExactlyInAnyOrder(first, newest);
+        assertThat(lineage.last()).contains(newest);
+        assertThat(lineage.gaps()).isEmpty();
+    }
+
+    @Test
+    void aSegmentWithAStaleTailStaysIfNoOtherHasItsFirstRecords() {
+        Lineage lineage = lineage(0, segment(0, 120, Map.of(3, 0L)), segment(90, 110, Map.of(3, 90L, 5, 100L)));
+
+        assertThat(lineage.segments()).hasSize(2);
+        assertThat(lineage.log().end()).isEqualTo(111);
+    }
+
+    @Test
+    void anEpochThatBeginsWithASegmentFollowsTheOneThatEndsThere() {
+        Lineage lineage = lineage(
+                0,
+                segment(0, 99, Map.of(3, 0L)),
+                segment(80, 130, Map.of(4, 80L)),
+                segment(100, 199, Map.of(5, 100L, 6, 100L)));
+
+        assertThat(lineage.log().epochs()).isEqualTo(Map.of(3, 0L, 6, 100L));
+    }
+
+    @Test
+    void deletedRecordsAndUnfinishedUploadsDoNotComeBack() {
+        SegmentRecord kept = segment(100, 199, Map.of(0, 120L, 1, 140L));
+        SegmentRecord begun = segment(200, 299, Map.of(1, 200L)).toBuilder()
+                .state(SegmentState.COPY_SEGMENT_STARTED)
+                .build();
+        Lineage lineage = lineage(150, segment(0, 99, Map.of(0, 0L)), kept, begun);
+
+        assertThat(lineage.segments()).containsExactly(kept);
+        assertThat(lineage.log().epochs()).isEqualTo(Map.of(1, 150L));
+        assertThat(lineage(0, kept).log().start()).isEqualTo(120);
+    }
+
+    @Test
+    void offsetsAndEpochsGoOnAboveTheHistory() {
+        var expired = new PartitionHead(9, "orders", 0, 0, PartitionDeletion.NONE, new TreeMap<>(Map.of(5_000, 99L)));
+        Plan.Log log = new Lineage(expired, List.of(), 0).log();
+
+        assertThat(log.end()).isEqualTo(100);
+        assertThat(log.leaderEpoch()).isGreaterThan(5_000);
+        assertThat(lineage(0, segment(0, 9, Map.of(7_000, 0L))).log().leaderEpoch())
+                .isGreaterThan(7_000);
+    }
+
+    /** Plans for six brokers in three racks, with a backup of "orders" and of a group at offset 500. */
+    private static Planner planner(Map<String, String> config) {
+        var topic = new Backup.Topic(
+                "orders", TextualId.of(ORDERS), 3, config, Collections.nCopies(60, Backup.Log.UNKNOWN));
+        var groups = Map.of("readers", List.of(new Backup.Position("orders", 0, 500, 9, "")));
+        List<Node> brokers = IntStream.range(0, 6)
+                .mapToObj(id -> new Node(
+                        "", Map.of("node.id", "" + id, "process.roles", "broker", "broker.rack", "rack-" + id / 2)))
+                .toList();
+        return new Planner(new Backup(1, "lost", "", BACKUP_MS, List.of(topic), List.of(), List.of(), groups), brokers);
+    }
+
+    private static Plan plan(Planner planner, UUID topicId, long uploadedMs) {
+        var partition =
+                new PartitionSummary(new PartitionKey("lost", topicId, 0), "orders", 2, 1, 99, PartitionDeletion.NONE);
+        planner.add(
+                partition,
+                lineage(
+                        0,
+                        segment(0, 99, Map.of(0, 0L)).toBuilder()
+                                .eventTimestampMs(uploadedMs)
+                                .build()));
+        return planner.plan("lost", Set.of(), NOW);
+    }
+
+    @Test
+    void nothingExpiresAtFirstAndSettingsThatKafkaWouldRefuseAreDropped() {
+        Planner planner = planner(Map.of(
+                "retention.ms", "5", "message.format.version", "2.8", "segment.bytes", "100", "segment.ms", "7"));
+
+        Plan.Topic topic = plan(planner, ORDERS, 0).topics().get(0);
+
+        assertThat(topic.config())
+                .containsEntry("retention.ms", "-1")
+                .containsEntry("retention.bytes", "-1")
+                .containsEntry("remote.storage.enable", "true")
+                .containsEntry("segment.ms", "7")
+                .doesNotContainKeys("message.format.version", "segment.bytes");
+        assertThat(topic.retention()).isEqualTo(Map.of("retention.ms", "5"));
+        assertThat(planner.notes()).anyMatch(note -> note.contains("segment.bytes=100"));
+    }
+
+    @Test
+    void replicasAreSpreadOverRacksAndBrokers() {
+        List<List<Integer>> replicas = plan(planner(Map.of()), ORDERS, 0).partitions().stream()
+                .map(Plan.Partition::replicas)
+                .toList();
+
+        assertThat(replicas)
+                .allSatisfy(ids -> assertThat(ids.stream().map(id -> id / 2)).containsExactlyInAnyOrder(0, 1, 2));
+        IntStream.range(0, 6).forEach(id -> {
+            assertThat(replicas).filteredOn(ids -> ids.get(0) == id).hasSize(10);
+            assertThat(replicas).filteredOn(ids -> ids.contains(id)).hasSizeBetween(29, 31);
+        });
+    }
+
+    @Test
+    void ofTwoTopicsWithOneNameTheNewerComesBackAndInheritsNoOffsets() {
+        UUID other = new UUID(2, 2);
+        Plan createdAgain = plan(planner(Map.of()), other, BACKUP_MS + 1);
+        Plan leftOver = plan(planner(Map.of()), other, BACKUP_MS - 1);
+
+        assertThat(createdAgain.topics()).map(Plan.Topic::id).containsExactly(TextualId.of(other));
+        assertThat(createdAgain.groups()).isEmpty();
+        assertThat(leftOver.topics()).map(Plan.Topic::id).containsExactly(TextualId.of(ORDERS));
+    }
+
+    @Test
+    void aGroupBeyondTheEndGoesOnWithTheFirstNewRecord() {
+        assertThat(plan(planner(Map.of()), ORDERS, 0).groups().get("readers"))
+                .containsExactly(new Backup.Position("orders", 0, 100, -1, ""));
+    }
+
+    @Test
+    void aSecondRestoreBeginsAboveTheProducerIdsOfTheFirst() {
+        long first = planner(Map.of()).plan("lost", Set.of(), NOW).firstProducerId();
+
+        assertThat(planner(Map.of()).plan("lost", Set.of(), NOW.plusSeconds(60)).firstProducerId())
+                .isGreaterThan(first + 1_000_000);
+    }
+}

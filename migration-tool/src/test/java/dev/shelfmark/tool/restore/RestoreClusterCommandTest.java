@@ -1,0 +1,191 @@
+package dev.shelfmark.tool.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.catalogue.CatalogueListener;
+import dev.shelfmark.catalogue.CatalogueSettings;
+import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What {@code restore cluster} refuses. Each refusal leaves the catalogue and the directory as they were. */
+class RestoreClusterCommandTest {
+    private static final String NODE = """
+            node.id=1
+            process.roles=broker,controller
+            controller.listener.names=CONTROLLER
+            controller.quorum.voters=1@one:9093
+            log.dirs=/var/lib/kafka
+            remote.log.storage.system.enable=true
+            remote.log.storage.manager.class.name=com.example.Storage
+            remote.log.metadata.manager.class.name=dev.shelfmark.CatalogueRemoteLogMetadataManager
+            """;
+
+    private final Path directory;
+    private final Shell shell;
+    private final Path jar;
+    private final Path node;
+    private final Path to;
+
+    RestoreClusterCommandTest(@TempDir Path directory) throws IOException {
+        this.directory = directory;
+        shell = new Shell(directory);
+        jar = Files.createFile(Files.createDirectory(directory.resolve("libs")).resolve("kafka-metadata-4.4.0.jar"));
+        node = Files.writeString(directory.resolve("node.properties"), NODE);
+        to = Files.createDirectory(directory.resolve("restored"));
+        shell.registered();
+        tier(Shell.CLUSTER, "orders", 0);
+    }
+
+    private void tier(String cluster, String topic, long start) {
+        UUID id = UUID.randomUUID();
+        new SegmentCatalogue(shell.store(), CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run)
+                .write(
+                        new PartitionKey(cluster, new UUID(1, topic.hashCode()), 0),
+                        topic,
+                        List.of(
+                                new MetadataEvent.AddSegment(
+                                        SegmentRecord.builder(id, start, start + 99, LeaderEpochs.of(0, start))
+                                                .build()),
+                                new MetadataEvent.UpdateSegment(id, SegmentState.COPY_SEGMENT_FINISHED, null, 1, 0)),
+                        Deadline.in(Duration.ofMinutes(1)));
+    }
+
+    private Shell.Result run(String... more) {
+        var clusters = shell.provider.database.clusters();
+        String[] files = to.toFile().list();
+        Shell.Result result = shell.runConfigured(
+                List.of(
+                        "restore cluster",
+                        "--cluster=" + Shell.CLUSTER,
+                        "--kafka-home=" + directory,
+                        "--nodes=" + node,
+                        "--to=" + to),
+                more);
+        assertThat(shell.provider.database.clusters()).isEqualTo(clusters);
+        assertThat(to.toFile().list()).isEqualTo(files);
+        return result;
+    }
+
+    @Test
+    void thePlanSaysWhatItAssumes() {
+        Shell.Result result = run("--output=json").exits(0);
+
+        assertThat(result.out()).containsIgnoringWhitespaces("\"nextOffset\": 100");
+        assertThat(result.err()).contains("assumed are replication factor 1", "nothing was changed");
+    }
+
+    @Test
+    void anotherKafkaOrABrokenOne() throws IOException {
+        assertThat(run("--yes").exits(2).err()).contains("check that installation");
+        Files.move(jar, jar.resolveSibling("kafka-metadata-4.3.1.jar"));
+        assertThat(run("--yes").exits(2).err()).hasLineCount(1).contains("has Kafka 4.3.1", "must begin on Kafka 4.4");
+    }
+
+    @Test
+    void aDirectoryThatIsNotEmpty() throws IOException {
+        Files.createDirectory(to.resolve("node-1"));
+
+        assertThat(run("--yes").exits(2).err()).hasLineCount(1).contains("is not an empty directory");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "controller.quorum.voters=1@one:9093,2@two:9093 | 2@two:9093 is not among --nodes",
+                "controller.quorum.voters= | advertised.listeners",
+                "process.roles=broker | every controller",
+                "remote.log.metadata.manager.class.name= | Shelfmark's class",
+                "remote.log.storage.system.enable=false | enable=true"
+            })
+    void nodesThatWouldNotServeTheTopics(String setting, String message) throws IOException {
+        Files.writeString(node, NODE + setting);
+
+        assertThat(run("--yes").exits(2).err()).hasLineCount(1).contains(message);
+    }
+
+    @Test
+    void aBackupThatIsDamagedOrNewerOrOfAnotherCluster() throws IOException {
+        Path file = directory.resolve("backup.json");
+        for (String content : List.of("", "{\"version\":1", "{\"version\":1}", "{\"version\":2}")) {
+            Files.writeString(file, content);
+            assertThat(run("--yes", "--backup=" + file).exits(2).err())
+                    .hasLineCount(1)
+                    .contains("name another file");
+        }
+        assertThat(run("--yes", backup("another")).exits(2).err()).contains("is the backup of cluster another");
+    }
+
+    private String backup(String cluster) {
+        Path file = directory.resolve("backup.json");
+        JsonFile.write(file, new Backup(1, cluster, "old:9092", 0, List.of(), List.of(), List.of(), Map.of()));
+        return "--backup=" + file;
+    }
+
+    @Test
+    void aClusterThatAnswersAtItsOldAddress() {
+        assertThat(run("--yes", backup(Shell.CLUSTER)).exits(1).err()).contains("still lives at old:9092");
+    }
+
+    @Test
+    void aClusterThatWasRestoredAlready() {
+        shell.registered("successor");
+        tier("successor", "orders", 0);
+
+        assertThat(run("--yes").exits(1).err()).contains("cluster successor uses the segments of topic orders");
+    }
+
+    @Test
+    void aCatalogueWhoseRepairDidNotEnd() {
+        shell.registered(ClusterState.RESTORING);
+
+        assertThat(run("--yes").exits(1).err()).contains("may lack segments");
+    }
+
+    @Test
+    void aCatalogueThatABrokerRefuses() {
+        shell.store().begin(Shell.CLUSTER, "older");
+        shell.store()
+                .putProgress(
+                        Shell.CLUSTER,
+                        new BrokerProgress(3, 0, new BrokerProgress.Regression("older", Set.of(), "it went back")));
+
+        assertThat(run("--yes").exits(1).err()).contains("broker 3", "it went back");
+    }
+
+    @Test
+    void aGapUnlessItIsAccepted() {
+        tier(Shell.CLUSTER, "orders", 200);
+
+        assertThat(run("--yes").exits(1).err()).contains("orders-0 (offsets 100 to 199)");
+        run("--accept-gaps").exits(0);
+    }
+
+    @Test
+    void aTopicNameThatLeavesTheDirectory() {
+        tier(Shell.CLUSTER, "../evil", 0);
+
+        assertThat(run("--yes").exits(1).err()).contains("../evil", "--exclude");
+        run("--exclude=../evil").exits(0);
+    }
+}
