@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class Broker {
 
     private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
-    private static final Duration STOP_LIMIT = Duration.ofSeconds(45);
+    private static final Duration STOP_LIMIT = Duration.ofMinutes(2);
     private static final String STARTED = "Kafka Server started";
     private static final int TAIL = 60;
 

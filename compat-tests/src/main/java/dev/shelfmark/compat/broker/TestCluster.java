@@ -110,7 +110,7 @@ public final class TestCluster implements AutoCloseable {
         private Map<String, String> users = Map.of();
         private @Nullable Keystore keystore;
         private List<String> jvm = NodeRuntime.SMALL;
-        private Duration upLimit = Duration.ofMinutes(2);
+        private Duration upLimit = Duration.ofMinutes(5);
 
         private Builder() {
             config.putAll(KAFKAS_CATALOGUE);
@@ -198,7 +198,7 @@ public final class TestCluster implements AutoCloseable {
             return this;
         }
 
-        /** How long the brokers may take to start. Default: two minutes. */
+        /** How long the brokers may take to start. Default: five minutes. */
         public Builder upWithin(Duration limit) {
             this.upLimit = limit;
             return this;

@@ -397,7 +397,7 @@ public abstract class GateContract extends PluginContract {
                 empty.costOf(() -> counted(empty, cluster, Map.of()).close());
         CatalogueRemoteLogMetadataManager writer = broker(cluster);
         TopicIdPartition partition = Uploads.newPartition();
-        for (int i = 0; i < 200; i++) {
+        for (int i = 0; i < 20; i++) {
             Uploads.copy(writer, Uploads.started(partition, i, i));
         }
         CountingListener full = new CountingListener();

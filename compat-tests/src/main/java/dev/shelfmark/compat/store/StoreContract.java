@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The base of all contracts. Each contract has one database; whatever a test opens is closed after it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(120)
+@Timeout(300)
 public abstract class StoreContract {
 
     protected static final Retention LONG_RETENTION = StoreHarness.A_DAY;

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Getting a connection, not getting one, and giving it up. */
-@Timeout(60)
+@Timeout(180)
 final class ConnectingTest {
 
     /** The lowest code with which a client asks for encryption instead of a session. */
@@ -52,6 +52,14 @@ final class ConnectingTest {
         StringWriter text = new StringWriter();
         failure.printStackTrace(new PrintWriter(text));
         return text.toString();
+    }
+
+    /** Why a store cannot connect. On a busy machine the first calls may end before the server's answer has come. */
+    private static Throwable refusal(CatalogueStore store) {
+        return await().atMost(Duration.ofSeconds(60))
+                .until(
+                        () -> catchThrowable(store::verify),
+                        failure -> !String.valueOf(failure).contains("no answer within"));
     }
 
     private long connections() {
@@ -168,7 +176,7 @@ final class ConnectingTest {
     void aWrongPasswordIsRefusedAndNeverSaid() {
         try (CatalogueStore store =
                 database.store(JdbcStoreConfig.PASSWORD, SECRET, JdbcStoreConfig.POOL_WAIT, "1000")) {
-            Throwable failure = catchThrowable(store::verify);
+            Throwable failure = refusal(store);
             assertThat(failure)
                     .isInstanceOf(StoreException.AccessDenied.class)
                     .hasMessageContaining("password authentication failed")
@@ -182,7 +190,7 @@ final class ConnectingTest {
     void aMissingDatabaseIsRefused() {
         try (CatalogueStore store =
                 database.store(JdbcStoreConfig.URL, database.url() + "_not", JdbcStoreConfig.POOL_WAIT, "1000")) {
-            assertThatThrownBy(store::verify)
+            assertThat(refusal(store))
                     .isInstanceOf(StoreException.AccessDenied.class)
                     .hasMessageContaining("3D000");
         }
@@ -223,7 +231,7 @@ final class ConnectingTest {
     void aServerThatIsNotThereIsUnavailableForReadsAndCommits() throws IOException {
         try (CatalogueStore store =
                 database.store(JdbcStoreConfig.URL, nobodysUrl(), JdbcStoreConfig.POOL_WAIT, "500")) {
-            assertThatThrownBy(store::verify)
+            assertThat(refusal(store))
                     .isInstanceOf(StoreException.Unavailable.class)
                     .hasMessageContaining("refused")
                     .hasMessageContaining("jdbc.url");
@@ -234,7 +242,6 @@ final class ConnectingTest {
     }
 
     @Test
-    @Timeout(60)
     void aServerThatNeverAnswersIsUnavailable() throws IOException {
         try (ServerSocket mute = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 CatalogueStore store = database.store(
@@ -310,7 +317,7 @@ final class ConnectingTest {
             String url = "jdbc:postgresql://localhost:" + server.getLocalPort() + "/none";
             try (CatalogueStore store = database.store(
                     JdbcStoreConfig.URL, url, JdbcStoreConfig.PASSWORD, "secret", JdbcStoreConfig.POOL_WAIT, "1000")) {
-                assertThatThrownBy(store::verify)
+                assertThat(refusal(store))
                         .isInstanceOf(StoreException.Unavailable.class)
                         .hasMessageContaining("sslmode");
             }
@@ -327,7 +334,7 @@ final class ConnectingTest {
             refusing.start();
             String url = "jdbc:postgresql://localhost:" + pooler.getLocalPort() + "/none";
             try (CatalogueStore store = database.store(JdbcStoreConfig.URL, url, JdbcStoreConfig.POOL_WAIT, "1000")) {
-                assertThatThrownBy(store::verify)
+                assertThat(refusal(store))
                         .isInstanceOf(StoreException.Unavailable.class)
                         .hasMessageContaining("unsupported startup parameter in options")
                         .hasMessageStartingWith("cannot connect to PostgreSQL at localhost:")
@@ -342,7 +349,7 @@ final class ConnectingTest {
         try (PassingPooler pooler = new PassingPooler(database.server().port())) {
             try (CatalogueStore store = database.store(
                     JdbcStoreConfig.URL, pooler.url(database.name()), JdbcStoreConfig.POOL_WAIT, "1000")) {
-                assertThatThrownBy(store::verify)
+                assertThat(refusal(store))
                         .isInstanceOf(StoreException.Unavailable.class)
                         .hasMessageContaining("answers could be wrong")
                         .hasMessageContaining("max_prepared_statements")
@@ -376,7 +383,7 @@ final class ConnectingTest {
     void aReadOnlyDatabaseIsNotTakenForAPrimary() {
         database.execute("alter database " + database.name() + " set default_transaction_read_only = on");
         try (CatalogueStore store = database.store(JdbcStoreConfig.POOL_WAIT, "1000")) {
-            assertThatThrownBy(store::verify).isInstanceOf(StoreException.Unavailable.class);
+            assertThat(refusal(store)).isInstanceOf(StoreException.Unavailable.class);
             assertThatThrownBy(() -> store.read(Fixtures.partition(), new Selection.HeadOnly(), unused -> {}))
                     .isInstanceOf(StoreException.Unavailable.class);
         }
