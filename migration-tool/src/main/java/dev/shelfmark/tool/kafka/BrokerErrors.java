@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.util.Arrays;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import javax.security.auth.login.LoginException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
@@ -49,7 +50,8 @@ final class BrokerErrors {
                             + String.valueOf(cause.getMessage()).replaceFirst("\\.$", "")
                             + "); grant the right, or use another login",
                     cause);
-        } else if (cause instanceof TimeoutException && nothingListens(connection.bootstrapServers())) {
+        } else if (cause instanceof TimeoutException
+                && probe(connection.bootstrapServers()).allMatch(Port.CLOSED::equals)) {
             return ToolFailure.kafka(
                     "no answer from the brokers" + where
                             + ": connection refused; correct --bootstrap-server, or start the brokers",
@@ -64,24 +66,30 @@ final class BrokerErrors {
         return ToolFailure.kafka("the brokers" + where + " could not " + action + ": " + cause.getMessage(), cause);
     }
 
-    /** Whether every address refuses a connection. Kafka's client does not tell: it tries again until its time is up. */
-    private static boolean nothingListens(String bootstrapServers) {
-        return Arrays.stream(bootstrapServers.split(",")).map(String::strip).allMatch(BrokerErrors::refuses);
+    enum Port {
+        OPEN,
+        CLOSED,
+        UNKNOWN
     }
 
-    private static boolean refuses(String address) {
+    /** Connects to each address. Kafka's client does not tell what it found: it tries again until its time is up. */
+    static Stream<Port> probe(String bootstrapServers) {
+        return Arrays.stream(bootstrapServers.split(",")).map(String::strip).map(BrokerErrors::port);
+    }
+
+    private static Port port(String address) {
         String host = Utils.getHost(address);
         Integer port = Utils.getPort(address);
         if (host == null || port == null) {
-            return false;
+            return Port.UNKNOWN;
         }
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, port), PROBE_MS);
-            return false;
+            return Port.OPEN;
         } catch (ConnectException e) {
-            return true;
+            return Port.CLOSED;
         } catch (IOException e) {
-            return false;
+            return Port.UNKNOWN;
         }
     }
 

@@ -67,6 +67,11 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
         return value.matches("\\d{1,9}") ? Integer.parseInt(value) : otherwise;
     }
 
+    /** Whether any of the addresses accepts a connection, whatever protocol it speaks. */
+    public boolean listens() {
+        return BrokerErrors.probe(bootstrapServers).anyMatch(BrokerErrors.Port.OPEN::equals);
+    }
+
     /** The address only, because the properties may contain secrets. */
     @Override
     public String toString() {

@@ -83,7 +83,6 @@ public final class BackupCommand implements Callable<Integer> {
                 new KafkaClients(connection, spec.commandLine().getErr()::println)) {
             String clusterId = kafka.get(
                     "read the cluster's id", kafka.admin().describeCluster().clusterId());
-            requireReplaceable(clusterId);
             Backup backup = new Backup(
                     JsonFile.VERSION,
                     clusterId,
@@ -93,6 +92,7 @@ public final class BackupCommand implements Callable<Integer> {
                     acls(kafka),
                     quotas(kafka),
                     groups(kafka));
+            requireReplaceable(file, backup);
             JsonFile.write(file, backup);
             spec.commandLine()
                     .getOut()
@@ -105,18 +105,24 @@ public final class BackupCommand implements Callable<Integer> {
         return ExitCode.OK.code();
     }
 
-    /** After a disaster the timer may find an empty cluster at the old address. */
-    private void requireReplaceable(String clusterId) {
+    /** After a disaster the timer may find an empty cluster at the old address, even one with the old id. */
+    static void requireReplaceable(Path file, Backup next) {
         if (!Files.exists(file) || (Files.isRegularFile(file) && file.toFile().length() == 0)) {
             return;
         }
         if (!Files.isRegularFile(file)) {
             throw ToolFailure.usage("--file: " + file + " is not a regular file; name another one");
         }
-        String saved = JsonFile.read(file, Backup.class, "backup").clusterId();
-        if (!saved.equals(clusterId)) {
-            throw ToolFailure.refused(file + " is the backup of cluster " + saved + ", but the brokers form cluster "
-                    + clusterId + "; move the file away, or name another one");
+        Backup saved = JsonFile.read(file, Backup.class, "backup");
+        if (!saved.clusterId().equals(next.clusterId())) {
+            throw ToolFailure.refused(
+                    file + " is the backup of cluster " + saved.clusterId() + ", but the brokers form cluster "
+                            + next.clusterId() + "; move the file away, or name another one");
+        }
+        Set<String> ids = saved.topics().stream().map(Backup.Topic::id).collect(Collectors.toSet());
+        if (!ids.isEmpty() && next.topics().stream().noneMatch(topic -> ids.contains(topic.id()))) {
+            throw ToolFailure.refused("the brokers show none of the topics in " + file
+                    + ". If their disks were lost, a restore needs that file; move it away, or name another one");
         }
     }
 

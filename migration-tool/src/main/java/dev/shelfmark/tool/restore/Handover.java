@@ -217,6 +217,20 @@ final class Handover {
                 && store.listing().head(key).liveSegments() == partition.log().segments();
     }
 
+    /** Fails if the new cluster lacks planned rows, as after a run that was killed. */
+    void requireCopied(Plan plan) {
+        for (Plan.Partition partition : plan.tiered()) {
+            var key = new PartitionKey(plan.clusterId(), TextualId.parse(partition.topicId()), partition.number());
+            long copied = store.listing().head(key).liveSegments();
+            if (copied < partition.log().segments()) {
+                throw ToolFailure.refused("the catalogue has " + copied + " of the "
+                        + partition.log().segments() + " planned segments of " + partition.name()
+                        + "; stop all nodes, and run 'shelfmark restore cluster' again");
+            }
+            step(() -> "counting the rows of " + partition.name());
+        }
+    }
+
     /** Lets the new cluster's brokers use the catalogue. */
     void open(Plan plan) {
         put(plan.clusterId(), ClusterState.READY, 2, "restored from cluster " + plan.lostClusterId());

@@ -199,6 +199,10 @@ public final class RestoreClusterCommand extends ToolCommand {
             if (e.getCause() instanceof AuthenticationException) {
                 throw e;
             }
+            if (oldBrokers.connection().isEmpty() && connection.listens()) {
+                throw ToolFailure.refused("cluster " + clusterId + " may still live: something listens at " + connection
+                        + ", and may want TLS or a login; give --bootstrap-server and --command-config");
+            }
             err().println("no cluster answers at " + connection);
             return;
         }

@@ -62,8 +62,11 @@ public final class RestoreFinishCommand extends ToolCommand {
     public Integer call() {
         Plan plan = JsonFile.read(from.resolve(Plan.FILE), Plan.class, "restore cluster");
         Handover catalogue = new Handover(target(), context, progress());
+        boolean open = catalogue.cluster(plan.clusterId()).state() == ClusterState.READY;
+        if (!open) {
+            catalogue.requireCopied(plan);
+        }
         try (KafkaClients kafka = new KafkaClients(brokers.required(), progress()::line)) {
-            boolean open = catalogue.cluster(plan.clusterId()).state() == ClusterState.READY;
             RestoredCluster cluster = new RestoredCluster(kafka, plan, timeout, progress(), context.stopped());
             cluster.awaitLeaders();
             catalogue.requireSoleOwner(plan, plan.clusterId());

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
@@ -11,17 +12,22 @@ import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -187,5 +193,57 @@ class RestoreClusterCommandTest {
 
         assertThat(run("--yes").exits(1).err()).contains("../evil", "--exclude");
         run("--exclude=../evil").exits(0);
+    }
+
+    /** A listener with TLS or SASL does not answer a client without settings. */
+    @Test
+    void anOldAddressThatListensButDoesNotAnswer() throws IOException {
+        shell.brokers.away = true;
+        Path file = directory.resolve("backup.json");
+        try (ServerSocket listener = new ServerSocket(0)) {
+            String address = "localhost:" + listener.getLocalPort();
+            JsonFile.write(file, saved(address));
+
+            assertThat(run("--yes", "--backup=" + file).exits(1).err()).contains("may still live", "--command-config");
+            assertThat(run("--yes", "--bootstrap-server=" + address).err()).contains("writing the nodes' directories");
+        }
+        assertThat(run("--yes", "--backup=" + file).err()).contains("writing the nodes' directories");
+    }
+
+    /** Containers format empty disks with the cluster id that they are configured with. */
+    @Test
+    void theBackupOfAClusterThatWasFormattedAgainReplacesNoEarlierOne() {
+        Path file = directory.resolve("backup.json");
+        JsonFile.write(file, saved("old:9092", "first", "second"));
+
+        BackupCommand.requireReplaceable(file, saved("old:9092", "second", "third"));
+        assertThatThrownBy(() -> BackupCommand.requireReplaceable(file, saved("old:9092", "third")))
+                .hasMessageContaining("none of the topics");
+    }
+
+    private static Backup saved(String address, String... topicIds) {
+        var topics = Stream.of(topicIds)
+                .map(id -> new Backup.Topic("orders", id, 1, Map.of(), List.of()))
+                .toList();
+        return new Backup(1, Shell.CLUSTER, address, 0, topics, List.of(), List.of(), Map.of());
+    }
+
+    /** A run that is killed while it copies the rows leaves its plan and complete directories behind. */
+    @Test
+    void halfACopyOfTheRowsIsNotFinished() {
+        shell.cluster(new ClusterRecord("successor", ClusterState.RESTORING, 1, Shell.NOW, "ada", ""));
+        tier("successor", "orders", 0);
+        String id = TextualId.of(new UUID(1, "orders".hashCode()));
+        var log = new Plan.Log(0, 200, new TreeMap<>(), 1_000, 2, 0, 4);
+        var topic = new Plan.Topic(
+                "orders", id, Map.of(), Map.of(), List.of(new Plan.Partition("orders", id, 0, List.of(1), log, -1)));
+        JsonFile.write(
+                to.resolve(Plan.FILE),
+                new Plan(1, Shell.CLUSTER, "successor", 0, List.of(topic), List.of(), List.of(), Map.of()));
+
+        Shell.Result result =
+                shell.runConfigured(List.of("restore finish --bootstrap-server new.invalid:9092"), "--from=" + to);
+
+        assertThat(result.exits(1).err()).contains("1 of the 2 planned segments of orders-0");
     }
 }
