@@ -233,6 +233,7 @@ public final class CataloguePlugin implements MetadataService {
         Objects.requireNonNull(segment, "segment");
         TopicIdPartition partition = segment.remoteLogSegmentId().topicIdPartition();
         led.uploadStarted(partition);
+        knowsHighestOffset(partition);
         return write("add", partition, KafkaMapping.event(segment));
     }
 
@@ -301,10 +302,16 @@ public final class CataloguePlugin implements MetadataService {
                 () -> BrokerThread.current() == BrokerThread.FOLLOWER
                         ? polls.highestOffset(catalogue, key(partition), epoch)
                         : catalogue.highestOffset(key(partition), epoch));
-        if (highest.isPresent()) {
-            earlyRetention.answered(partition);
-        }
+        highest.ifPresent(offset -> knowsHighestOffset(partition));
         return highest;
+    }
+
+    /**
+     * Lets retention run, because Kafka was told a highest offset or has begun an upload. A leader asks only once, before
+     * its first upload, even if nothing was tiered then.
+     */
+    public void knowsHighestOffset(TopicIdPartition partition) {
+        earlyRetention.answered(partition);
     }
 
     @Override

@@ -178,7 +178,8 @@ public final class Bridge implements MetadataService, ClusterWatch.ClusterObserv
 
     @Override
     public CompletableFuture<Void> addRemoteLogSegmentMetadata(RemoteLogSegmentMetadata segment) {
-        return writes.submit(new BridgedWrite.Added(Objects.requireNonNull(segment, "segment")));
+        catalogue.knowsHighestOffset(Objects.requireNonNull(segment, "segment").topicIdPartition());
+        return writes.submit(new BridgedWrite.Added(segment));
     }
 
     @Override
@@ -288,7 +289,10 @@ public final class Bridge implements MetadataService, ClusterWatch.ClusterObserv
 
     @Override
     public Optional<Long> highestOffsetForEpoch(TopicIdPartition partition, int epoch) throws RemoteStorageException {
-        return read(manager -> manager.highestOffsetForEpoch(partition, epoch));
+        Optional<Long> highest = read(manager -> manager.highestOffsetForEpoch(partition, epoch));
+        // Kafka does not ask again after a cutover.
+        highest.ifPresent(offset -> catalogue.knowsHighestOffset(partition));
+        return highest;
     }
 
     @Override

@@ -16,7 +16,9 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import javax.management.JMException;
@@ -26,6 +28,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -72,6 +76,24 @@ class BackgroundWorkTest {
 
     private void awaitReady() {
         Awaitility.await().atMost(SOON).until(() -> broker.isReady(partition));
+    }
+
+    /** Kafka does not ask again after it has heard that nothing is tiered. */
+    @Test
+    void retention_runs_for_a_partition_that_this_leader_began_to_tier() throws Exception {
+        start();
+        awaitReady();
+        broker.onPartitionLeadershipChanges(Set.of(partition), Set.of());
+        assertThat(broker.highestOffsetForEpoch(partition, 0)).isEmpty();
+        RemoteLogSegmentId id = RemoteLogSegmentId.generateNew(partition);
+        assertThat(broker.addRemoteLogSegmentMetadata(
+                        new RemoteLogSegmentMetadata(id, 0, 9, 1, 1, 1, 100, Map.of(0, 0L))))
+                .succeedsWithin(SOON);
+
+        FutureTask<Boolean> list =
+                new FutureTask<>(() -> broker.listRemoteLogSegments(partition).hasNext());
+        new Thread(list, "kafka-rlm-expiration-thread-pool-0").start();
+        assertThat(list).succeedsWithin(SOON).isEqualTo(true);
     }
 
     /** Such as the first use of a class of a damaged jar, or a moment without memory. */

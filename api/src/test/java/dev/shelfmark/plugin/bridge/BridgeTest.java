@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -199,6 +200,42 @@ final class BridgeTest {
                 .forEachRemaining(
                         segment -> ids.add(segment.remoteLogSegmentId().id()));
         return ids;
+    }
+
+    /** Kafka asks for the highest offset once, and from then on knows it from its own uploads. */
+    @ParameterizedTest
+    @CsvSource({"READY, true", "IMPORTING, true", "IMPORTING, false"})
+    void retentionRunsOnceKafkaKnowsTheHighestOffset(ClusterState state, boolean newPartition) throws Exception {
+        RemoteLogSegmentMetadata segment = started(0);
+        start(state);
+        soon(() -> assertThat(broker.highestOffsetForEpoch(partition, 0)).isEmpty());
+        done(broker.addRemoteLogSegmentMetadata(segment));
+        done(broker.updateRemoteLogSegmentMetadata(finished(segment)));
+        if (!newPartition) {
+            leadAnew();
+            soon(() -> assertThat(broker.highestOffsetForEpoch(partition, 0)).contains(9L));
+        }
+        if (state != ClusterState.READY) {
+            moveAndAwait(ClusterState.DRAINING_TO_READY);
+            intoTheCatalogue(segment);
+            moveAndAwait(ClusterState.READY);
+        }
+        assertThat(listedForRetention()).succeedsWithin(SOON).isEqualTo(true);
+
+        leadAnew();
+        assertThat(listedForRetention()).failsWithin(SOON).withThrowableThat().withMessageContaining("waits until");
+    }
+
+    private void leadAnew() {
+        broker.onPartitionLeadershipChanges(Set.of(), Set.of(partition));
+        broker.onPartitionLeadershipChanges(Set.of(partition), Set.of());
+    }
+
+    private FutureTask<Boolean> listedForRetention() {
+        FutureTask<Boolean> list =
+                new FutureTask<>(() -> broker.listRemoteLogSegments(partition).hasNext());
+        new Thread(list, "kafka-rlm-expiration-thread-pool-0").start();
+        return list;
     }
 
     @Test
