@@ -34,6 +34,9 @@ public final class PostgresDataSource extends PlainDataSource {
      */
     private static final String OWN_NAMES = " -c search_path=pg_catalog,pg_temp";
 
+    /** A warning is the only sign that a commit has not waited for its standby: see {@link Replication}. */
+    private static final String WARNINGS = " -c client_min_messages=warning";
+
     private final Driver driver = new Driver();
     private final String url;
     private final ServerAddress server;
@@ -93,6 +96,7 @@ public final class PostgresDataSource extends PlainDataSource {
                 : PLANS
                         + WHOLE_ANSWERS
                         + OWN_NAMES
+                        + WARNINGS
                         + limit("statement_timeout", config.duration(JdbcStoreConfig.STATEMENT_TIMEOUT))
                         + limit("lock_timeout", config.duration(JdbcStoreConfig.LOCK_TIMEOUT))
                         + limit(

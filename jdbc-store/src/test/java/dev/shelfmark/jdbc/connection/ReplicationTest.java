@@ -12,11 +12,15 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.BulkLoader;
+import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -33,6 +37,8 @@ final class ReplicationTest {
     void aCommitThatNoStandbyHasDoesNotCountUntilOneHasIt() throws Exception {
         try (TestServer server = new TestServer()) {
             TestDatabase database = server.database();
+            // This would hide the warning, which is the only sign of a cancelled wait.
+            database.execute("alter database " + database.name() + " set client_min_messages = error");
             try (CatalogueStore store = database.store(
                             JdbcStoreConfig.STATEMENT_TIMEOUT, "1000", JdbcStoreConfig.SOCKET_TIMEOUT, "2000");
                     StoreAdministration owner = database.administration()) {
@@ -56,11 +62,42 @@ final class ReplicationTest {
         }
     }
 
+    @Test
+    void theSameHoldsForProgressForImportsAndForASessionThatIsTerminated() throws Exception {
+        try (TestServer server = new TestServer()) {
+            TestDatabase database = server.database();
+            String cluster = key.clusterId();
+            try (CatalogueStore counting = database.store();
+                    CatalogueStore committing = database.store();
+                    StoreAdministration owner = database.administration();
+                    BulkLoader loader =
+                            ((LoadClaim.Granted) owner.claimLoad(cluster, "test", Duration.ofHours(1))).loader()) {
+                owner.putCluster(new ClusterRecord(cluster, ClusterState.IMPORTING, 1, Instant.EPOCH, "test", ""));
+                standby(database, "ghost");
+
+                BrokerProgress progress = new BrokerProgress(1, 1, BrokerProgress.Regression.NONE);
+                List<Throwable> ends = Arrays.asList(
+                        cancelled(database, () -> counting.putProgress(cluster, progress)),
+                        cancelled(database, () -> loader.checkpoint(0, new BulkLoader.Checkpoint("topic", 1))),
+                        ended(database, "pg_terminate_backend", () -> Fixtures.commit(committing, key, 0)));
+                Throwable readBack = cancelled(database, () -> head(committing));
+                standby(database, "");
+
+                assertThat(ends).allMatch(StoreException.OutcomeUnknown.class::isInstance);
+                assertThat(readBack).hasMessageContaining("synchronous_standby_names");
+            }
+        }
+    }
+
     /** How a change ends whose wait for the standby somebody cancels. */
     private static Throwable cancelled(TestDatabase database, ThrowingCallable change) throws Exception {
+        return ended(database, "pg_cancel_backend", change);
+    }
+
+    private static Throwable ended(TestDatabase database, String function, ThrowingCallable change) throws Exception {
         CompletableFuture<Throwable> end = CompletableFuture.supplyAsync(() -> catchThrowable(change));
         await().atMost(Duration.ofSeconds(60)).until(() -> {
-            database.query("select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'SyncRep'");
+            database.query("select " + function + "(pid) from pg_stat_activity where wait_event = 'SyncRep'");
             return end.isDone();
         });
         return end.get();
