@@ -106,6 +106,7 @@ final class DynamoDbRightsTest {
         store.begin(key.clusterId(), "an id");
         store.progress(key.clusterId());
         store.putProgress(key.clusterId(), new BrokerProgress(1, 1, BrokerProgress.Regression.NONE));
+        store.putPresence(key.clusterId(), 1, BrokerProgress.Presence.STOPPED);
         store.heartbeat(new BrokerHeartbeat(
                 key.clusterId(),
                 1,

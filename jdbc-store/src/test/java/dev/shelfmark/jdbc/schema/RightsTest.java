@@ -126,9 +126,10 @@ final class RightsTest {
             strings = {
                 "update shelfmark.cluster set state = 'ready'",
                 "update shelfmark.state_change set broker_id = 7",
+                "update shelfmark.state_change_group set broker_ids = '{7}'",
                 "delete from shelfmark.topic_partition",
                 "create table shelfmark.planted ()",
-                "create function shelfmark.planted() returns int language sql return 1",
+                "create function shelfmark.planted() returns int language sql as 'select 1'",
                 "select * from shelfmark.import_claim"
             })
     void whatABrokersLoginMayNotDo(String statement) throws SQLException {
@@ -158,6 +159,11 @@ final class RightsTest {
         try (Connection reader = DriverManager.getConnection(database.url(), "readers", "readers");
                 Statement statement = reader.createStatement()) {
             statement.execute("select * from shelfmark_audit.segments");
+            assertThat(
+                            database.query(
+                                    "select column_name from information_schema.columns"
+                                            + " where table_schema = 'shelfmark_audit' and (data_type = 'bytea' or column_name = 'custom_metadata')"))
+                    .isEmpty();
             assertThatThrownBy(() -> statement.execute("select custom_metadata from shelfmark.segment"))
                     .hasMessageContaining("permission denied");
         }
@@ -365,12 +371,18 @@ final class RightsTest {
     void theScriptForAdministratorsIsEnough() throws IOException {
         TestDatabase empty = TestServer.shared().emptyDatabase();
         empty.execute("revoke create on database " + empty.name() + " from owner");
+        // The default up to PostgreSQL 14.
+        empty.execute("grant create on schema public to public");
         try (InputStream script = Objects.requireNonNull(SchemaMigrator.class.getResourceAsStream("roles.sql"))) {
             empty.execute(new String(script.readAllBytes(), StandardCharsets.UTF_8));
         }
         for (String role : List.of("shelfmark_owner", "shelfmark_broker", "shelfmark_auditor")) {
             empty.execute("alter role " + role + " password '" + role + "'");
+            assertThat(empty.query("select has_schema_privilege('" + role + "', 'public', 'create')"))
+                    .containsExactly("f");
         }
+        assertThat(empty.query("select rolconnlimit from pg_roles where rolname = 'shelfmark_auditor'"))
+                .containsExactly("20");
         try (var administration = new JdbcStoreProvider()
                 .administration(TestDatabase.context(
                         empty.settings(

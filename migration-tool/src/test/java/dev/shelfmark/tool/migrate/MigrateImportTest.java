@@ -10,7 +10,9 @@ import dev.shelfmark.tool.Tampering;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -34,9 +36,11 @@ class MigrateImportTest extends MigratingCluster {
     }
 
     @Test
-    void createsTheSchemaImportsAndContinuesWhereItEnded() {
+    void createsTheSchemaImportsAndContinuesWhereItEnded() throws IOException {
         assertThat(migrate("--import-only").exits(0).err())
                 .contains("done: V1", "skipped events are in " + skipped, "4 partitions match");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(skipped)))
+                .isEqualTo("rw-------");
         assertThat(skipped).content().contains("FINISHED_WITHOUT_START");
 
         long before = shell.brokers.size();
