@@ -52,6 +52,10 @@ public final class SeenVersions {
             partitions.put(key, new Seen(before.version, head.version()));
             requireWhole(key);
         }
+        if (head.version() == 0 && !head.highestOffsets().isEmpty()) {
+            throw new StoreException.Corrupt(
+                    "partition " + key + " has records, but no head; follow docs/restore.md", null);
+        }
         reached(key, head.version());
         return head;
     }
@@ -96,6 +100,11 @@ public final class SeenVersions {
     public void replaceBy(Map<PartitionKey, Seen> others) {
         partitions.clear();
         partitions.putAll(others);
+    }
+
+    /** Records what another broker has found of a partition that went back. */
+    public void reported(PartitionKey key, Seen loss) {
+        partitions.merge(key, loss, (own, other) -> own.wentBack() ? own : other);
     }
 
     /** Returns a copy. */

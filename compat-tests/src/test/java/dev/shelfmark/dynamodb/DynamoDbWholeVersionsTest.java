@@ -3,6 +3,9 @@ package dev.shelfmark.dynamodb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.catalogue.CatalogueListener;
+import dev.shelfmark.catalogue.CatalogueSettings;
+import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
@@ -168,6 +171,21 @@ final class DynamoDbWholeVersionsTest {
                     .filteredOn(seen -> seen.state().live())
                     .isEqualTo(next.state().live() ? List.of(next) : List.of());
         }
+    }
+
+    @Test
+    void whatALostHeadLeavesBehindShowsThatThePartitionIsNotNew() {
+        PartitionKey key = started();
+        commit(key, Commits.commit(1, 1, Map.of(4, 49L, 5, 99L), FINISHED));
+        client.deleteItem(request ->
+                request.tableName(dynamoDb.table()).key(ItemKeys.of(ItemKeys.partition(key), ItemKeys.HEAD)));
+        SegmentCatalogue withoutCheckpoint =
+                new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run);
+
+        assertThatThrownBy(() -> withoutCheckpoint.list(key, segment -> segment))
+                .hasMessageContaining("no head");
+        assertThatThrownBy(() -> withoutCheckpoint.lookup(key, 4, 5, segment -> segment))
+                .hasMessageContaining("no head");
     }
 
     @Test

@@ -129,6 +129,7 @@ final class RegressionGuard {
                 // Read the file again next time, because the operator may have removed it.
                 fileRead = false;
                 seen = null;
+                process.report(store, progress, twin);
                 return twin;
             }
             begun = true;
@@ -142,6 +143,7 @@ final class RegressionGuard {
         }
         Optional<String> notAlone =
                 authoritative ? process.check(store, progress).or(() -> elsewhere(store, progress)) : Optional.empty();
+        process.report(store, progress, notAlone);
         if (notAlone.isPresent()) {
             return notAlone;
         }
@@ -151,6 +153,10 @@ final class RegressionGuard {
                 : before.then(progress, authoritative, cluster.revision(), store.address());
         try {
             versions.of(now.authoritative() ? now.catalogueId() : "");
+            if (versions.exchange(progress) && process.mayWrite()) {
+                // The notice is written with the counter.
+                uncounted = true;
+            }
         } catch (IOException | RuntimeException e) {
             return Optional.of(unusable("shelfmark-partitions-checkpoint", e));
         }
@@ -323,7 +329,7 @@ final class RegressionGuard {
         uncounted = false;
         try {
             long counter = before.counters().getOrDefault(brokerId, 0L) + 1;
-            store.putProgress(clusterId, new BrokerProgress(brokerId, counter, BrokerProgress.Regression.NONE));
+            store.putProgress(clusterId, new BrokerProgress(brokerId, counter, versions.notice()));
             remember(before.counted(brokerId, counter));
         } catch (RuntimeException | Error e) {
             uncounted = true;

@@ -5,6 +5,7 @@ import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +29,7 @@ final class SoleProcess {
     private final Set<Integer> asked = new HashSet<>();
     private long askedAtNanos;
     private boolean asking;
+    private boolean reported;
     private int answers;
     private String rival = "";
     private volatile boolean alone;
@@ -62,7 +64,7 @@ final class SoleProcess {
     Optional<String> check(CatalogueStore store, CatalogueProgress progress) {
         if (answers < ANSWERS_THAT_PROVE_A_TWIN) {
             Presence found = presence(progress, brokerId);
-            boolean unanswered = asking && !found.askedBy().isEmpty();
+            boolean unanswered = asking && found.asked();
             if (!found.running()
                     || found.process().equals(process)
                     || (unanswered && System.nanoTime() - askedAtNanos > patienceNanos)) {
@@ -81,9 +83,8 @@ final class SoleProcess {
     }
 
     private void take(CatalogueStore store, Presence found) {
-        Presence own = new Presence(process, "");
-        if (!found.equals(own)) {
-            store.putPresence(clusterId, brokerId, own);
+        if (!found.process().equals(process) || found.asked()) {
+            store.putPresence(clusterId, brokerId, new Presence(process, ""));
         }
         asking = false;
         answers = 0;
@@ -101,6 +102,27 @@ final class SoleProcess {
         store.putPresence(clusterId, brokerId, new Presence(rival, process));
         askedAtNanos = System.nanoTime();
         asking = true;
+    }
+
+    /**
+     * Tells the command why this process stays closed, or that it no longer does. A heartbeat would replace that of the
+     * process that works as this broker.
+     */
+    void report(CatalogueStore store, CatalogueProgress progress, Optional<String> refusal) {
+        Presence found = presence(progress, brokerId);
+        if (found.asked() || (asking && answers < ANSWERS_THAT_PROVE_A_TWIN)) {
+            // Replacing a question would answer it.
+            return;
+        }
+        Instant now = Instant.now();
+        if (refusal.isPresent() && found.refusalSince(now.minusSeconds(60)).isEmpty()) {
+            reported = true;
+            store.putPresence(
+                    clusterId, brokerId, Presence.refusing(alone ? process : found.process(), now, refusal.get()));
+        } else if (refusal.isEmpty() && reported && alone) {
+            store.putPresence(clusterId, brokerId, new Presence(process, ""));
+            reported = false;
+        }
     }
 
     /** Begins the wait for an answer again, because the other process may not have reached the store either. */
@@ -122,10 +144,10 @@ final class SoleProcess {
             if (id == brokerId || other.process().isEmpty()) {
                 continue;
             }
-            if (!asked.contains(id) && other.askedBy().isEmpty()) {
+            if (!asked.contains(id) && !other.asked()) {
                 store.putPresence(clusterId, id, new Presence(other.process(), process));
             }
-            if (asked.add(id) || !other.askedBy().isEmpty()) {
+            if (asked.add(id) || other.asked()) {
                 missing.add(id);
             }
         }

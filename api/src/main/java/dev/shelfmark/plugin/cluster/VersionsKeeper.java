@@ -4,6 +4,9 @@ import dev.shelfmark.catalogue.SeenVersions;
 import dev.shelfmark.catalogue.SeenVersions.Seen;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerProgress.Regression;
+import dev.shelfmark.store.cluster.CatalogueProgress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +31,12 @@ final class VersionsKeeper {
 
     private static final String CATALOGUE = "catalogue ";
     private static final long PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
+
+    /** Follows the catalogue's id in a notice that concerns single partitions only. */
+    private static final String IN_PART = " in part";
+
+    /** Every poll reads all notices, so they must be short. A greater loss closes the whole catalogue. */
+    private static final int MAX_NAMED = 100;
 
     private final SeenVersions versions;
     private final String clusterId;
@@ -63,8 +73,12 @@ final class VersionsKeeper {
         if (lines.isEmpty() || !lines.get().contains(CATALOGUE + wanted)) {
             return Map.of();
         }
+        return parse(lines.get());
+    }
+
+    private Map<PartitionKey, Seen> parse(List<String> lines) throws IOException {
         Map<PartitionKey, Seen> found = new HashMap<>();
-        for (String line : lines.get()) {
+        for (String line : lines) {
             if (line.startsWith(CATALOGUE)) {
                 continue;
             }
@@ -78,6 +92,38 @@ final class VersionsKeeper {
             }
         }
         return found;
+    }
+
+    private static String line(PartitionKey key, Seen seen) {
+        return TextualId.of(key.topicId()) + " " + key.partition() + " " + seen.version() + " " + seen.found();
+    }
+
+    /** Returns what tells the other brokers which partitions went back. One without a checkpoint could not know. */
+    synchronized Regression notice() {
+        List<String> lost = versions.all().entrySet().stream()
+                .filter(seen -> seen.getValue().wentBack())
+                .map(seen -> line(seen.getKey(), seen.getValue()))
+                .sorted()
+                .toList();
+        if (lost.isEmpty() || catalogueId == null || catalogueId.isEmpty()) {
+            return Regression.NONE;
+        }
+        return lost.size() > MAX_NAMED
+                ? new Regression(catalogueId, Set.of(), "records of " + lost.size() + " partitions are lost")
+                : new Regression(catalogueId + IN_PART, Set.of(), String.join("\n", lost));
+    }
+
+    /** Takes in all brokers' notices, and returns whether this broker has one that nobody has written yet. */
+    synchronized boolean exchange(CatalogueProgress progress) throws IOException {
+        List<Regression> notices =
+                progress.brokers().stream().map(BrokerProgress::regression).toList();
+        for (Regression notice : notices) {
+            if (notice.catalogueId().equals(catalogueId + IN_PART)) {
+                parse(notice.reason().lines().toList()).forEach(versions::reported);
+            }
+        }
+        Regression own = notice();
+        return !own.equals(Regression.NONE) && !notices.contains(own);
     }
 
     /** Writes the file if there is a new partition, or one that went back; otherwise at most once a minute. */
@@ -105,8 +151,7 @@ final class VersionsKeeper {
         }
         List<String> lines = new ArrayList<>();
         lines.add(CATALOGUE + catalogueId);
-        now.forEach((key, seen) -> lines.add(
-                TextualId.of(key.topicId()) + " " + key.partition() + " " + seen.version() + " " + seen.found()));
+        now.forEach((key, seen) -> lines.add(line(key, seen)));
         file.write(lines);
         written = now;
         writtenAtNanos = System.nanoTime();

@@ -1,6 +1,9 @@
 package dev.shelfmark.store.cluster;
 
+import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * A counter that one broker raises as it commits changes to a catalogue. If a broker sees a lower value than before,
@@ -31,7 +34,8 @@ public record BrokerProgress(int brokerId, long counter, Regression regression, 
      * removes when it next reads it. No clock is needed.
      *
      * @param process names the process
-     * @param askedBy the process that asks; empty if there is no question
+     * @param askedBy the process that asks; empty if there is no question. Or, in the place of a question, why a process
+     *     with this broker's id stays closed: see {@link #refusing}
      */
     public record Presence(String process, String askedBy) {
 
@@ -40,6 +44,25 @@ public record BrokerProgress(int brokerId, long counter, Regression regression, 
 
         /** The broker's last process has shut down. */
         public static final Presence STOPPED = new Presence("stopped", "");
+
+        private static final Pattern REFUSAL = Pattern.compile("(?s)refused at (\\d{1,18}): (.*)");
+
+        /** Returns a presence that says why a process stays closed. That process renews it every minute. */
+        public static Presence refusing(String process, Instant now, String reason) {
+            return new Presence(process, "refused at " + now.toEpochMilli() + ": " + reason);
+        }
+
+        /** Returns why a process stays closed, if it has said so since the given time, by its own clock. */
+        public Optional<String> refusalSince(Instant since) {
+            return Optional.of(REFUSAL.matcher(askedBy))
+                    .filter(found -> found.matches() && Long.parseLong(found.group(1)) >= since.toEpochMilli())
+                    .map(found -> found.group(2));
+        }
+
+        /** Whether a question is open. */
+        public boolean asked() {
+            return !askedBy.isEmpty() && !REFUSAL.matcher(askedBy).matches();
+        }
 
         /** Whether it names a process that has not shut down. It may have been killed. */
         public boolean running() {
@@ -50,7 +73,8 @@ public record BrokerProgress(int brokerId, long counter, Regression regression, 
     /**
      * A broker's notice that the catalogue lacks something that the broker has seen.
      *
-     * @param catalogueId the catalogue that the broker refuses; empty for none
+     * @param catalogueId the catalogue that the broker refuses; empty for none. With " in part" after it, the
+     *     broker refuses only the partitions that the reason lists
      * @param seenIds the catalogues that the broker has worked with before
      * @param reason what was expected and what was found, for display
      */

@@ -3,6 +3,7 @@ package dev.shelfmark.plugin.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.catalogue.SeenVersions;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.cluster.BrokerProgress;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +35,20 @@ class ReturningBrokerTest {
 
     private CatalogueProgress progress() {
         return store.progress("c").orElseThrow();
+    }
+
+    @Test
+    void tooManyLostPartitionsToNameCloseTheCatalogue(@TempDir Path directory) {
+        SeenVersions versions = new SeenVersions();
+        RegressionGuard guard = new RegressionGuard("c", 1, versions, first, directory);
+        ClusterRecord ready = new ClusterRecord("c", ClusterState.READY, 1, Instant.EPOCH, "ada", "");
+        assertThat(guard.check(store, ready)).isEmpty();
+        for (int partition = 0; partition <= 100; partition++) {
+            versions.reported(new PartitionKey("c", new UUID(1, 1), partition), new SeenVersions.Seen(2, 0));
+        }
+        assertThat(guard.check(store, ready)).isEmpty();
+        guard.count(store);
+        assertThat(guard.check(store, ready).orElseThrow()).contains("101 partitions are lost");
     }
 
     @Test

@@ -18,6 +18,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -93,6 +94,17 @@ public abstract class GateContract extends PluginContract {
                 .orElseThrow();
     }
 
+    /** Waits until the command can read why a process of broker 1 stays closed. */
+    private void awaitRefusal(String cluster, String inReason) {
+        CatalogueStore store = open();
+        Awaitility.await().atMost(SOON).untilAsserted(() -> {
+            Presence presence =
+                    store.progress(cluster).orElseThrow().brokers().get(0).presence();
+            assertThat(presence.refusalSince(Instant.EPOCH).orElse("no refusal"))
+                    .contains(inReason);
+        });
+    }
+
     private static void awaitFile(Path directory, String name, String start) {
         Path file = directory.resolve(name);
         Awaitility.await(file + " holds " + start)
@@ -135,7 +147,8 @@ public abstract class GateContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("A partition whose head is lost is refused, also after a restart; other partitions still work")
+    @DisplayName(
+            "A partition whose head is lost is refused by all brokers, also after a restart; other partitions still work")
     void lostHead(@TempDir Path directory) throws Exception {
         String cluster = newCluster();
         Map<String, ?> settings = Map.of("log.dir", directory.toString());
@@ -167,8 +180,15 @@ public abstract class GateContract extends PluginContract {
                             .anyMatch(beat -> beat.waitingFor().contains("has lost records of 1 partitions")));
         }
 
+        CatalogueRemoteLogMetadataManager withoutCheckpoint = broker(cluster, 2, Map.of());
+        Awaitility.await("the others are told").atMost(SOON).until(() -> !withoutCheckpoint.isReady(lost));
+        assertReadsRetriable(withoutCheckpoint, lost, "went back from version 2 to 0");
+        assertThat(withoutCheckpoint.remoteLogSegmentMetadata(whole, 0, 5)).isPresent();
+
         accept(cluster);
-        Awaitility.await("the catalogue is accepted as it is").atMost(SOON).until(() -> restarted.isReady(lost));
+        Awaitility.await("the catalogue is accepted as it is")
+                .atMost(SOON)
+                .until(() -> restarted.isReady(lost) && withoutCheckpoint.isReady(lost));
     }
 
     @Test
@@ -189,6 +209,7 @@ public abstract class GateContract extends PluginContract {
 
         CatalogueRemoteLogMetadataManager twin = start(harness()::open, cluster, Map.of("log.dir", copy.toString()));
         awaitClosed(twin, "another process runs as broker 1");
+        awaitRefusal(cluster, "these disks do not know");
         assertThat(manager.isReady(Uploads.newPartition())).isTrue();
 
         Files.delete(copy.resolve(PROGRESS));
@@ -205,6 +226,7 @@ public abstract class GateContract extends PluginContract {
         CatalogueRemoteLogMetadataManager second =
                 start(harness()::open, cluster, Map.of("cluster.state.poll.ms", "2000"));
         awaitClosed(second, "and restart this one");
+        awaitRefusal(cluster, "another process works as broker 1");
         Uploads.copy(first, Uploads.started(Uploads.newPartition(), 0, 9));
 
         first.close();
@@ -244,9 +266,11 @@ public abstract class GateContract extends PluginContract {
 
         CatalogueRemoteLogMetadataManager moved = start(harness()::open, cluster, settings);
         awaitClosed(moved, "the brokers [2, 3] do not answer there");
+        awaitRefusal(cluster, "was given another database");
         broker(cluster, 3, Map.of());
         broker(cluster, 2, Map.of());
         awaitReady(moved);
+        awaitRefusal(cluster, "no refusal");
     }
 
     @Test

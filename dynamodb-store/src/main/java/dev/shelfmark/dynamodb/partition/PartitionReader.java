@@ -107,7 +107,8 @@ public final class PartitionReader {
     private PartitionHead all(Consumer<SegmentRecord> segments) {
         HeadAndHighest start = headAndHighest();
         if (start.head().version() == 0) {
-            return PartitionHead.NEW;
+            // Highest offsets that have outlived their head tell the caller that the partition is not new.
+            return start.head().toHead(start.highest());
         }
         Set<UUID> out = new HashSet<>();
         Consumer<SegmentRecord> noted = noting(start.head().deleted(), out, segments);
@@ -176,7 +177,7 @@ public final class PartitionReader {
             pauseBeforeNext(reads);
             HeadAndHighest start = headAndHighest();
             if (start.head().version() == 0) {
-                return PartitionHead.NEW;
+                return start.head().toHead(start.highest());
             }
             List<SegmentRecord> selected =
                     select.apply(start.head()).stream().map(SegmentItem::parse).toList();

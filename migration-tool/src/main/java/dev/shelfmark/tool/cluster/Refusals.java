@@ -5,6 +5,8 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -38,6 +40,19 @@ public final class Refusals {
             }
         });
         return refusals;
+    }
+
+    /** Returns a sentence for each process that has lately stayed closed as a twin, on older disks or on a moved database. */
+    public static List<String> ofProcesses(StoreAdministration administration, String clusterId, Instant now) {
+        Instant since = now.minus(Duration.ofMinutes(5));
+        return administration.progress(clusterId).stream()
+                .flatMap(progress -> progress.brokers().stream())
+                .flatMap(broker -> broker
+                        .presence()
+                        .refusalSince(since)
+                        .map(why -> "a process of broker " + broker.brokerId() + " stays closed: " + why)
+                        .stream())
+                .toList();
     }
 
     /** Prints a warning for each refusal of a whole catalogue, of any cluster. */

@@ -139,7 +139,10 @@ public final class CleanCommand extends SurveyCommand {
 
     private static void requireTrust(Finding finding) {
         Kind kind = finding.kind();
-        if (kind.remedy() == Remedy.RECOVER || kind == Kind.FOREIGN_BROKER || kind == Kind.UNREADABLE_ROW) {
+        if (kind.remedy() == Remedy.RECOVER
+                || kind == Kind.FOREIGN_BROKER
+                || kind == Kind.CLOSED_BROKER
+                || kind == Kind.UNREADABLE_ROW) {
             throw refusal(
                     finding,
                     "This catalogue may not know every object that is needed, so nothing is deleted. Is it"

@@ -36,6 +36,8 @@ final class ClusterRules {
     static List<Finding> judge(Survey.Sources sources, Topics topics, Instant now) {
         ClusterRules rules = new ClusterRules(sources);
         boolean inUse = rules.state();
+        Refusals.ofProcesses(sources.administration(), sources.clusterId(), now)
+                .forEach(why -> rules.found(Kind.CLOSED_BROKER, why));
         Brokers brokers = sources.brokers();
         if (brokers != null) {
             for (int broker : ForeignBrokers.find(sources.administration(), brokers, now)) {

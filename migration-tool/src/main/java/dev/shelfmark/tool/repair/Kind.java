@@ -21,6 +21,11 @@ public enum Kind {
             "A broker uses the catalogue that this Kafka cluster does not have.",
             "Another cluster has the same id, such as a copy made from snapshots: stop it, or give it a catalogue of"
                     + " its own. If you have removed the broker, run 'shelfmark state forget-broker'."),
+    CLOSED_BROKER(
+            Severity.ERROR,
+            Remedy.BY_HAND,
+            "A broker stays closed because it, its disks or this database may be a copy.",
+            "Do what it says. The finding ends at most five minutes after that process has stopped."),
     SILENT_BROKER(
             Severity.ERROR,
             Remedy.BY_HAND,

@@ -85,6 +85,9 @@ public final class StateCommand extends ToolCommand {
             StateMeaning.nextStep(record.state())
                     .ifPresent(step -> err().println("next     " + record.clusterId() + " is "
                             + StateMeaning.name(record.state()) + ": " + step));
+            Refusals.ofProcesses(
+                            administration, record.clusterId(), context.clock().instant())
+                    .forEach(why -> err().println("warning  " + record.clusterId() + ": " + why));
             administration.heartbeats(record.clusterId()).stream()
                     .filter(beat -> !beat.waitingFor().isEmpty())
                     .forEach(beat -> err().println("warning  " + record.clusterId() + ": broker " + beat.brokerId()

@@ -11,6 +11,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
@@ -257,6 +258,19 @@ final class CheckCommandTest {
         shell.brokers.hidden.add("secret");
         assertThat(check("--bootstrap-server", "here:1").exits(0).err())
                 .contains("hide topics from this login (secret)", "Describe");
+    }
+
+    @Test
+    void aBrokerThatStaysClosedAsATwin() {
+        shell.store().begin(Shell.CLUSTER, "catalogue");
+        shell.store().putPresence(Shell.CLUSTER, 3, Presence.refusing("first", Shell.NOW, "another process works"));
+        shell.store()
+                .putPresence(Shell.CLUSTER, 4, Presence.refusing("first", Shell.NOW.minusSeconds(600), "long ago"));
+
+        finds(Kind.CLOSED_BROKER, "broker 3 stays closed: another process works");
+        assertThat(shell.runConfigured("state").exits(0).err())
+                .contains("broker 3 stays closed")
+                .doesNotContain("long ago");
     }
 
     @Test
