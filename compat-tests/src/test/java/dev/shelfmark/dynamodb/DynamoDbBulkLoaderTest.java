@@ -74,7 +74,8 @@ final class DynamoDbBulkLoaderTest {
     @Test
     void oneHolderAtATime() {
         BulkLoader first = claim("first", TERM);
-        LoadClaim.Held held = (LoadClaim.Held) administration.claimLoad(clusterId, "second", TERM);
+        LoadClaim.Held held =
+                (LoadClaim.Held) administration.claimLoad(clusterId, ClusterState.IMPORTING, "second", TERM);
         assertThat(held.holder()).isEqualTo("first");
         assertThat(held.until()).isAfter(Instant.now()).isBefore(Instant.now().plus(TERM.multipliedBy(2)));
 
@@ -332,7 +333,7 @@ final class DynamoDbBulkLoaderTest {
     }
 
     private BulkLoader claim(String holder, Duration term) {
-        return ((LoadClaim.Granted) administration.claimLoad(clusterId, holder, term)).loader();
+        return ((LoadClaim.Granted) administration.claimLoad(clusterId, ClusterState.IMPORTING, holder, term)).loader();
     }
 
     private void put(ClusterState state, long revision) {

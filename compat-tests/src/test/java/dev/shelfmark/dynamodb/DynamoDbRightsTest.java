@@ -169,8 +169,9 @@ final class DynamoDbRightsTest {
         administration.clusters();
         administration.heartbeats("c");
 
-        try (BulkLoader loader =
-                ((LoadClaim.Granted) administration.claimLoad("c", "test", Duration.ofMinutes(1))).loader()) {
+        try (BulkLoader loader = ((LoadClaim.Granted)
+                        administration.claimLoad("c", ClusterState.IMPORTING, "test", Duration.ofMinutes(1)))
+                .loader()) {
             loader.empty();
             loader.checkpoints();
             loader.load(List.of(load()));

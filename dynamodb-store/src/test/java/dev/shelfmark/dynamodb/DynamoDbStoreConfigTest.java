@@ -52,8 +52,7 @@ final class DynamoDbStoreConfigTest {
         assertThat(PROVIDER.configDef().configKeys().values())
                 .filteredOn(key -> key.type == ConfigDef.Type.PASSWORD)
                 .extracting(key -> key.name)
-                .containsExactlyInAnyOrder(
-                        "dynamodb.credentials.secret.access.key", "dynamodb.credentials.session.token");
+                .containsExactlyInAnyOrder("dynamodb.credentials.secret.access.key");
     }
 
     @ParameterizedTest
@@ -62,7 +61,6 @@ final class DynamoDbStoreConfigTest {
             value = {
                 "dynamodb.credentials.access.key.id=AKID | secret.access.key",
                 "dynamodb.credentials.secret.access.key=hunter2 | access.key.id",
-                "dynamodb.credentials.session.token=hunter2 | access.key.id",
                 "dynamodb.credentials.web.identity.token.file=/token | role.arn",
                 "dynamodb.credentials.role.external.id=x | role.arn",
                 "dynamodb.credentials.profile=p;dynamodb.credentials.access.key.id=A;dynamodb.credentials.secret.access.key=hunter2 |"

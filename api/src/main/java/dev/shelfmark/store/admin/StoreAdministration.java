@@ -96,11 +96,6 @@ public interface StoreAdministration extends AutoCloseable {
      */
     LoadClaim claimLoad(String clusterId, ClusterState during, String holder, Duration term);
 
-    /** Claims the right to load while the cluster is {@link ClusterState#IMPORTING}. */
-    default LoadClaim claimLoad(String clusterId, String holder, Duration term) {
-        return claimLoad(clusterId, ClusterState.IMPORTING, holder, term);
-    }
-
     /** Returns the checkpoint of each source. Needs no claim, so an import may be changing them. */
     Map<Integer, BulkLoader.Checkpoint> checkpoints(String clusterId);
 

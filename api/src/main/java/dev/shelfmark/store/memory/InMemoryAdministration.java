@@ -73,7 +73,7 @@ public class InMemoryAdministration implements StoreAdministration {
         connect();
         synchronized (database) {
             database.heartbeats.getOrDefault(clusterId, new TreeMap<>()).remove(brokerId);
-            database.progress.getOrDefault(clusterId, new InMemoryProgress()).put(brokerId, Presence.NONE);
+            database.progressOf(clusterId).put(brokerId, Presence.NONE);
         }
     }
 
@@ -94,25 +94,27 @@ public class InMemoryAdministration implements StoreAdministration {
     @Override
     public Optional<CatalogueProgress> progress(String clusterId) {
         connect();
-        return database.progress(clusterId);
+        return database.progressOf(clusterId).found();
     }
 
     @Override
     public boolean accept(String clusterId, Optional<String> current, String next, Set<String> replaces) {
         connect();
-        return database.accept(clusterId, current, next, replaces);
+        return database.progressOf(clusterId).accept(current, next, replaces);
     }
 
     @Override
     public LoadClaim claimLoad(String clusterId, ClusterState during, String holder, Duration term) {
         connect();
-        return database.claimLoad(clusterId, during, holder, term);
+        return new InMemoryBulkLoader(database, clusterId, during, term).claim(holder);
     }
 
     @Override
     public Map<Integer, Checkpoint> checkpoints(String clusterId) {
         connect();
-        return database.checkpoints(clusterId);
+        synchronized (database) {
+            return Map.copyOf(database.importOf(clusterId).checkpoints);
+        }
     }
 
     @Override

@@ -24,21 +24,15 @@ final class InMemoryBulkLoader implements BulkLoader {
     private final String clusterId;
     private final ClusterState during;
     private final Import claimed;
-    private final Object token;
+    private final Object token = new Object();
     private final Duration term;
 
-    private InMemoryBulkLoader(
-            InMemoryCatalogueStore.Database database,
-            String clusterId,
-            ClusterState during,
-            Import claimed,
-            Object token,
-            Duration term) {
+    /** Creates a loader that does not hold the claim yet. */
+    InMemoryBulkLoader(InMemoryCatalogueStore.Database database, String clusterId, ClusterState during, Duration term) {
         this.database = database;
         this.clusterId = clusterId;
         this.during = during;
-        this.claimed = claimed;
-        this.token = token;
+        this.claimed = database.importOf(clusterId);
         this.term = term;
     }
 
@@ -53,23 +47,16 @@ final class InMemoryBulkLoader implements BulkLoader {
         final Map<Integer, Map<PartitionKey, Progress>> progress = new HashMap<>();
     }
 
-    static LoadClaim claim(
-            InMemoryCatalogueStore.Database database,
-            String clusterId,
-            ClusterState during,
-            String holder,
-            Duration term) {
+    LoadClaim claim(String holder) {
         synchronized (database) {
-            Import claimed = database.imports.computeIfAbsent(clusterId, unused -> new Import());
             Instant now = database.clock.instant();
             if (claimed.token != null && claimed.until.isAfter(now)) {
                 return new LoadClaim.Held(claimed.holder, claimed.until);
             }
-            Object token = new Object();
             claimed.token = token;
             claimed.holder = holder;
             claimed.until = now.plus(term);
-            return new LoadClaim.Granted(new InMemoryBulkLoader(database, clusterId, during, claimed, token, term));
+            return new LoadClaim.Granted(this);
         }
     }
 

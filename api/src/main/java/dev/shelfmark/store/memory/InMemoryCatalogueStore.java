@@ -11,9 +11,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
-import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -21,9 +19,7 @@ import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,7 +32,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -90,38 +85,17 @@ public final class InMemoryCatalogueStore implements CatalogueStore {
             return List.copyOf(clusters.values());
         }
 
-        /** See {@link StoreAdministration#claimLoad(String, String, Duration)}. */
-        public LoadClaim claimLoad(String clusterId, String holder, Duration term) {
-            return claimLoad(clusterId, ClusterState.IMPORTING, holder, term);
+        synchronized InMemoryProgress progressOf(String clusterId) {
+            return progress.computeIfAbsent(clusterId, unused -> new InMemoryProgress());
         }
 
-        /** See {@link StoreAdministration#claimLoad(String, ClusterState, String, Duration)}. */
-        public LoadClaim claimLoad(String clusterId, ClusterState during, String holder, Duration term) {
-            return InMemoryBulkLoader.claim(this, clusterId, during, holder, term);
-        }
-
-        /** See {@link StoreAdministration#checkpoints}. */
-        public synchronized Map<Integer, BulkLoader.Checkpoint> checkpoints(String clusterId) {
-            InMemoryBulkLoader.Import known = imports.get(clusterId);
-            return known == null ? Map.of() : Map.copyOf(known.checkpoints);
-        }
-
-        /** See {@link StoreAdministration#progress}. */
-        public synchronized Optional<CatalogueProgress> progress(String clusterId) {
-            return Optional.ofNullable(progress.get(clusterId)).flatMap(InMemoryProgress::found);
-        }
-
-        /** See {@link StoreAdministration#accept}. */
-        public synchronized boolean accept(
-                String clusterId, Optional<String> current, String next, Set<String> replaces) {
-            return progress.computeIfAbsent(clusterId, unused -> new InMemoryProgress())
-                    .accept(current, next, replaces);
+        synchronized InMemoryBulkLoader.Import importOf(String clusterId) {
+            return imports.computeIfAbsent(clusterId, unused -> new InMemoryBulkLoader.Import());
         }
 
         /** Removes a broker's progress, as the restore of a backup from before its first change does. */
         public synchronized void forgetProgress(String clusterId, int brokerId) {
-            progress.computeIfAbsent(clusterId, unused -> new InMemoryProgress())
-                    .forget(brokerId);
+            progressOf(clusterId).forget(brokerId);
         }
 
         /** Removes a partition's head and leaves its segments, as a restore that ended half way does. */
@@ -315,40 +289,28 @@ public final class InMemoryCatalogueStore implements CatalogueStore {
     public Optional<CatalogueProgress> progress(String clusterId) {
         ensureOpen();
         listener.requested("progress", 1, 0);
-        return database.progress(clusterId);
+        return database.progressOf(clusterId).found();
     }
 
     @Override
     public void begin(String clusterId, String catalogueId) {
         ensureOpen();
         listener.requested("progress.begin", 1, 0);
-        synchronized (database) {
-            database.progress
-                    .computeIfAbsent(clusterId, unused -> new InMemoryProgress())
-                    .begin(catalogueId);
-        }
+        database.progressOf(clusterId).begin(catalogueId);
     }
 
     @Override
     public void putProgress(String clusterId, BrokerProgress progress) {
         ensureOpen();
         listener.requested("progress.put", 1, 0);
-        synchronized (database) {
-            database.progress
-                    .computeIfAbsent(clusterId, unused -> new InMemoryProgress())
-                    .put(progress);
-        }
+        database.progressOf(clusterId).put(progress);
     }
 
     @Override
     public void putPresence(String clusterId, int brokerId, Presence presence) {
         ensureOpen();
         listener.requested("progress.presence", 1, 0);
-        synchronized (database) {
-            database.progress
-                    .computeIfAbsent(clusterId, unused -> new InMemoryProgress())
-                    .put(brokerId, presence);
-        }
+        database.progressOf(clusterId).put(brokerId, presence);
     }
 
     @Override

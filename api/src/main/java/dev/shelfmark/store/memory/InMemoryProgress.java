@@ -9,26 +9,26 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** One cluster's {@link CatalogueProgress}. Callers synchronize on its database. */
+/** One cluster's {@link CatalogueProgress}. */
 final class InMemoryProgress {
 
     private String id = "";
     private Set<String> replaces = Set.of();
     private final NavigableMap<Integer, BrokerProgress> brokers = new TreeMap<>();
 
-    Optional<CatalogueProgress> found() {
+    synchronized Optional<CatalogueProgress> found() {
         return id.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new CatalogueProgress(id, replaces, List.copyOf(brokers.values())));
     }
 
-    void begin(String first) {
+    synchronized void begin(String first) {
         if (id.isEmpty()) {
             id = first;
         }
     }
 
-    boolean accept(Optional<String> current, String next, Set<String> accepted) {
+    synchronized boolean accept(Optional<String> current, String next, Set<String> accepted) {
         if (!id.equals(current.orElse(""))) {
             return false;
         }
@@ -37,7 +37,7 @@ final class InMemoryProgress {
         return true;
     }
 
-    void put(BrokerProgress progress) {
+    synchronized void put(BrokerProgress progress) {
         BrokerProgress last = of(progress.brokerId());
         if (progress.counter() >= last.counter()) {
             brokers.put(
@@ -47,7 +47,7 @@ final class InMemoryProgress {
         }
     }
 
-    void put(int brokerId, Presence presence) {
+    synchronized void put(int brokerId, Presence presence) {
         BrokerProgress last = of(brokerId);
         brokers.put(brokerId, new BrokerProgress(brokerId, last.counter(), last.regression(), presence));
     }
@@ -56,7 +56,7 @@ final class InMemoryProgress {
         return brokers.getOrDefault(brokerId, new BrokerProgress(brokerId, 0, BrokerProgress.Regression.NONE));
     }
 
-    void forget(int brokerId) {
+    synchronized void forget(int brokerId) {
         brokers.remove(brokerId);
     }
 }

@@ -5,7 +5,6 @@ import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.util.List;
@@ -61,10 +60,5 @@ public final class HarnessStoreProvider implements StoreProvider {
     @Override
     public StoreAdministration administration(StoreContext context) {
         throw new UnsupportedOperationException("use StoreHarness.administration");
-    }
-
-    @Override
-    public CatalogueListing listing(StoreContext context) {
-        throw new UnsupportedOperationException("use StoreHarness.listing");
     }
 }

@@ -28,7 +28,7 @@ public abstract class LoadingContract extends StoreContract {
     private static final int SOURCE = 3;
 
     private BulkLoader claim(String clusterId) {
-        LoadClaim claim = administration().claimLoad(clusterId, "test", Duration.ofMinutes(5));
+        LoadClaim claim = administration().claimLoad(clusterId, ClusterState.IMPORTING, "test", Duration.ofMinutes(5));
         assertThat(claim).isInstanceOf(LoadClaim.Granted.class);
         return closeLater(((LoadClaim.Granted) claim).loader());
     }

@@ -5,7 +5,6 @@ import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.PROFILE;
 import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.ROLE_ARN;
 import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.ROLE_EXTERNAL_ID;
 import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.SECRET_ACCESS_KEY;
-import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.SESSION_TOKEN;
 import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.WEB_IDENTITY_TOKEN_FILE;
 
 import java.nio.file.Path;
@@ -13,9 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -68,7 +65,9 @@ final class DynamoDbCredentials implements AutoCloseable {
 
     private AwsCredentialsProvider own(DynamoDbStoreConfig config, String sessionName) {
         if (config.text(ACCESS_KEY_ID).isPresent()) {
-            return StaticCredentialsProvider.create(fixed(config));
+            return StaticCredentialsProvider.create(AwsBasicCredentials.create(
+                    config.text(ACCESS_KEY_ID).orElseThrow(),
+                    config.text(SECRET_ACCESS_KEY).orElseThrow()));
         }
         Optional<String> token = config.text(WEB_IDENTITY_TOKEN_FILE);
         if (token.isPresent()) {
@@ -83,14 +82,6 @@ final class DynamoDbCredentials implements AutoCloseable {
             return closing(ProfileCredentialsProvider.create(profile.get()));
         }
         return closing(DefaultCredentialsProvider.builder().build());
-    }
-
-    private static AwsCredentials fixed(DynamoDbStoreConfig config) {
-        String id = config.text(ACCESS_KEY_ID).orElseThrow();
-        String secret = config.text(SECRET_ACCESS_KEY).orElseThrow();
-        return config.text(SESSION_TOKEN)
-                .<AwsCredentials>map(token -> AwsSessionCredentials.create(id, secret, token))
-                .orElseGet(() -> AwsBasicCredentials.create(id, secret));
     }
 
     private <T extends SdkAutoCloseable> T closing(T resource) {

@@ -32,7 +32,6 @@ public final class DynamoDbStoreConfig {
     static final String WEB_IDENTITY_TOKEN_FILE = "dynamodb.credentials.web.identity.token.file";
     public static final String ACCESS_KEY_ID = "dynamodb.credentials.access.key.id";
     public static final String SECRET_ACCESS_KEY = "dynamodb.credentials.secret.access.key";
-    static final String SESSION_TOKEN = "dynamodb.credentials.session.token";
 
     static final String CONNECT_TIMEOUT = "dynamodb.connect.timeout.ms";
     public static final String REQUEST_TIMEOUT = "dynamodb.request.timeout.ms";
@@ -76,8 +75,6 @@ public final class DynamoDbStoreConfig {
                     An access key id, for emulators and tests. Prefer any other way: this one can't be rotated without a restart.""")
             .define(SECRET_ACCESS_KEY, ConfigDef.Type.PASSWORD, "", LOW, """
                     The secret to dynamodb.credentials.access.key.id.""")
-            .define(SESSION_TOKEN, ConfigDef.Type.PASSWORD, "", LOW, """
-                    The session token to dynamodb.credentials.access.key.id, when the key is a temporary one.""")
             .define(CONNECT_TIMEOUT, ConfigDef.Type.INT, 2_000, between(1, 60_000), LOW, """
                     How long to wait for a connection, in milliseconds.""")
             .define(REQUEST_TIMEOUT, ConfigDef.Type.INT, 3_000, between(1, 300_000), MEDIUM, """
@@ -101,7 +98,6 @@ public final class DynamoDbStoreConfig {
         endpoint();
         requireWith(ACCESS_KEY_ID, SECRET_ACCESS_KEY);
         requireWith(SECRET_ACCESS_KEY, ACCESS_KEY_ID);
-        requireWith(SESSION_TOKEN, ACCESS_KEY_ID);
         requireWith(WEB_IDENTITY_TOKEN_FILE, ROLE_ARN);
         requireWith(ROLE_EXTERNAL_ID, ROLE_ARN);
         requireApart(PROFILE, ACCESS_KEY_ID);

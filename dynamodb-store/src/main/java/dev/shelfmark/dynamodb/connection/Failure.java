@@ -1,5 +1,6 @@
 package dev.shelfmark.dynamodb.connection;
 
+import dev.shelfmark.retry.Causes;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -9,7 +10,6 @@ import java.util.Set;
 import javax.net.ssl.SSLHandshakeException;
 import org.apache.hc.client5.http.ConnectTimeoutException;
 import org.apache.hc.core5.http.ConnectionRequestTimeoutException;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.SdkInterruptedException;
@@ -78,16 +78,16 @@ record Failure(Kind kind, String code) {
     }
 
     static Failure of(Throwable thrown) {
-        CredentialsException credentials = find(thrown, CredentialsException.class);
+        CredentialsException credentials = Causes.first(thrown, CredentialsException.class);
         if (credentials != null) {
             return ofCredentials(credentials);
         }
         if (thrown instanceof AwsServiceException refused) {
             return ofService(refused, code(refused));
         }
-        if (find(thrown, AbortedException.class) != null
-                || find(thrown, SdkInterruptedException.class) != null
-                || find(thrown, InterruptedException.class) != null) {
+        if (Causes.first(thrown, AbortedException.class) != null
+                || Causes.first(thrown, SdkInterruptedException.class) != null
+                || Causes.first(thrown, InterruptedException.class) != null) {
             return new Failure(Kind.INTERRUPTED, "Interrupted");
         }
         for (Class<? extends Throwable> before : List.of(
@@ -97,11 +97,11 @@ record Failure(Kind kind, String code) {
                 NoRouteToHostException.class,
                 UnknownHostException.class,
                 SSLHandshakeException.class)) {
-            if (find(thrown, before) != null) {
+            if (Causes.first(thrown, before) != null) {
                 return new Failure(Kind.NOT_SENT, before.getSimpleName());
             }
         }
-        return new Failure(Kind.UNCLEAR, root(thrown).getClass().getSimpleName());
+        return new Failure(Kind.UNCLEAR, Causes.root(thrown).getClass().getSimpleName());
     }
 
     private static Failure ofService(AwsServiceException refused, String code) {
@@ -151,13 +151,13 @@ record Failure(Kind kind, String code) {
 
     /** Without credentials, nothing was sent. Whether someone must act depends on why there are none. */
     private static Failure ofCredentials(CredentialsException credentials) {
-        SdkServiceException refused = find(credentials, SdkServiceException.class);
+        SdkServiceException refused = Causes.first(credentials, SdkServiceException.class);
         if (refused != null) {
             boolean later = refused.isThrottlingException() || refused.statusCode() >= 500;
             String code = refused instanceof AwsServiceException aws ? code(aws) : "Credentials";
             return new Failure(later ? Kind.NOT_SENT : Kind.DENIED, code);
         }
-        boolean unreachable = find(credentials, IOException.class) != null;
+        boolean unreachable = Causes.first(credentials, IOException.class) != null;
         return new Failure(unreachable ? Kind.NOT_SENT : Kind.DENIED, "Credentials");
     }
 
@@ -165,22 +165,5 @@ record Failure(Kind kind, String code) {
         return refused.awsErrorDetails() == null || refused.awsErrorDetails().errorCode() == null
                 ? "Http" + refused.statusCode()
                 : refused.awsErrorDetails().errorCode();
-    }
-
-    static <T extends Throwable> @Nullable T find(Throwable thrown, Class<T> type) {
-        for (Throwable next = thrown; next != null; next = next.getCause()) {
-            if (type.isInstance(next)) {
-                return type.cast(next);
-            }
-        }
-        return null;
-    }
-
-    private static Throwable root(Throwable thrown) {
-        Throwable root = thrown;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root;
     }
 }

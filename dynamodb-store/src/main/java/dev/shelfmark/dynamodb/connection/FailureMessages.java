@@ -1,5 +1,6 @@
 package dev.shelfmark.dynamodb.connection;
 
+import dev.shelfmark.retry.Causes;
 import dev.shelfmark.store.StoreException;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
@@ -47,7 +48,7 @@ record FailureMessages(String table, String region, Function<Call, String> table
 
     /** Names the host, which the SDK chooses: with credentials that name an account, it is not the region's usual one. */
     private static String unreachable(Throwable cause) {
-        IOException network = Failure.find(cause, IOException.class);
+        IOException network = Causes.first(cause, IOException.class);
         String detail = network == null ? "" : ": " + network.getMessage();
         return detail
                 + (detail.contains(".ddb.")

@@ -1,5 +1,6 @@
 package dev.shelfmark.jdbc.connection;
 
+import dev.shelfmark.retry.Causes;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;

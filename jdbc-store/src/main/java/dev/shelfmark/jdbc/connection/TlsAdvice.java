@@ -1,5 +1,6 @@
 package dev.shelfmark.jdbc.connection;
 
+import dev.shelfmark.retry.Causes;
 import java.io.FileNotFoundException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;

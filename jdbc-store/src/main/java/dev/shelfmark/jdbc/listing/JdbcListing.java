@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class JdbcListing implements CatalogueListing {
 
     public static final String PARTITIONS = """
-            select cluster_id, topic_id, partition, topic_name, version, live_segments, max_offset_span, deletion
+            select cluster_id, topic_id, partition, topic_name, version, live_segments, deletion
             from <schema>.topic_partition
             where cluster_id = :clusterId and (topic_id, partition) > (:afterId, :afterNumber)
             order by topic_id, partition

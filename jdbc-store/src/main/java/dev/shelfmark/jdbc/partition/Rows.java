@@ -39,7 +39,6 @@ public final class Rows {
                 row.getString("topic_name"),
                 row.getLong("version"),
                 row.getLong("live_segments"),
-                row.getLong("max_offset_span"),
                 StateCodes.partitionDeletion(row.getObject("deletion", Integer.class)));
     }
 

@@ -68,7 +68,7 @@ class BulkLoaderTest {
     }
 
     private BulkLoader claim(String cluster, String holder) {
-        LoadClaim claim = administration.claimLoad(cluster, holder, TERM);
+        LoadClaim claim = administration.claimLoad(cluster, ClusterState.IMPORTING, holder, TERM);
         assertThat(claim).isInstanceOf(LoadClaim.Granted.class);
         BulkLoader claimed = ((LoadClaim.Granted) claim).loader();
         loaders.add(claimed);
@@ -189,7 +189,9 @@ class BulkLoaderTest {
                 Statement statement = other.createStatement();
                 StoreAdministration hurried = database.administration(
                         JdbcStoreConfig.MIGRATION_TIMEOUT, "1000", JdbcStoreConfig.LOCK_TIMEOUT, "0");
-                BulkLoader blocked = ((LoadClaim.Granted) hurried.claimLoad(CLUSTER, "ada", TERM)).loader()) {
+                BulkLoader blocked = ((LoadClaim.Granted)
+                                hurried.claimLoad(CLUSTER, ClusterState.IMPORTING, "ada", TERM))
+                        .loader()) {
             other.setAutoCommit(false);
             statement.execute("lock table shelfmark.import_checkpoint");
             assertThatThrownBy(blocked::checkpoints)
@@ -208,7 +210,7 @@ class BulkLoaderTest {
     @Test
     void oneLoaderAtATime() {
         StoreAdministration loading = administration;
-        assertThat(loading.claimLoad(CLUSTER, "eve", TERM))
+        assertThat(loading.claimLoad(CLUSTER, ClusterState.IMPORTING, "eve", TERM))
                 .isInstanceOfSatisfying(
                         LoadClaim.Held.class, held -> assertThat(held.holder()).isEqualTo("ada"));
         claim("cluster-b", "eve");
@@ -239,7 +241,8 @@ class BulkLoaderTest {
         loader.close();
         put(ClusterState.DRAINING_TO_READY, 2);
         StoreAdministration loading = administration;
-        try (BulkLoader late = ((LoadClaim.Granted) loading.claimLoad(CLUSTER, "ada", TERM)).loader()) {
+        try (BulkLoader late =
+                ((LoadClaim.Granted) loading.claimLoad(CLUSTER, ClusterState.IMPORTING, "ada", TERM)).loader()) {
             assertThat(late.renew()).isEqualTo(LoadResult.NOT_IMPORTING);
         }
         try (BulkLoader last = ((LoadClaim.Granted)

@@ -133,7 +133,7 @@ final class MigrationTest {
                     () -> administration.putCluster(
                             new ClusterRecord("c", ClusterState.RESTORING, 1, Instant.EPOCH, "me", "")),
                     () -> administration.accept("c", Optional.empty(), "next", Set.of()),
-                    () -> administration.claimLoad("c", "me", Duration.ofMinutes(1)),
+                    () -> administration.claimLoad("c", ClusterState.IMPORTING, "me", Duration.ofMinutes(1)),
                     () -> administration.forgetBroker("c", 1),
                     () -> administration.deleteCluster("c", unused -> {}))) {
                 assertThatThrownBy(change).hasMessageContaining("newer than this build");

@@ -193,7 +193,8 @@ final class RightsTest {
                         Fixtures.partition().clusterId(), ClusterState.READY, 1, Instant.EPOCH, "ann", "");
                 for (ThrowingCallable work : List.<ThrowingCallable>of(
                         () -> administration.putCluster(cluster),
-                        () -> administration.claimLoad(cluster.clusterId(), "ann", Duration.ofMinutes(1)))) {
+                        () -> administration.claimLoad(
+                                cluster.clusterId(), ClusterState.IMPORTING, "ann", Duration.ofMinutes(1)))) {
                     assertThatThrownBy(work)
                             .isInstanceOf(StoreException.AccessDenied.class)
                             .hasMessageContaining("log in as the owner")

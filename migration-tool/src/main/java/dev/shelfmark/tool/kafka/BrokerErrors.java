@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.kafka;
 
+import dev.shelfmark.retry.Causes;
 import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
@@ -35,7 +36,7 @@ final class BrokerErrors {
         } else if (cause instanceof SslAuthenticationException) {
             return ToolFailure.kafka(
                     "no TLS connection to the brokers" + where + ": "
-                            + root(cause).getMessage()
+                            + Causes.root(cause).getMessage()
                             + "; check the certificates, the name in --bootstrap-server and the ssl. settings in the "
                             + "file of --command-config",
                     cause);
@@ -144,15 +145,6 @@ final class BrokerErrors {
      */
     private static boolean resolvedNothing(Throwable failure) {
         return String.valueOf(failure.getMessage()).startsWith("No resolvable bootstrap urls");
-    }
-
-    /** The root cause, in which Java says what is wrong with the certificate. */
-    private static Throwable root(Throwable failure) {
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root;
     }
 
     private static Throwable cause(Throwable failure) {

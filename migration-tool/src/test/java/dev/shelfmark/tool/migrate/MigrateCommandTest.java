@@ -7,6 +7,7 @@ import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.cluster.BrokerHeartbeat.Mode;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.Tampering;
@@ -269,7 +270,8 @@ class MigrateCommandTest extends MigratingCluster {
     @Test
     void itSaysThatItWaitsForAnotherImport() {
         history.write(20);
-        LoadClaim claim = shell.provider.database.claimLoad(Shell.CLUSTER, "bob", Duration.ofSeconds(60));
+        LoadClaim claim = new InMemoryAdministration(shell.provider.database)
+                .claimLoad(Shell.CLUSTER, ClusterState.IMPORTING, "bob", Duration.ofSeconds(60));
         assertThat(claim).isInstanceOf(LoadClaim.Granted.class);
         shell.stopped = true;
 

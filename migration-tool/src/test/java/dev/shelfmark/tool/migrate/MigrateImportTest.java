@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Tampering;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
@@ -135,8 +136,8 @@ class MigrateImportTest extends MigratingCluster {
     @Test
     void aSecondImportIsRefused() {
         shell.registered(ClusterState.IMPORTING);
-        LoadClaim.Granted claim =
-                (LoadClaim.Granted) shell.provider.database.claimLoad(Shell.CLUSTER, "eve", Duration.ofSeconds(60));
+        LoadClaim.Granted claim = (LoadClaim.Granted) new InMemoryAdministration(shell.provider.database)
+                .claimLoad(Shell.CLUSTER, ClusterState.IMPORTING, "eve", Duration.ofSeconds(60));
         ScheduledExecutorService eve = Executors.newSingleThreadScheduledExecutor();
         try {
             var unused = eve.scheduleWithFixedDelay(claim.loader()::renew, 0, 20, TimeUnit.MILLISECONDS);

@@ -109,7 +109,7 @@ final class MissingEvents {
         }
         RemoteLogSegmentMetadata wanted = KafkaMapping.segment(partition, ours);
         if (now == null) {
-            events.add(in(wanted, RemoteLogSegmentState.COPY_SEGMENT_STARTED));
+            events.add(wanted.createWithUpdates(change(wanted, RemoteLogSegmentState.COPY_SEGMENT_STARTED)));
             if (ours.finishedVersion() > 0) {
                 finish(wanted);
             }
@@ -117,7 +117,7 @@ final class MissingEvents {
                 update(wanted, RemoteLogSegmentState.DELETE_SEGMENT_STARTED);
             }
         } else if (!now.equals(wanted)) {
-            if (!in(now, wanted).equals(wanted)) {
+            if (!now.createWithUpdates(change(wanted, wanted.state())).equals(wanted)) {
                 throw ahead("segment " + id + " with other offsets, epochs or sizes");
             }
             bringOn(now, wanted, ours.finishedVersion() > 0);
@@ -151,22 +151,23 @@ final class MissingEvents {
     }
 
     private void update(RemoteLogSegmentMetadata segment, RemoteLogSegmentState state) {
-        events.add(new RemoteLogSegmentMetadataUpdate(
-                segment.remoteLogSegmentId(),
-                segment.eventTimestampMs(),
-                segment.customMetadata(),
-                state,
-                segment.brokerId()));
+        events.add(change(segment, state));
     }
 
     private void delete(RemoteLogSegmentMetadata segment, int broker, long timestamp) {
         if (segment.state() != RemoteLogSegmentState.DELETE_SEGMENT_STARTED) {
-            events.add(deletion(segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED, broker, timestamp));
+            events.add(change(segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED, broker, timestamp));
         }
-        events.add(deletion(segment, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED, broker, timestamp));
+        events.add(change(segment, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED, broker, timestamp));
     }
 
-    private static RemoteLogSegmentMetadataUpdate deletion(
+    /** An update to a state, with all other fields that an update can change taken from this segment. */
+    private static RemoteLogSegmentMetadataUpdate change(
+            RemoteLogSegmentMetadata segment, RemoteLogSegmentState state) {
+        return change(segment, state, segment.brokerId(), segment.eventTimestampMs());
+    }
+
+    private static RemoteLogSegmentMetadataUpdate change(
             RemoteLogSegmentMetadata segment, RemoteLogSegmentState state, int broker, long timestamp) {
         return new RemoteLogSegmentMetadataUpdate(
                 segment.remoteLogSegmentId(), timestamp, segment.customMetadata(), state, broker);
@@ -195,37 +196,6 @@ final class MissingEvents {
             update(marker, RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
             delete(marker, 0, 0);
         }
-    }
-
-    private static RemoteLogSegmentMetadata in(RemoteLogSegmentMetadata segment, RemoteLogSegmentState state) {
-        return new RemoteLogSegmentMetadata(
-                segment.remoteLogSegmentId(),
-                segment.startOffset(),
-                segment.endOffset(),
-                segment.maxTimestampMs(),
-                segment.brokerId(),
-                segment.eventTimestampMs(),
-                segment.segmentSizeInBytes(),
-                segment.customMetadata(),
-                state,
-                segment.segmentLeaderEpochs(),
-                segment.isTxnIdxEmpty());
-    }
-
-    /** Returns the segment with all fields that an update can change taken from another one. */
-    private static RemoteLogSegmentMetadata in(RemoteLogSegmentMetadata segment, RemoteLogSegmentMetadata from) {
-        return new RemoteLogSegmentMetadata(
-                segment.remoteLogSegmentId(),
-                segment.startOffset(),
-                segment.endOffset(),
-                segment.maxTimestampMs(),
-                from.brokerId(),
-                from.eventTimestampMs(),
-                segment.segmentSizeInBytes(),
-                from.customMetadata(),
-                from.state(),
-                segment.segmentLeaderEpochs(),
-                segment.isTxnIdxEmpty());
     }
 
     private static long latest(Collection<SegmentRecord> records) {

@@ -12,6 +12,7 @@ import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
 import dev.shelfmark.tool.cli.console.ProgressListener;
@@ -54,7 +55,9 @@ public final class ImportFixture {
     record Kept(PartitionHead head, List<SegmentRecord> segments) {}
 
     BulkLoader claim() {
-        return ((LoadClaim.Granted) database.claimLoad(CLUSTER, "test", TERM)).loader();
+        return ((LoadClaim.Granted)
+                        new InMemoryAdministration(database).claimLoad(CLUSTER, ClusterState.IMPORTING, "test", TERM))
+                .loader();
     }
 
     /** Imports up to the end of what the topic is said to hold. Returns what was skipped. */

@@ -1,9 +1,9 @@
-package dev.shelfmark.jdbc.connection;
+package dev.shelfmark.retry;
 
 import org.jspecify.annotations.Nullable;
 
 /** Searches the chain of an exception's causes. */
-final class Causes {
+public final class Causes {
 
     /** More than any real chain has; a chain may contain itself. */
     private static final int DEPTH = 20;
@@ -11,7 +11,7 @@ final class Causes {
     private Causes() {}
 
     /** Returns the first exception of a type in the chain, or null if there is none. */
-    static <T extends Throwable> @Nullable T first(Throwable failure, Class<T> type) {
+    public static <T extends Throwable> @Nullable T first(Throwable failure, Class<T> type) {
         int depth = 0;
         for (Throwable at = failure; at != null && depth < DEPTH; at = at.getCause(), depth++) {
             if (type.isInstance(at)) {
@@ -19,5 +19,14 @@ final class Causes {
             }
         }
         return null;
+    }
+
+    /** Returns the last exception in the chain. */
+    public static Throwable root(Throwable thrown) {
+        Throwable root = thrown;
+        for (int depth = 0; root.getCause() != null && depth < DEPTH; depth++) {
+            root = root.getCause();
+        }
+        return root;
     }
 }
