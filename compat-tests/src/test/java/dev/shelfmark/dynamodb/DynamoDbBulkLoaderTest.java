@@ -18,7 +18,6 @@ import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
-import dev.shelfmark.store.admin.BulkLoader.Progress;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -147,7 +146,7 @@ final class DynamoDbBulkLoaderTest {
         }
         assertThat(loader.progress(3))
                 .hasSize(60)
-                .containsEntry(loads.get(7).key(), loads.get(7).progress());
+                .containsEntry(loads.get(7).key(), loads.get(7).nextOffset());
     }
 
     /** A RemoteStorageManager may keep much in its metadata; a transaction takes 4 MB, however few actions it has. */
@@ -363,7 +362,7 @@ final class DynamoDbBulkLoaderTest {
                 List.of(),
                 Set.of(),
                 3,
-                new Progress(10L * number));
+                10L * number);
     }
 
     private static PartitionLoad load(
@@ -373,7 +372,7 @@ final class DynamoDbBulkLoaderTest {
             List<SegmentRecord> added,
             List<SegmentRecord> replaced,
             Set<UUID> removed) {
-        return new PartitionLoad(key, expected, head, added, replaced, removed, 3, new Progress(1));
+        return new PartitionLoad(key, expected, head, added, replaced, removed, 3, 1L);
     }
 
     private static PartitionHead head(long version, long live) {

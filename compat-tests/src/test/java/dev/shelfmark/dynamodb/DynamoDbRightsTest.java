@@ -198,7 +198,7 @@ final class DynamoDbRightsTest {
                 List.of(),
                 Set.of(),
                 1,
-                new BulkLoader.Progress(1));
+                1L);
     }
 
     private static void readEverything(CatalogueStore store, PartitionKey key) {

@@ -25,8 +25,8 @@ public interface BulkLoader extends AutoCloseable {
     /** Returns the checkpoint of each source. Sources without one are left out. */
     Map<Integer, Checkpoint> checkpoints();
 
-    /** Returns, by partition, what was loaded from a source beyond its checkpoint. */
-    Map<PartitionKey, Progress> progress(int source);
+    /** Returns the last {@link PartitionLoad#nextOffset} of each partition that is beyond the source's checkpoint. */
+    Map<PartitionKey, Long> progress(int source);
 
     /**
      * Returns how many segments one {@link PartitionLoad} can change: at least 1, and constant for the life of the
@@ -81,11 +81,4 @@ public interface BulkLoader extends AutoCloseable {
      * @param nextOffset the offset to continue from
      */
     record Checkpoint(String sourceId, long nextOffset) {}
-
-    /**
-     * How far one partition was loaded from a source.
-     *
-     * @param nextOffset all events of the source before this offset are applied
-     */
-    record Progress(long nextOffset) {}
 }

@@ -18,7 +18,7 @@ import java.util.UUID;
  * @param replaced new records of segments that the partition has
  * @param removed segments whose records are removed, without keeping them as deleted
  * @param source the number of the source that the events came from
- * @param progress how far the partition is loaded from this source after the change
+ * @param nextOffset after the change, all of the partition's events before this offset of the source are applied
  */
 public record PartitionLoad(
         PartitionKey key,
@@ -28,7 +28,7 @@ public record PartitionLoad(
         List<SegmentRecord> replaced,
         Set<UUID> removed,
         int source,
-        BulkLoader.Progress progress) {
+        long nextOffset) {
 
     public PartitionLoad {
         added = List.copyOf(added);

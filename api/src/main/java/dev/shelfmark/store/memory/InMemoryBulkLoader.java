@@ -44,7 +44,7 @@ final class InMemoryBulkLoader implements BulkLoader {
         String holder = "";
         Instant until = Instant.MIN;
         final Map<Integer, Checkpoint> checkpoints = new TreeMap<>();
-        final Map<Integer, Map<PartitionKey, Progress>> progress = new HashMap<>();
+        final Map<Integer, Map<PartitionKey, Long>> progress = new HashMap<>();
     }
 
     LoadClaim claim(String holder) {
@@ -76,7 +76,7 @@ final class InMemoryBulkLoader implements BulkLoader {
     }
 
     @Override
-    public Map<PartitionKey, Progress> progress(int source) {
+    public Map<PartitionKey, Long> progress(int source) {
         synchronized (database) {
             return Map.copyOf(claimed.progress.getOrDefault(source, Map.of()));
         }
@@ -120,7 +120,7 @@ final class InMemoryBulkLoader implements BulkLoader {
             load.removed().forEach(partition.segments::remove);
             claimed.progress
                     .computeIfAbsent(load.source(), unused -> new HashMap<>())
-                    .put(load.key(), load.progress());
+                    .put(load.key(), load.nextOffset());
             return LoadResult.LOADED;
         }
     }
@@ -134,7 +134,7 @@ final class InMemoryBulkLoader implements BulkLoader {
                 claimed.progress
                         .getOrDefault(source, new HashMap<>())
                         .values()
-                        .removeIf(progress -> progress.nextOffset() <= checkpoint.nextOffset());
+                        .removeIf(reached -> reached <= checkpoint.nextOffset());
             }
             return permitted;
         }

@@ -8,7 +8,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
-import dev.shelfmark.store.admin.BulkLoader.Progress;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -38,12 +37,8 @@ public abstract class LoadingContract extends StoreContract {
         PartitionHead head =
                 new PartitionHead(version, TestPartition.TOPIC, 0, 0, PartitionDeletion.NONE, new TreeMap<>());
         PartitionLoad load =
-                new PartitionLoad(key, version - 1, head, List.of(), List.of(), Set.of(), source, progress(nextOffset));
+                new PartitionLoad(key, version - 1, head, List.of(), List.of(), Set.of(), source, nextOffset);
         assertThat(loader.load(List.of(load))).isEqualTo(LoadResult.LOADED);
-    }
-
-    private static Progress progress(long nextOffset) {
-        return new Progress(nextOffset);
     }
 
     private static void checkpoint(BulkLoader loader, int source, long nextOffset) {
@@ -65,25 +60,25 @@ public abstract class LoadingContract extends StoreContract {
         load(killed, SOURCE, far, 1, 9);
         load(killed, SOURCE, far, 2, 100);
         load(killed, SOURCE + 1, other, 1, 5);
-        assertThat(killed.progress(SOURCE)).isEqualTo(Map.of(near, progress(10), far, progress(100)));
+        assertThat(killed.progress(SOURCE)).isEqualTo(Map.of(near, 10L, far, 100L));
 
         checkpoint(killed, SOURCE, 10);
-        assertThat(killed.progress(SOURCE)).isEqualTo(Map.of(far, progress(100)));
+        assertThat(killed.progress(SOURCE)).isEqualTo(Map.of(far, 100L));
         killed.close();
 
         BulkLoader next = claim(clusterId);
         assertThat(next.checkpoints()).isEqualTo(Map.of(SOURCE, new Checkpoint("topic", 10)));
-        assertThat(next.progress(SOURCE)).isEqualTo(Map.of(far, progress(100)));
+        assertThat(next.progress(SOURCE)).isEqualTo(Map.of(far, 100L));
         load(next, SOURCE, near, 2, 20);
         checkpoint(next, SOURCE, 20);
         checkpoint(next, SOURCE, 99);
-        assertThat(next.progress(SOURCE)).isEqualTo(Map.of(far, progress(100)));
+        assertThat(next.progress(SOURCE)).isEqualTo(Map.of(far, 100L));
         load(next, SOURCE, far, 3, 120);
-        assertThat(next.progress(SOURCE)).isEqualTo(Map.of(far, progress(120)));
+        assertThat(next.progress(SOURCE)).isEqualTo(Map.of(far, 120L));
         checkpoint(next, SOURCE, 110);
-        assertThat(next.progress(SOURCE)).isEqualTo(Map.of(far, progress(120)));
+        assertThat(next.progress(SOURCE)).isEqualTo(Map.of(far, 120L));
         checkpoint(next, SOURCE, 120);
         assertThat(next.progress(SOURCE)).isEmpty();
-        assertThat(next.progress(SOURCE + 1)).isEqualTo(Map.of(other, progress(5)));
+        assertThat(next.progress(SOURCE + 1)).isEqualTo(Map.of(other, 5L));
     }
 }

@@ -16,7 +16,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
-import dev.shelfmark.store.admin.BulkLoader.Progress;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -113,7 +112,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
     }
 
     @Override
-    public Map<PartitionKey, Progress> progress(int source) {
+    public Map<PartitionKey, Long> progress(int source) {
         return ledger.progress(source);
     }
 

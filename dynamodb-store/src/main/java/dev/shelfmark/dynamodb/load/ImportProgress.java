@@ -8,7 +8,6 @@ import dev.shelfmark.dynamodb.items.Query;
 import dev.shelfmark.dynamodb.items.Write;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
-import dev.shelfmark.store.admin.BulkLoader.Progress;
 import dev.shelfmark.store.admin.PartitionLoad;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,14 +59,14 @@ public final class ImportProgress {
         return checkpoints;
     }
 
-    Map<PartitionKey, Progress> progress(int source) {
-        Map<PartitionKey, Progress> progress = new HashMap<>();
+    Map<PartitionKey, Long> progress(int source) {
+        Map<PartitionKey, Long> progress = new HashMap<>();
         long checkpoint = checkpointOffset(source);
         // In the order of their checkpoints, so the last load of a partition is what stays.
         query(ItemKeys.progress(source), ItemKeys.progress(source) + LAST, item -> {
             if (item.number(NEXT_OFFSET) > checkpoint) {
                 PartitionKey key = item.parse(() -> ItemKeys.registered(clusterId, lastKeyPart(item)));
-                progress.put(key, new Progress(item.number(NEXT_OFFSET)));
+                progress.put(key, item.number(NEXT_OFFSET));
             }
         });
         return progress;
@@ -76,7 +75,7 @@ public final class ImportProgress {
     Write put(PartitionLoad load) {
         long checkpoint = checkpointOffset(load.source());
         return Write.put(item(ItemKeys.progress(load.source(), checkpoint) + ItemKeys.registered(load.key()))
-                .with(NEXT_OFFSET, load.progress().nextOffset()));
+                .with(NEXT_OFFSET, load.nextOffset()));
     }
 
     Write put(int source, Checkpoint checkpoint) {

@@ -92,7 +92,7 @@ final class BulkStep {
         raiseHighestOffsets(loads);
         partitions(PUT_PROGRESS, loads)
                 .ints("sources", PartitionLoad::source)
-                .longs("nextOffsets", load -> load.progress().nextOffset())
+                .longs("nextOffsets", load -> load.nextOffset())
                 .sql()
                 .update();
         return LoadResult.LOADED;

@@ -11,7 +11,6 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
-import dev.shelfmark.store.admin.BulkLoader.Progress;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -156,12 +155,12 @@ public final class JdbcBulkLoader implements BulkLoader {
     }
 
     @Override
-    public Map<PartitionKey, Progress> progress(int source) {
+    public Map<PartitionKey, Long> progress(int source) {
         return database.run(Request.read("import.progress", clusterId), session -> {
-            Map<PartitionKey, Progress> found = new HashMap<>();
+            Map<PartitionKey, Long> found = new HashMap<>();
             sql(session, PROGRESS)
                     .bind("source", source)
-                    .forEach(row -> found.put(Rows.key(clusterId, row), new Progress(row.getLong("next_offset"))));
+                    .forEach(row -> found.put(Rows.key(clusterId, row), row.getLong("next_offset")));
             return found;
         });
     }

@@ -20,7 +20,6 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
-import dev.shelfmark.store.admin.BulkLoader.Progress;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -97,8 +96,7 @@ class BulkLoaderTest {
             List<SegmentRecord> added,
             List<SegmentRecord> replaced,
             Set<UUID> removed) {
-        return new PartitionLoad(
-                key, expected, head(expected + 1), added, replaced, removed, 5, new Progress(expected + 10));
+        return new PartitionLoad(key, expected, head(expected + 1), added, replaced, removed, 5, expected + 10);
     }
 
     private static PartitionHead head(long version) {
@@ -135,7 +133,7 @@ class BulkLoaderTest {
         assertThat(segments(two)).containsExactly(c);
         assertThat(store.read(one, new Selection.HeadOnly(), s -> {})).isEqualTo(head(1));
         assertThat(loader.empty()).isFalse();
-        assertThat(loader.progress(5)).containsOnly(Map.entry(one, new Progress(10)), Map.entry(two, new Progress(10)));
+        assertThat(loader.progress(5)).containsOnly(Map.entry(one, 10L), Map.entry(two, 10L));
         assertThat(loader.progress(6)).isEmpty();
     }
 
@@ -156,7 +154,7 @@ class BulkLoaderTest {
         List<SegmentRecord> any = new ArrayList<>();
         store.read(key, new Selection.ById(Set.of(b.segmentId())), any::add);
         assertThat(any).isEmpty();
-        assertThat(loader.progress(5)).containsOnly(Map.entry(key, new Progress(11)));
+        assertThat(loader.progress(5)).containsOnly(Map.entry(key, 11L));
     }
 
     @Test

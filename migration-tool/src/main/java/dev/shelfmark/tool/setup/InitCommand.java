@@ -16,6 +16,8 @@ import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.KafkaConnection;
+import dev.shelfmark.tool.kafka.MetadataTopic;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -151,7 +153,10 @@ public final class InitCommand extends ToolCommand {
                     + " has tiered before; give the brokers' address, or --no-broker-check if the cluster "
                     + "is certainly new");
         }
-        return NewCluster.unchecked(clusterId);
+        return new NewCluster(
+                clusterId,
+                "not checked: no broker was asked whether " + MetadataTopic.NAME + " holds records (--no-broker-check)",
+                Optional.empty());
     }
 
     private NewCluster asked(KafkaConnection connection) {
@@ -161,7 +166,7 @@ public final class InitCommand extends ToolCommand {
                 throw ToolFailure.refused("the brokers at " + connection + " form the cluster " + actual + ", not "
                         + clusterId + " as --cluster-id says; check both");
             }
-            return NewCluster.checked(actual, cluster.metadataTopic(), Coverage.remoteOnly(cluster));
+            return checked(actual, cluster.metadataTopic(), Coverage.remoteOnly(cluster));
         }
     }
 
@@ -200,5 +205,35 @@ public final class InitCommand extends ToolCommand {
         }
         return "cluster " + record.clusterId() + " is already registered as ready (" + record.changedAt() + " by "
                 + record.changedBy() + "); nothing was changed";
+    }
+
+    /**
+     * A cluster to be registered as new.
+     *
+     * @param howChecked what was checked, for the operator and the cluster's record
+     * @param objection why it is not new; empty if nothing was found
+     */
+    private record NewCluster(String clusterId, String howChecked, Optional<String> objection) {}
+
+    /** @param remoteOnly what the brokers have in the remote storage only */
+    private static NewCluster checked(String id, Optional<MetadataTopic> found, List<Coverage.Gap> remoteOnly) {
+        String name = "topic " + MetadataTopic.NAME;
+        String howChecked = "checked: there is no " + name;
+        String objection = remoteOnly.isEmpty()
+                ? null
+                : "its brokers have records in the remote storage only: " + Coverage.describe(remoteOnly);
+        if (found.isPresent()) {
+            MetadataTopic topic = found.get();
+            String holds = name + " holds " + topic.records() + " records in "
+                    + topic.partitions().size() + " partitions";
+            howChecked = "checked: the " + holds;
+            if (topic.records() > 0) {
+                objection = "its " + holds;
+            } else if (topic.removed() > 0) {
+                objection = "its " + name + " held " + topic.removed()
+                        + " records, which retention or somebody has removed";
+            }
+        }
+        return new NewCluster(id, howChecked, Optional.ofNullable(objection));
     }
 }

@@ -10,7 +10,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
-import dev.shelfmark.store.admin.BulkLoader.Progress;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.SkipReason;
@@ -73,7 +72,7 @@ final class PartitionReplay {
         }
         settle();
         long next = events.get(events.size() - 1).record().offset() + 1;
-        return head.version() > base.version() ? Optional.of(load(source, new Progress(next))) : Optional.empty();
+        return head.version() > base.version() ? Optional.of(load(source, next)) : Optional.empty();
     }
 
     private WriteOutcome apply(TopicEvent.Change change) {
@@ -104,7 +103,7 @@ final class PartitionReplay {
         }
     }
 
-    private PartitionLoad load(int source, Progress progress) {
+    private PartitionLoad load(int source, long nextOffset) {
         List<SegmentRecord> added = new ArrayList<>();
         List<SegmentRecord> replaced = new ArrayList<>();
         Set<UUID> removed = new HashSet<>();
@@ -116,7 +115,7 @@ final class PartitionReplay {
                 (stored.containsKey(id) ? replaced : added).add(now);
             }
         }
-        return new PartitionLoad(key, base.version(), raised(), added, replaced, removed, source, progress);
+        return new PartitionLoad(key, base.version(), raised(), added, replaced, removed, source, nextOffset);
     }
 
     private PartitionHead raised() {

@@ -1,14 +1,16 @@
 package dev.shelfmark.tool.migrate.importing;
 
 import dev.shelfmark.tool.cli.console.Json;
-import dev.shelfmark.tool.cli.console.PrivateFile;
 import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.MetadataRecord;
 import dev.shelfmark.tool.kafka.SkipReason;
 import java.io.BufferedWriter;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.EnumMap;
@@ -55,7 +57,12 @@ public final class SkippedEvents implements AutoCloseable {
         try {
             BufferedWriter open = writer;
             if (open == null) {
-                open = PrivateFile.append(file);
+                if (!Files.exists(file)) {
+                    // Events hold the storage plugin's custom metadata, which may hold encryption keys.
+                    Files.createFile(
+                            file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                }
+                open = Files.newBufferedWriter(file, StandardOpenOption.APPEND);
                 writer = open;
             }
             open.write(Json.line(line));

@@ -9,7 +9,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
-import dev.shelfmark.store.admin.BulkLoader.Progress;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.tool.kafka.SkipReason;
 import dev.shelfmark.tool.kafka.TopicEvent;
@@ -39,7 +38,7 @@ final class WindowLoader {
     private final String sourceId;
     private final SkippedEvents skipped;
     private final Map<Integer, Checkpoint> checkpoints = new TreeMap<>();
-    private final Map<Integer, Map<PartitionKey, Progress>> interrupted = new HashMap<>();
+    private final Map<Integer, Map<PartitionKey, Long>> interrupted = new HashMap<>();
 
     WindowLoader(CatalogueStore store, BulkLoader loader, String clusterId, String sourceId, SkippedEvents skipped) {
 
@@ -63,7 +62,7 @@ final class WindowLoader {
      * @param events all events between the checkpoint and {@code nextOffset}, in order
      */
     void load(int source, List<TopicEvent> events, long nextOffset) {
-        Map<PartitionKey, Progress> before =
+        Map<PartitionKey, Long> before =
                 interrupted.computeIfAbsent(source, unused -> new HashMap<>(loader.progress(source)));
 
         Map<PartitionKey, List<TopicEvent.Change>> changes = new LinkedHashMap<>();
@@ -82,19 +81,18 @@ final class WindowLoader {
         Checkpoint next = new Checkpoint(sourceId, nextOffset);
         TopicImport.require(loader.checkpoint(source, next));
         checkpoints.put(source, next);
-        before.values().removeIf(progress -> progress.nextOffset() <= nextOffset);
+        before.values().removeIf(reached -> reached <= nextOffset);
     }
 
-    private void load(
-            int source, Map<PartitionKey, List<TopicEvent.Change>> changes, Map<PartitionKey, Progress> before) {
+    private void load(int source, Map<PartitionKey, List<TopicEvent.Change>> changes, Map<PartitionKey, Long> before) {
         List<PartitionLoad> step = new ArrayList<>();
         int segments = 0;
         for (Map.Entry<PartitionKey, List<TopicEvent.Change>> entry : changes.entrySet()) {
             PartitionKey key = entry.getKey();
-            Progress done = before.getOrDefault(key, new Progress(0));
+            long done = before.getOrDefault(key, 0L);
 
             List<TopicEvent.Change> rest = entry.getValue().stream()
-                    .filter(change -> change.record().offset() >= done.nextOffset())
+                    .filter(change -> change.record().offset() >= done)
                     .toList();
             List<List<TopicEvent.Change>> chunks = chunks(rest);
             for (int i = 0; i < chunks.size(); i++) {

@@ -68,7 +68,7 @@ final class FaultyLoader implements BulkLoader {
     }
 
     @Override
-    public Map<PartitionKey, Progress> progress(int source) {
+    public Map<PartitionKey, Long> progress(int source) {
         return loader.progress(source);
     }
 

@@ -79,7 +79,7 @@ class WatchedLoader implements BulkLoader {
     }
 
     @Override
-    public Map<PartitionKey, Progress> progress(int source) {
+    public Map<PartitionKey, Long> progress(int source) {
         return alone(() -> loader.progress(source));
     }
 
