@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
@@ -27,6 +28,34 @@ import picocli.CommandLine.Spec;
         versionProvider = RootCommand.Version.class)
 public final class RootCommand implements Callable<Integer> {
 
+    private static final String COMMANDS = """
+
+            Set up:
+              init            Prepare the store and register a new cluster.
+              upgrade-schema  Bring the schema up to this version.
+              state           Show clusters and brokers, or change a cluster's state.
+
+            Migrate:
+              migrate         Move a cluster from Kafka's metadata topic to the catalogue.
+              rollback        Move it back to Kafka's metadata topic.
+
+            Audit:
+              explain         Tell why a topic is not tiered, and what retention deletes.
+              topics          List topics or partitions with their sizes and costs.
+              segments        List the segments and their objects, or look up an offset.
+              history         Show who changed which segment, when, and why.
+              report          Write one HTML page about everything.
+
+            Mend:
+              check           Find what is wrong, and name what mends it.
+              repair          Mend rows, or recover a lost catalogue from the bucket.
+              clean           Delete objects that nothing needs.
+
+            Recover a lost cluster:
+              backup          Save topic settings, ACLs, quotas and group offsets.
+              restore         Bring a cluster back from the remote storage, without its disks.
+            """;
+
     @Option(
             names = "--debug",
             scope = ScopeType.INHERIT,
@@ -38,6 +67,14 @@ public final class RootCommand implements Callable<Integer> {
 
     public boolean debug() {
         return debug;
+    }
+
+    /** Replaces picocli's own command list. */
+    static void groupCommands(CommandLine root) {
+        root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> COMMANDS);
+        root.setHelpSectionKeys(root.getHelpSectionKeys().stream()
+                .filter(key -> !key.equals(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING))
+                .toList());
     }
 
     /** Exit codes and their meanings, for the help text. */

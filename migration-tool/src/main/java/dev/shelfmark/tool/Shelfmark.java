@@ -139,7 +139,7 @@ public final class Shelfmark {
                         .addSubcommand(command(new RestoreFinishCommand(context))));
         root.registerConverter(Duration.class, new Durations.AgeConverter())
                 .registerConverter(Instant.class, new Durations.MomentConverter(context.clock()));
-        CommandGroups.show(root);
+        RootCommand.groupCommands(root);
         return root.setOut(out)
                 .setErr(err)
                 .setCaseInsensitiveEnumValuesAllowed(true)

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -63,7 +64,10 @@ class CommandDocumentationTest {
     @Test
     void theHelpGroupsEveryCommandOnce() {
         CommandLine root = Objects.requireNonNull(commands().get("shelfmark"));
-        assertThat(CommandGroups.commands())
+        assertThat(Pattern.compile("(?m)^  ([a-z][a-z-]+)  ")
+                        .matcher(root.getUsageMessage(Ansi.OFF))
+                        .results()
+                        .map(line -> line.group(1)))
                 .doesNotHaveDuplicates()
                 .containsExactlyInAnyOrderElementsOf(root.getSubcommands().keySet());
         assertThat(root.getUsageMessage(Ansi.OFF)).contains("Set up:", "Migrate:", "Audit:", "Mend:");

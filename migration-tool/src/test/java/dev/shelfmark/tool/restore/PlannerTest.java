@@ -109,7 +109,7 @@ class PlannerTest {
 
     private static Plan plan(Planner planner, UUID topicId, long uploadedMs) {
         var partition =
-                new PartitionSummary(new PartitionKey("lost", topicId, 0), "orders", 2, 1, 99, PartitionDeletion.NONE);
+                new PartitionSummary(new PartitionKey("lost", topicId, 0), "orders", 2, 1, PartitionDeletion.NONE);
         planner.add(
                 partition,
                 lineage(
