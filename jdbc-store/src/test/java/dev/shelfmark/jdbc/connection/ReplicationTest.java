@@ -70,8 +70,9 @@ final class ReplicationTest {
             try (CatalogueStore counting = database.store();
                     CatalogueStore committing = database.store();
                     StoreAdministration owner = database.administration();
-                    BulkLoader loader =
-                            ((LoadClaim.Granted) owner.claimLoad(cluster, "test", Duration.ofHours(1))).loader()) {
+                    BulkLoader loader = ((LoadClaim.Granted)
+                                    owner.claimLoad(cluster, ClusterState.IMPORTING, "test", Duration.ofHours(1)))
+                            .loader()) {
                 owner.putCluster(new ClusterRecord(cluster, ClusterState.IMPORTING, 1, Instant.EPOCH, "test", ""));
                 standby(database, "ghost");
 
