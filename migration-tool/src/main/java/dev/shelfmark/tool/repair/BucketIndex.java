@@ -137,7 +137,7 @@ final class BucketIndex implements AutoCloseable {
         Consumer<StoredSegment> add = stored -> {
             progress.accept(count.incrementAndGet());
             String topic = names.get(stored.name().topicId());
-            if (topic != null && !bucket.inFolderOf(topic, stored)) {
+            if (topic != null && !topic.isEmpty() && !bucket.inFolderOf(topic, stored)) {
                 return;
             }
             partitions.add(key(stored.name()));
