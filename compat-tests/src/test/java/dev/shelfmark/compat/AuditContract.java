@@ -124,10 +124,6 @@ abstract class AuditContract extends StoreContract {
         Map<Kind, SegmentRecord[]> faults = Map.of(
                 Kind.GAP,
                 new SegmentRecord[] {Segments.finished(0, 9), Segments.finished(20, 29)},
-                Kind.OVERLAP,
-                new SegmentRecord[] {Segments.finished(0, 9), Segments.finished(5, 14)},
-                Kind.SUPERSEDED,
-                new SegmentRecord[] {Segments.finished(0, 9), Segments.finished(0, 19)},
                 Kind.DANGLING_COPY,
                 new SegmentRecord[] {Segments.finished(0, 9), Segments.started(10, 19)},
                 Kind.DANGLING_DELETE,

@@ -219,10 +219,6 @@ class FailuresTest {
         }
         assertOneLine(shell.runConfigured("segments --offset 1 --partition -1"), 2, "--partition");
         assertOneLine(shell.runConfigured("segments --offset 1 --epoch -1"), 2, "--epoch");
-        for (String command : List.of("check", "report")) {
-            assertOneLine(shell.runConfigured(command, "--small-segments", "0"), 2, "--small-segments");
-            assertOneLine(shell.runConfigured(command, "--small-bytes", "-1"), 2, "--small-bytes");
-        }
         assertOneLine(withBrokers("migrate", "--skip-record", "7"), 2, "--skip-record");
         assertOneLine(withBrokers("rollback", "--create-topic", "0"), 2, "--create-topic");
         for (String command : List.of("migrate", "rollback")) {

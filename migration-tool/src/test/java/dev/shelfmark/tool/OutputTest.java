@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,9 +85,10 @@ final class OutputTest {
     /** Writes more temporary files than it may. */
     static final class Spilling {
         public static void main(String[] args) {
-            try (SpillFiles files = new SpillFiles(Path.of(args[0]), "test")) {
+            try (SpillFiles<byte[]> files =
+                    new SpillFiles<>(Path.of(args[0]), (bytes, out) -> out.write(bytes), in -> in.readNBytes(1_000))) {
                 for (int i = 0; i < 10_000; i++) {
-                    files.add(new UUID(0, i), out -> out.write(new byte[1_000]));
+                    files.add(i, new byte[1_000]);
                 }
             }
         }

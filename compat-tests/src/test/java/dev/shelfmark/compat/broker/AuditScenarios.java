@@ -42,7 +42,7 @@ abstract class AuditScenarios {
     private static final int CHECKS = 2;
 
     /** What a leader change leaves behind: an upload that its broker gave up. */
-    private static final String ABANDONED_UPLOAD = "(DANGLING_COPY|LOG_START_NOT_READABLE),.*";
+    private static final String ABANDONED_UPLOAD = "DANGLING_COPY,.*";
 
     private final Supplier<CatalogueServer> store;
 

@@ -90,9 +90,7 @@ public final class AivenLayout implements SegmentLayout {
             CustomMetadata custom = fields == null
                     ? null
                     : AivenCustomMetadata.encode(fields, segment.size(), prefix, path.substring(0, path.length() - 1));
-            return manifest.description(
-                    custom,
-                    object.lastModified() == null ? -1 : object.lastModified().toEpochMilli());
+            return manifest.description(custom, object.lastModified().toEpochMilli());
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new UnreadableSegmentException(
                     "its manifest contradicts itself or lacks a field: " + e.getMessage(), e);

@@ -91,7 +91,7 @@ record AivenManifest(JsonNode root) {
         return number(METADATA + "/startOffset");
     }
 
-    /** @param finishedMs when the upload ended, or -1 if unknown */
+    /** @param finishedMs when the upload ended */
     SegmentDescription description(@Nullable CustomMetadata custom, long finishedMs) {
         return new SegmentDescription(
                 topic(),

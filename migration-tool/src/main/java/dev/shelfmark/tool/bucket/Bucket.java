@@ -238,7 +238,7 @@ public final class Bucket implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Says below which prefixes and in which layouts a sample of the storage has segments, as a clause for an error. */
+    /** Says below which prefixes a sample of the storage has segments, as a clause for an error. */
     public String hint() {
         // The prefix, the folders above it, and their subfolders.
         Set<String> sampled = new LinkedHashSet<>();
@@ -254,15 +254,13 @@ public final class Bucket implements AutoCloseable {
                 .map(StoredObject::key)
                 .toList();
         TreeMap<String, String> keyByPlace = new TreeMap<>();
-        for (SegmentLayout known : SegmentLayout.all().values()) {
-            String option = known.name().equals(layout.name()) ? "" : " with --layout " + known.name();
-            for (String key : keys) {
-                known.parse(key)
-                        .ifPresent(name -> keyByPlace.putIfAbsent("--prefix '" + name.folder() + "'" + option, key));
-            }
+        for (String key : keys) {
+            layout.parse(key).ifPresent(name -> keyByPlace.putIfAbsent("--prefix '" + name.folder() + "'", key));
         }
         if (keyByPlace.isEmpty()) {
-            return keys.isEmpty() ? "it is empty" : "its first objects are in no known layout, such as " + keys.get(0);
+            return keys.isEmpty()
+                    ? "it is empty"
+                    : "its first objects are not in this --layout, such as " + keys.get(0);
         }
         List<String> places =
                 keyByPlace.keySet().stream().limit(SAMPLED_FOLDERS).toList();

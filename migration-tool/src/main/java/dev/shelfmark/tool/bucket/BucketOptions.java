@@ -28,8 +28,7 @@ public final class BucketOptions {
             names = "--layout",
             paramLabel = "NAME",
             description =
-                    "How the RemoteStorageManager names its objects: aiven (the default), directory (the quickstart's),"
-                            + " or a layout from a jar in lib/.")
+                    "How the RemoteStorageManager names its objects: aiven (the default), or a layout from a jar in lib/.")
     private String layout = "aiven";
 
     @Option(

@@ -96,14 +96,8 @@ public final class DirectoryStorage implements ObjectStorage {
     @Override
     public void delete(String key) {
         Path file = path(key);
-        Path directory = file.resolveSibling("");
         try {
             Files.deleteIfExists(file);
-            // Only a directory that is named after a segment goes. A broker may be about to write into any other.
-            if (String.valueOf(directory.getFileName()).matches(ObjectName.ID)
-                    && entries(directory, "").isEmpty()) {
-                Files.deleteIfExists(directory);
-            }
         } catch (IOException e) {
             throw failure("delete", file, e);
         }

@@ -35,18 +35,17 @@ record Inventory(Path file, Path workDirectory) {
 
     /** Passes on the objects whose keys begin with a prefix, those of a segment one after another. */
     void list(String prefix, Function<String, Optional<ObjectName>> names, Consumer<StoredObject> objects) {
-        try (SpillFiles bySegment = new SpillFiles(workDirectory, "inventory")) {
+        try (SpillFiles<StoredObject> bySegment =
+                new SpillFiles<>(workDirectory, StoredObject::write, StoredObject::read)) {
             read(object -> {
                 if (object.key().startsWith(prefix)) {
                     names.apply(object.key())
-                            .ifPresentOrElse(
-                                    name -> bySegment.add(name.segment().segmentId(), object::write),
-                                    () -> objects.accept(object));
+                            .ifPresent(name -> bySegment.add(name.segment().hashCode(), object));
                 }
             });
             bySegment.forEachPiece(piece -> {
                 Set<StoredObject> sorted = new TreeSet<>(Comparator.comparing(StoredObject::key));
-                piece.read(id -> in -> sorted.add(StoredObject.read(in)));
+                sorted.addAll(piece);
                 sorted.forEach(objects);
             });
         }

@@ -23,7 +23,7 @@ public record ObjectName(String folder, SegmentName segment, String file) {
      * @param pattern has groups for the topic's id, the partition of at most nine digits, the segment's id and the file
      * @param parts the number of parts that it matches, separated by slashes
      */
-    public static Optional<ObjectName> match(Pattern pattern, int parts, String key) {
+    static Optional<ObjectName> match(Pattern pattern, int parts, String key) {
         int slash = key.length();
         for (int i = 0; i < parts; i++) {
             slash = key.lastIndexOf('/', slash - 1);

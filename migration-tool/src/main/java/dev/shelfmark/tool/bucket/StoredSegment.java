@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The objects of one segment.
@@ -37,16 +36,12 @@ public record StoredSegment(SegmentName name, Map<String, StoredObject> files) {
         return object;
     }
 
-    /** When the newest object was written, by the storage's clock, or null if the listing does not say. */
-    public @Nullable Instant lastModified() {
-        Instant last = null;
-        for (StoredObject object : files.values()) {
-            Instant modified = object.lastModified();
-            if (modified != null && (last == null || modified.isAfter(last))) {
-                last = modified;
-            }
-        }
-        return last;
+    /** When the newest object was written, by the storage's clock. */
+    public Instant lastModified() {
+        return files.values().stream()
+                .map(StoredObject::lastModified)
+                .max(Instant::compareTo)
+                .orElseThrow();
     }
 
     /** The total size of the objects, in bytes. */

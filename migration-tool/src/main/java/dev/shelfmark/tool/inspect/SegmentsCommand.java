@@ -87,8 +87,8 @@ public final class SegmentsCommand extends InspectCommand {
     @Option(
             names = "--layout",
             paramLabel = "NAME",
-            description = "Show the keys of the objects, as this storage plugin names them: aiven, directory (the"
-                    + " quickstart's), or a layout from a jar in lib/.")
+            description =
+                    "Show the keys of the objects, as this storage plugin names them: aiven, or a layout from a jar in lib/.")
     void layout(String name) {
         layout = SegmentLayout.named(name);
     }

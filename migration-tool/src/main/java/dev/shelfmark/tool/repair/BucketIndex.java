@@ -41,8 +41,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class BucketIndex implements AutoCloseable {
 
-    private static final long MIX = 0x9E3779B97F4A7C15L;
-
     /**
      * The objects of a segment.
      *
@@ -68,10 +66,8 @@ final class BucketIndex implements AutoCloseable {
                     .orElseThrow();
         }
 
-        /** When the newest object was written. An object without a time counts as new. */
         long writtenMs() {
-            Instant modified = stored.lastModified();
-            return modified == null ? Long.MAX_VALUE : modified.toEpochMilli();
+            return stored.lastModified().toEpochMilli();
         }
 
         /** The finished row that the objects describe, dated no later than now; null without a description. */
@@ -109,7 +105,7 @@ final class BucketIndex implements AutoCloseable {
     private final String clusterId;
     private final Requests requests;
     private final boolean readAll;
-    private final SpillFiles files;
+    private final SpillFiles<Segment> files;
     private final Set<PartitionKey> partitions = new HashSet<>();
 
     /** @param readAll whether to read even the segments whose rows look right */
@@ -118,7 +114,7 @@ final class BucketIndex implements AutoCloseable {
         this.clusterId = clusterId;
         this.requests = requests;
         this.readAll = readAll;
-        this.files = new SpillFiles(workDirectory, "segments");
+        this.files = new SpillFiles<>(workDirectory, Segment::write, Segment::read);
     }
 
     Bucket bucket() {
@@ -183,11 +179,8 @@ final class BucketIndex implements AutoCloseable {
         }
     }
 
-    /** Combines topic and partition into one id, so that all segments of a partition are in one file. */
     private synchronized void spill(Segment segment) {
-        SegmentName name = segment.stored().name();
-        long high = name.topicId().getMostSignificantBits() ^ (name.partition() + 1L) * MIX;
-        files.add(new UUID(high, name.topicId().getLeastSignificantBits()), segment::write);
+        files.add(key(segment.stored().name()).hashCode(), segment);
     }
 
     /** The partitions that have objects. */
@@ -199,11 +192,10 @@ final class BucketIndex implements AutoCloseable {
     void forEach(BiConsumer<PartitionKey, Map<UUID, Segment>> each) {
         files.forEachPiece(piece -> {
             Map<PartitionKey, Map<UUID, Segment>> grouped = new TreeMap<>(Survey.ORDER);
-            piece.read(unused -> in -> {
-                Segment segment = Segment.read(in);
+            for (Segment segment : piece) {
                 grouped.computeIfAbsent(key(segment.stored().name()), key -> new ConcurrentSkipListMap<>())
                         .merge(segment.id(), segment, this::genuine);
-            });
+            }
             grouped.forEach(each);
         });
     }

@@ -56,11 +56,9 @@ final class CleanPlan implements AutoCloseable {
                     .map(object -> new Entry(
                             object.key(),
                             object.size(),
-                            object.lastModified() == null
-                                    ? ""
-                                    : object.lastModified()
-                                            .truncatedTo(ChronoUnit.SECONDS)
-                                            .toString()))
+                            object.lastModified()
+                                    .truncatedTo(ChronoUnit.SECONDS)
+                                    .toString()))
                     .toList();
         }
     }

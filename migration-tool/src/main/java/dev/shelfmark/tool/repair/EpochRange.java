@@ -20,12 +20,4 @@ record EpochRange(int epoch, long start, long end) {
         }
         return ranges;
     }
-
-    boolean overlaps(EpochRange other) {
-        return epoch == other.epoch && start <= other.end && other.start <= end;
-    }
-
-    boolean within(EpochRange other) {
-        return epoch == other.epoch && other.start <= start && end <= other.end;
-    }
 }

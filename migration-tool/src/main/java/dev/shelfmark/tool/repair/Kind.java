@@ -133,12 +133,6 @@ public enum Kind {
             Remedy.REPAIR,
             "A deletion began long ago and never ended. Look for failed deletions in the leader's log.",
             "If the brokers show that it was given up, its row is retired. Then 'shelfmark clean' deletes the objects."),
-    LOG_START_NOT_READABLE(
-            Severity.WARNING,
-            Remedy.BY_HAND,
-            "The lowest segment, from which Kafka takes the log start, is not readable. Consumers that begin there"
-                    + " fail or wait.",
-            "Mend the DANGLING_COPY or DANGLING_DELETE of the same segment."),
     ORPHAN(
             Severity.WARNING,
             Remedy.CLEAN,
@@ -149,27 +143,12 @@ public enum Kind {
             Remedy.CLEAN_IF_NAMED,
             "Objects have no row, and the brokers do not know their topic.",
             "Delete them only if no cluster of another catalogue uses this bucket and prefix."),
-    OVERLAP(
-            Severity.WARNING,
-            Remedy.BY_HAND,
-            "Two readable segments share some offsets of a leader epoch. Reads are correct.",
-            "Retention removes them. If it happens often, look for stale leaders."),
-    SUPERSEDED(
-            Severity.WARNING,
-            Remedy.BY_HAND,
-            "A later segment holds all offsets of another, whose retention is over.",
-            "Kafka should have deleted it. Look for failed deletions in the leader's log."),
     PURGE_BACKLOG(
             Severity.WARNING,
             Remedy.BY_HAND,
             "Rows of deleted segments should have been purged long ago.",
             "On PostgreSQL brokers purge: look for failures in their logs. On DynamoDB run 'shelfmark upgrade-schema',"
-                    + " which enables time to live."),
-    SMALL_SEGMENTS(
-            Severity.WARNING,
-            Remedy.BY_HAND,
-            "A partition has very many small segments. Each costs several objects and requests.",
-            "Raise the topic's segment.bytes and segment.ms.");
+                    + " which enables time to live.");
 
     /** How bad a finding is. */
     public enum Severity {

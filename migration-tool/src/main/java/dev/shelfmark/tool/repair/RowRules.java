@@ -9,10 +9,8 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.bucket.ObjectName;
 import dev.shelfmark.tool.cluster.Coverage;
-import dev.shelfmark.tool.kafka.TopicInfo;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -24,19 +22,15 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what is wrong among the rows of one partition: in its head, between its segments, and in their number. */
+/** Finds what is wrong among the rows of one partition: in its head, in single rows, and between them. */
 final class RowRules {
 
     /** A counted head skips so many versions, to be above whatever is left of commits whose rows are lost. */
     private static final long VERSION_JUMP = 1_000_000;
 
-    /** How many segments are compared with each next one. More of them overlap only in a damaged catalogue. */
-    private static final int MAX_OVERLAPPING = 100;
-
     private final Evidence evidence;
     private final Rows rows;
     private final List<SegmentRecord> live;
-    private final List<SegmentRecord> finished;
     private final Finding.Place place;
     private final List<Finding> findings = new ArrayList<>();
 
@@ -44,7 +38,6 @@ final class RowRules {
         this.evidence = evidence;
         this.rows = evidence.rows();
         this.live = rows.live();
-        this.finished = rows.in(COPY_SEGMENT_FINISHED);
         this.place = evidence.place();
     }
 
@@ -58,10 +51,7 @@ final class RowRules {
                     .ifPresent(
                             why -> rules.findings.add(Finding.of(Kind.EPOCHS_OUTSIDE_SEGMENT, rules.place, row, why)));
         }
-        rules.overlaps();
-        rules.logStart();
         rules.purgeBacklog();
-        rules.smallSegments();
         return rules.findings;
     }
 
@@ -108,7 +98,7 @@ final class RowRules {
         long newest =
                 rows.all().stream().mapToLong(SegmentRecord::version).max().orElse(0);
         NavigableMap<Integer, Long> raised = new TreeMap<>();
-        for (SegmentRecord row : finished) {
+        for (SegmentRecord row : rows.in(COPY_SEGMENT_FINISHED)) {
             EpochRange.of(row).forEach(range -> raised.merge(range.epoch(), range.end(), Math::max));
         }
         raised.entrySet()
@@ -173,58 +163,6 @@ final class RowRules {
         return Optional.empty();
     }
 
-    private void overlaps() {
-        Set<UUID> superseded = new HashSet<>();
-        List<SegmentRecord> reaching = new ArrayList<>();
-        for (SegmentRecord next : finished) {
-            reaching.removeIf(before -> before.endOffset() < next.startOffset());
-            for (SegmentRecord before : reaching) {
-                boolean inOrder = before.finishedVersion() <= next.finishedVersion();
-                overlap(inOrder ? before : next, inOrder ? next : before, superseded);
-            }
-            if (reaching.size() < MAX_OVERLAPPING) {
-                reaching.add(next);
-            }
-        }
-    }
-
-    private void overlap(SegmentRecord earlier, SegmentRecord later, Set<UUID> superseded) {
-        List<EpochRange> old = EpochRange.of(earlier);
-        List<EpochRange> newer = EpochRange.of(later);
-        if (old.stream().noneMatch(range -> newer.stream().anyMatch(range::overlaps))) {
-            return;
-        }
-        if (!old.stream().allMatch(range -> newer.stream().anyMatch(range::within))) {
-            String detail = "overlaps segment " + TextualId.of(earlier.segmentId()) + ", which was finished before it";
-            long start = Math.max(earlier.startOffset(), later.startOffset());
-            long end = Math.min(earlier.endOffset(), later.endOffset());
-            findings.add(Finding.of(Kind.OVERLAP, place, later, detail).offsets(start, end, null));
-        } else if (expired(earlier) && superseded.add(earlier.segmentId())) {
-            String detail = "all its offsets are held by segment " + TextualId.of(later.segmentId());
-            findings.add(Finding.of(Kind.SUPERSEDED, place, earlier, detail));
-        }
-    }
-
-    /** Whether the retention ended long enough ago for a broker to have deleted the segment. */
-    private boolean expired(SegmentRecord row) {
-        TopicInfo topic = evidence.topic().info();
-        long retentionMs = topic == null ? evidence.options().retention.toMillis() : topic.retentionMs();
-        long dueMs = evidence.now().minus(evidence.options().age).toEpochMilli() - retentionMs;
-        return retentionMs >= 0 && !evidence.inFlight(row) && row.maxTimestampMs() < dueMs;
-    }
-
-    private void logStart() {
-        if (finished.isEmpty() || evidence.closed()) {
-            return;
-        }
-        SegmentRecord lowest = live.get(0);
-        long readable = finished.get(0).startOffset();
-        if (lowest.startOffset() < readable && !evidence.young(lowest.eventTimestampMs())) {
-            String detail = "it is " + lowest.state() + "; the first readable segment begins at " + readable;
-            findings.add(Finding.of(Kind.LOG_START_NOT_READABLE, place, lowest, detail));
-        }
-    }
-
     private void purgeBacklog() {
         long dueMs = evidence.now().minus(evidence.options().purgeAfter).toEpochMilli();
         LongSummaryStatistics due = rows.in(DELETE_SEGMENT_FINISHED).stream()
@@ -235,18 +173,6 @@ final class RowRules {
             findings.add(Finding.of(
                             Kind.PURGE_BACKLOG, place, due.getCount() + " records of deleted segments are still there")
                     .since(Instant.ofEpochMilli(due.getMin())));
-        }
-    }
-
-    private void smallSegments() {
-        // Uploads that fail again and again have a finding of their own.
-        if (finished.size() >= evidence.options().smallSegments) {
-            long average =
-                    finished.stream().mapToLong(SegmentRecord::sizeInBytes).sum() / finished.size();
-            if (average < evidence.options().smallBytes) {
-                String detail = finished.size() + " segments of " + average + " bytes on average";
-                findings.add(Finding.of(Kind.SMALL_SEGMENTS, place, detail));
-            }
         }
     }
 

@@ -73,7 +73,6 @@ abstract class SurveyCommand extends InspectCommand {
             throw ToolFailure.usage("--requests must be from 1 to " + S3Bucket.MOST_CONNECTIONS);
         }
         output.require(FindingsTable.COLUMNS);
-        options.validate();
         validate();
         StoreAdministration administration = target().administration();
         try (Brokers brokers =

@@ -56,7 +56,6 @@ public final class ReportCommand extends InspectCommand {
 
     @Override
     protected int run(CatalogueListing listing) {
-        options.validate();
         FileErrors.ensureWritable("--file", file);
         ReportPage page = new ReportPage(context.clock().instant());
         findings(listing, page);

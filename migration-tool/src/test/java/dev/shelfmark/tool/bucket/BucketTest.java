@@ -11,21 +11,16 @@ import dev.shelfmark.store.TextualId;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.zip.GZIPOutputStream;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -41,7 +36,6 @@ final class BucketTest {
     private static final String TOPIC = "orders-1-_.x-AAAAAAAAAAAAAAAAAAAAAA";
     private static final SegmentName NAME = new SegmentName(TextualId.parse(TOPIC_ID), 7, TextualId.parse(SEGMENT_ID));
     private static final String PATH = TOPIC + "-" + TOPIC_ID + "/7/00000000000000000010-" + SEGMENT_ID;
-    private static final String FOLDER = TOPIC_ID + "/7/" + SEGMENT_ID + "/";
     private static final String MANIFEST = """
             {"version":"1","chunkIndex":{"type":"variable","transformedChunks":"CHUNKS","originalFileSize":4321,"new":[1]},
              "segmentIndexes":{"offset":{"position":0,"size":8},"transaction":null},
@@ -156,11 +150,10 @@ final class BucketTest {
         for (int i = 0; i < 1_001; i++) {
             put("access-logs/" + i, "");
         }
-        assertThat(open("").hint()).contains("no known layout", "access-logs/0");
+        assertThat(open("").hint()).contains("not in this --layout", "access-logs/0");
         upload("kafka/prod/" + PATH, MANIFEST);
         assertThat(list(open(""))).isEmpty();
-        assertThat(open("--prefix kafak/ --layout directory").hint())
-                .contains("--prefix 'kafka/prod/' with --layout aiven");
+        assertThat(open("--prefix kafak/").hint()).contains("--prefix 'kafka/prod/'");
     }
 
     @Test
@@ -168,7 +161,7 @@ final class BucketTest {
         assertThatThrownBy(() -> options("--inventory file").given()).hasMessageContaining("need --bucket");
         assertThatThrownBy(() -> options("--bucket gs://b").open()).hasMessageContaining("neither s3://NAME");
         assertThatThrownBy(() -> options("--bucket s3://b/p --prefix q").open()).hasMessageContaining("either");
-        assertThatThrownBy(() -> open("--layout mine")).hasMessageContaining("[aiven, directory]");
+        assertThatThrownBy(() -> open("--layout mine")).hasMessageContaining("[aiven]");
         assertThatThrownBy(() -> open("--aiven-custom-metadata SIZE")).hasMessageContaining("REMOTE_SIZE");
     }
 
@@ -277,53 +270,5 @@ final class BucketTest {
                         .files())
                 .as("uploaded before the prefix was changed")
                 .hasSize(3);
-    }
-
-    /** Uploads batches of two records in the layout {@code directory}, and returns the log. */
-    private Path uploadBatches(String checkpoint, long... firstOffsets) throws IOException {
-        for (String file : new DirectoryLayout().required()) {
-            put(FOLDER + file, file.equals("LEADER_EPOCH") ? checkpoint : "");
-        }
-        ByteBuffer log = ByteBuffer.allocate(1_000);
-        for (long first : firstOffsets) {
-            SimpleRecord record = new SimpleRecord(1_000 - first, new byte[1]);
-            log.put(MemoryRecords.withRecords(first, Compression.NONE, record, record)
-                    .buffer());
-        }
-        return Files.write(root().resolve(FOLDER + "segment"), Arrays.copyOf(log.array(), log.position()));
-    }
-
-    @Test
-    void epochsComeFromTheCheckpointAndMayBeginInsideTheSegment() throws Exception {
-        Map<String, Map<Integer, Long>> cases = Map.of(
-                "0\n1\n0 50\n", Map.of(0, 50L),
-                "0\n4\n0 0\n2 5\n3 61\n5 62\n", Map.of(2, 10L, 3, 61L),
-                "0\n4\n0 10\n1 10\n2 20\n3 20\n", Map.of(1, 10L, 2, 20L, 3, 20L));
-        for (Map.Entry<String, Map<Integer, Long>> each : cases.entrySet()) {
-            uploadBatches(each.getKey(), 10, 60);
-            SegmentDescription found = only(open("--layout directory"));
-            assertThat(found.leaderEpochs().toMap()).isEqualTo(each.getValue());
-            assertThat(List.of(found.startOffset(), found.endOffset(), found.maxTimestampMs()))
-                    .containsExactly(10L, 61L, 990L);
-        }
-    }
-
-    @Test
-    void aHostileLogOrCheckpointIsOnlyUnreadable() throws Exception {
-        for (String checkpoint :
-                List.of("", "1\n0\n", "0\n2\n0 0\n", "0\n1\n0 99\n", "0\n1\n0 " + "x".repeat(70_000))) {
-            uploadBatches(checkpoint, 10);
-            unreadable("--layout directory", "checkpoint is invalid");
-        }
-        growToThreeGigabytes(FOLDER + "LEADER_EPOCH");
-        unreadable("--layout directory", "the limit is");
-
-        Path log = uploadBatches("0\n1\n0 0\n", 10, 11);
-        unreadable("--layout directory", "no valid batch");
-        byte[] bytes = Files.readAllBytes(log);
-        for (int length : new int[] {0, 20, bytes.length / 2 - 1, bytes.length / 2 + 1}) {
-            Files.write(log, Arrays.copyOf(bytes, length));
-            unreadable("--layout directory", "its log");
-        }
     }
 }

@@ -45,20 +45,23 @@ class SpillFilesTest {
         List<UUID> ids = Stream.generate(() -> new UUID(random.nextLong(), random.nextLong()))
                 .limit(IDS)
                 .toList();
-        try (SpillFiles files = new SpillFiles(directory, "test")) {
+        List<UUID> idOf = new ArrayList<>();
+        try (SpillFiles<Integer> files =
+                new SpillFiles<>(directory, (number, out) -> out.writeInt(number), in -> in.readInt())) {
             for (int i = 0; i < RECORDS; i++) {
                 int number = i;
                 // One segment has more than can be held, and can't be parted.
                 UUID id = i % 10 == 0 ? ids.get(0) : ids.get(random.nextInt(IDS));
-                files.add(id, out -> out.writeInt(number));
+                idOf.add(id);
+                files.add(id.hashCode(), number);
                 written.computeIfAbsent(id, unused -> new ArrayList<>()).add(number);
             }
             files.forEachPiece(HELD, piece -> {
                 pieces++;
                 mostFiles = Math.max(mostFiles, files());
                 Map<UUID, List<Integer>> met = new HashMap<>();
-                piece.read(id -> in ->
-                        met.computeIfAbsent(id, unused -> new ArrayList<>()).add(in.readInt()));
+                piece.forEach(number -> met.computeIfAbsent(idOf.get(number), unused -> new ArrayList<>())
+                        .add(number));
                 met.forEach((id, numbers) ->
                         assertThat(read.put(id, numbers)).as("elsewhere, too").isNull());
             });

@@ -136,9 +136,9 @@ final class InspectionCommandsTest {
                 .contains(TextualId.of(twoEpochs.segmentId()))
                 .doesNotContain(".log", ".rsm-manifest");
         assertThat(lookup("--offset", "120").out()).doesNotContain(".log");
-        assertThat(lookup("--offset", "120", "--layout", "directory").out())
+        assertThat(lookup("--offset", "120", "--layout", "aiven").out())
                 .contains(TextualId.of(orders.key().topicId()) + "/7/")
-                .contains("/LEADER_EPOCH");
+                .contains(".rsm-manifest");
         assertThat(lookup("--offset", "120", "--layout", "unheard-of").err()).contains("unheard-of", "aiven");
     }
 

@@ -10,7 +10,6 @@ import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
@@ -118,95 +117,6 @@ final class CheckBoundariesTest {
     }
 
     @Test
-    void anOverlapOfOneOffset() {
-        ours.put(AuditFixture.finished(1, 0, 10), AuditFixture.finished(1, 10, 19));
-        assertThat(check()).singleElement().asString().startsWith("OVERLAP,").contains(",10,10,");
-    }
-
-    @Test
-    void anOverlapWithASegmentOfOneOffset() {
-        SegmentRecord listedFirst = AuditFixture.finished(1, 10, 19);
-        SegmentRecord finishedFirst = AuditFixture.finished(1, 10, 10);
-        ours.put(finishedFirst, listedFirst);
-        assertThat(kinds()).containsExactly("SUPERSEDED");
-    }
-
-    @Test
-    void rangesOfAnEpochThatMeetDoNotOverlap() {
-        ours.put(
-                AuditFixture.segment(COPY_SEGMENT_FINISHED, 0, 14, Map.of(1, 0L, 2, 5L), MONTH),
-                AuditFixture.finished(1, 5, 9));
-        assertThat(kinds()).isEmpty();
-    }
-
-    @Test
-    void whatIsBeingDeletedOverlapsNothing() {
-        ours.put(
-                AuditFixture.finished(1, 0, 9),
-                AuditFixture.segment(DELETE_SEGMENT_STARTED, 5, 14, Map.of(1, 5L), MINUTE));
-        assertThat(kinds()).isEmpty();
-    }
-
-    @Test
-    void ofAnOverlapTheOneFinishedLaterIsNamed() {
-        SegmentRecord first = AuditFixture.finished(1, 5, 14);
-        SegmentRecord second = AuditFixture.finished(1, 0, 9);
-        ours.put(first, second);
-        assertThat(check())
-                .singleElement()
-                .asString()
-                .contains("," + TextualId.of(second.segmentId()) + ",")
-                .contains("overlaps segment " + TextualId.of(first.segmentId()));
-    }
-
-    @Test
-    void supersededIsOnlyWhatIsHeldInEveryEpoch() {
-        SegmentRecord twoEpochs = AuditFixture.segment(COPY_SEGMENT_FINISHED, 5, 14, Map.of(1, 5L, 2, 10L), MONTH);
-        ours.put(twoEpochs, AuditFixture.finished(1, 0, 9));
-        assertThat(kinds()).containsExactly("OVERLAP");
-    }
-
-    @Test
-    void supersededIsOnlyWhatTheLaterOneHolds() {
-        ours.put(AuditFixture.finished(1, 0, 19), AuditFixture.finished(1, 5, 19));
-        assertThat(kinds()).doesNotContain("SUPERSEDED");
-    }
-
-    @Test
-    void brokersHaveTimeToDeleteWhatIsSuperseded() {
-        SegmentRecord justOver = finished(0, 9, Duration.ofDays(7).plusHours(5));
-        ours.put(justOver, AuditFixture.finished(1, 0, 19));
-        assertThat(kinds()).isEmpty();
-        assertThat(kinds("--age", "4h")).containsExactly("SUPERSEDED");
-    }
-
-    @Test
-    void whatWasChangedJustNowIsNotSuperseded() {
-        SegmentRecord old = AuditFixture.finished(1, 0, 9);
-        SegmentRecord again = old.toBuilder()
-                .txnIndexEmpty(true)
-                .customMetadata(null)
-                .eventTimestampMs(Shell.NOW.minus(MINUTE).toEpochMilli())
-                .version(0)
-                .finishedVersion(0)
-                .build();
-        ours.put(again, AuditFixture.finished(1, 0, 19));
-        assertThat(kinds()).isEmpty();
-    }
-
-    @Test
-    void retentionIsTheTopicsOwn() {
-        ours.put(finished(0, 9, Duration.ofDays(1)), AuditFixture.finished(1, 0, 19));
-        shell.topic(ours.key().topicId(), "orders", Duration.ofHours(1).toMillis());
-        assertThat(kinds()).as("seven days").isEmpty();
-        assertThat(kinds("--bootstrap-server", "here:1")).as("an hour").containsExactly("SUPERSEDED");
-        shell.topic(ours.key().topicId(), "orders", -1);
-        assertThat(kinds("--bootstrap-server", "here:1", "--retention", "1h"))
-                .as("forever")
-                .isEmpty();
-    }
-
-    @Test
     void topicsOfOtherClustersAreNobodysBusiness() {
         shell.topic(ours.key().topicId(), "orders", -1);
         ours.put(AuditFixture.finished(1, 0, 9));
@@ -214,15 +124,6 @@ final class CheckBoundariesTest {
         new AuditFixture(shell.store(), new PartitionKey("other", UUID.randomUUID(), 0), "elsewhere")
                 .put(AuditFixture.finished(1, 0, 9));
         assertThat(kinds("--bootstrap-server", "here:1")).isEmpty();
-    }
-
-    @Test
-    void whatIsOldAndUnreadableAtTheSamePlaceAsSomethingReadable() {
-        ours.put(
-                AuditFixture.segment(DELETE_SEGMENT_STARTED, 0, 9, Map.of(1, 0L), MONTH),
-                AuditFixture.finished(1, 0, 9),
-                AuditFixture.finished(1, 10, 19));
-        assertThat(kinds()).containsExactly("DANGLING_DELETE");
     }
 
     @Test

@@ -104,23 +104,15 @@ final class CheckCommandTest {
     }
 
     @Test
-    void anOverlap() {
+    void anOverlapIsHealthy() {
         healthy().put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 650, 749));
-        finds(Kind.OVERLAP, ",650,699,", "finished before it");
+        check().exits(0);
     }
 
     @Test
     void epochsThatDivergedDoNotOverlap() {
         healthy().put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(5, 650, 749));
         check().exits(0);
-    }
-
-    @Test
-    void aSupersededSegmentPastItsRetention() {
-        SegmentRecord old = AuditFixture.finished(4, 600, 699);
-        healthy().put(old, AuditFixture.finished(4, 600, 799));
-        finds(Kind.SUPERSEDED, TextualId.of(old.segmentId()));
-        check("--retention", "60d").exits(0);
     }
 
     @Test
@@ -136,16 +128,6 @@ final class CheckCommandTest {
         SegmentRecord dangling = AuditFixture.segment(DELETE_SEGMENT_STARTED, 150, 199, Map.of(1, 150L), MONTH);
         healthy().put(dangling);
         finds(Kind.DANGLING_DELETE, TextualId.of(dangling.segmentId()));
-    }
-
-    @Test
-    void aLogStartThatIsNotReadable() {
-        healthy().put(AuditFixture.segment(DELETE_SEGMENT_STARTED, 0, 99, Map.of(1, 0L), MONTH));
-        assertThat(check("--only", "LOG_START_NOT_READABLE").out().lines().skip(1))
-                .singleElement()
-                .asString()
-                .contains("DELETE_SEGMENT_STARTED; the first readable segment begins at 200");
-        assertThat(check().out().lines().skip(1)).hasSize(2);
     }
 
     @Test
@@ -186,15 +168,6 @@ final class CheckCommandTest {
                         AuditFixture.segment(DELETE_SEGMENT_FINISHED, 10, 19, Map.of(1, 10L), MONTH));
         finds(Kind.PURGE_BACKLOG, "2 records");
         check("--purge-after", "40d").exits(0);
-    }
-
-    @Test
-    void manySmallSegments() {
-        healthy();
-        assertThat(check("--small-segments", "4", "--small-bytes", "100000000").out())
-                .contains("SMALL_SEGMENTS", "4 segments of 67108864 bytes on average");
-        check("--small-segments", "4").exits(0);
-        check("--small-segments", "5", "--small-bytes", "100000000").exits(0);
     }
 
     @Test
@@ -300,7 +273,7 @@ final class CheckCommandTest {
                 .put(
                         dangling,
                         AuditFixture.segment(COPY_SEGMENT_STARTED, 700, 799, Map.of(4, 700L), MONTH.plusDays(1)));
-        healthy().put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 650, 749));
+        healthy().put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 750, 849));
         Path file = collected.resolve("shelfmark.prom");
         check("--metrics", file.toString()).exits(1);
         String cluster = "{cluster=\"" + Shell.CLUSTER + "\",kind=";
@@ -312,13 +285,13 @@ final class CheckCommandTest {
                         "shelfmark_check_completed_timestamp_seconds " + Shell.NOW.getEpochSecond() + "\n",
                         "shelfmark_check_findings 3\n",
                         "shelfmark_anomalies" + cluster + "\"DANGLING_COPY\"} 2\n",
-                        "shelfmark_anomalies" + cluster + "\"OVERLAP\"} 1\n",
+                        "shelfmark_anomalies" + cluster + "\"GAP\"} 1\n",
                         "shelfmark_oldest_anomaly_timestamp_seconds" + cluster + "\"DANGLING_COPY\"} " + since + "\n");
         assertThat(collected).isDirectoryContaining("glob:**/shelfmark.prom");
         assertThat(collected.toFile().list()).hasSize(1);
         assertThat(Files.getPosixFilePermissions(file)).contains(PosixFilePermission.OTHERS_READ);
 
-        check("--metrics", file.toString(), "--only", "GAP").exits(0);
+        check("--metrics", file.toString(), "--only", "ORPHAN").exits(0);
         assertThat(file).content().contains("shelfmark_check_findings 0\n").doesNotContain("shelfmark_anomalies{");
     }
 

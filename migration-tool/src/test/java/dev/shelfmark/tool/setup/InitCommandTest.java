@@ -132,10 +132,9 @@ class InitCommandTest {
     }
 
     @Test
-    void refusesWhileTheDirectoryHoldsSegmentsOfAnyKnownLayout(@TempDir Path directory) throws IOException {
-        Path partition =
-                Files.createDirectories(directory.resolve("deeper/MWJ6FHTfRYy67jzwZdeqSQ/7/tqimKeZwStOEOwRzT3L5oQ"));
-        Files.writeString(partition.resolve("segment"), "12345");
+    void refusesWhileTheDirectoryHoldsSegmentsAtAnyDepth(@TempDir Path directory) throws IOException {
+        Path partition = Files.createDirectories(directory.resolve("deeper/orders-MWJ6FHTfRYy67jzwZdeqSQ/7"));
+        Files.writeString(partition.resolve("00000000000000000000-tqimKeZwStOEOwRzT3L5oQ.log"), "12345");
         String[] command = {"init", "--cluster-id", "c1", "--no-broker-check", "--bucket", directory.toString()};
         refused(command, "holds segments");
         assertThat(shell.runConfigured(List.of(command), "--layout", "unheard-of")

@@ -150,7 +150,7 @@ left join epoch_highest_offset h on h.partition_id = p.partition_id and h.leader
 where s.deleted_at is null;
 comment on view epoch_coverage is 'What each live segment holds of each leader epoch, and the highest offset of the epoch that was ever uploaded.';
 
--- As `shelfmark check` finds them, with its defaults, and by the same names; docs/audit.md explains each. In flight is what changed within
+-- As `shelfmark check` finds them, with its defaults, and by the same names; docs/audit.md names four more. In flight is what changed within
 -- six hours.
 create or replace view anomalies as
 with finished as (
