@@ -2,6 +2,7 @@ package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.ToolContext;
@@ -153,6 +154,11 @@ public final class RestoreClusterCommand extends ToolCommand {
             Plan plan = planner.plan(clusterId, excluded, context.clock().instant());
             catalogue.requireSoleOwner(plan, clusterId);
             show(plan, planner, backup);
+            if (lost.state() == ClusterState.READY) {
+                err().println(
+                                "warning: this plan trusts the database. If that is a backup, later segments are lost unless"
+                                        + " you first run 'shelfmark repair --bucket' (docs/restore.md)");
+            }
             if (yes) {
                 write(kafka, nodes, plan, planner, () -> catalogue.handOver(lost, plan, planner));
                 showNextSteps(plan, nodes);
