@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,11 +70,16 @@ final class VersionsKeeper {
     }
 
     private Map<PartitionKey, Seen> read(String wanted) throws IOException {
-        Optional<List<String>> lines = file == null ? Optional.empty() : file.read();
-        if (lines.isEmpty() || !lines.get().contains(CATALOGUE + wanted)) {
+        if (file == null || wanted.isEmpty()) {
             return Map.of();
         }
-        return parse(lines.get());
+        Optional<List<String>> lines = file.read();
+        if (lines.isPresent()) {
+            return lines.get().contains(CATALOGUE + wanted) ? parse(lines.get()) : Map.of();
+        }
+        // Without a checkpoint the logs still show which partitions the catalogue must have, at some version.
+        return LocalLogs.tiered(file.path().resolveSibling(""), clusterId).stream()
+                .collect(Collectors.toMap(key -> key, key -> new Seen(1, 1)));
     }
 
     private Map<PartitionKey, Seen> parse(List<String> lines) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
@@ -63,6 +64,31 @@ final class CopiesBrokerTest {
                 assertThat(ledger.verify().records()).isEqualTo(600);
                 assertThat(original.logLines(TWIN)).isEmpty();
             }
+        }
+    }
+
+    @Test
+    void aBrokerWithoutItsCheckpointsDoesNotBelieveAnEmptyCatalogue() throws IOException {
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
+                TestCluster cluster = on(catalogue).startAfter(catalogue::register)) {
+            String empty = copyDatabase(catalogue);
+            TieredTopic topic = cluster.create(TopicSpec.named("orders", 1));
+            try (Ledger ledger = new Ledger(topic, 0)) {
+                ledger.write(300);
+                topic.awaitTiered(0);
+            }
+            Broker broker = cluster.broker(1);
+            broker.stop();
+            Files.delete(broker.data().resolve("shelfmark-catalogue-checkpoint"));
+            Files.delete(broker.data().resolve("shelfmark-partitions-checkpoint"));
+
+            broker.configure("rlmm.config.jdbc.url", empty);
+            broker.start();
+            cluster.awaitUp(broker);
+
+            awaitLine(broker, "went back from version 1 to 0");
+            SingleBroker.stays(
+                    "the log start", () -> assertThat(topic.offsets(0).start()).isZero());
         }
     }
 
