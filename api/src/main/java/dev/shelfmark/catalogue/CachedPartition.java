@@ -126,7 +126,7 @@ final class CachedPartition {
             throw new StoreException.Corrupt(
                     "partition " + key + " has " + index.size() + " live segments, but its head counts "
                             + head.liveSegments() + " at version " + head.version()
-                            + "; run 'shelfmark check' and restore the missing rows from a backup",
+                            + "; run 'shelfmark check' and follow docs/restore.md",
                     null);
         }
         listener.loaded(index.size(), System.nanoTime() - began);

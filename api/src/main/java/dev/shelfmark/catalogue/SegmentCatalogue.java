@@ -59,6 +59,9 @@ public final class SegmentCatalogue {
     /** The partitions that this broker leads, and since when by {@link System#nanoTime()}. */
     private final Map<PartitionKey, Long> led = new ConcurrentHashMap<>();
 
+    /** The partitions that could not be loaded last time, because rows are missing or unreadable. */
+    private final Set<PartitionKey> damaged = ConcurrentHashMap.newKeySet();
+
     /** Creates a catalogue whose callers wait for the store on their own threads. Does not close the store. */
     public SegmentCatalogue(
             CatalogueStore store, CatalogueSettings settings, CatalogueListener listener, Executor backgroundLoads) {
@@ -134,7 +137,8 @@ public final class SegmentCatalogue {
 
     /** Finds the next segment that may have a transaction index. See {@link PartitionIndex#nextWithTxnIndex}. */
     public <T> Optional<T> nextWithTxnIndex(PartitionKey key, int epoch, long offset, Function<SegmentRecord, T> as) {
-        PartitionIndex cached = ifCached(key);
+        // Passing over a lost row would show aborted records as committed.
+        PartitionIndex cached = damaged.contains(key) ? whole(key) : ifCached(key);
         if (cached != null) {
             return cached.nextWithTxnIndex(epoch, offset, as);
         }
@@ -215,6 +219,7 @@ public final class SegmentCatalogue {
     public void stops(Set<PartitionKey> partitions) {
         follows(partitions);
         reads.versions.forget(partitions);
+        damaged.removeAll(partitions);
         cache.invalidateAll(partitions);
     }
 
@@ -321,10 +326,12 @@ public final class SegmentCatalogue {
             }
             PartitionIndex index = cached.current(since, wait.toNanos());
             health.refreshed(key);
+            damaged.remove(key);
             weigh(key, cached);
             return index;
         } catch (StoreException.Corrupt e) {
             // Nothing may be answered from what was read before.
+            damaged.add(key);
             cache.invalidate(key);
             throw e;
         } catch (StoreException | CatalogueException.TimedOut e) {

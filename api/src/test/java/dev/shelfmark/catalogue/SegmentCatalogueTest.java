@@ -667,6 +667,9 @@ class SegmentCatalogueTest {
 
             assertThat(lookup(broker, 0, 5)).contains(id(1));
             assertThatThrownBy(() -> lookup(broker, 0, 15)).isInstanceOf(StoreException.Corrupt.class);
+            assertThatThrownBy(() -> broker.nextWithTxnIndex(PARTITION, 0, 10, SegmentRecord::segmentId))
+                    .as("the lost segment may abort a transaction")
+                    .isInstanceOf(StoreException.Corrupt.class);
             assertThat(askedBy(() -> assertThat(lookup(broker, 0, 30)).isEmpty()))
                     .containsExactly("Holding");
         }

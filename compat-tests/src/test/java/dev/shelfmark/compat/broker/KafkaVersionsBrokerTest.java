@@ -42,8 +42,9 @@ final class KafkaVersionsBrokerTest {
                         .catalogue(catalogue.brokerProperties())
                         .startAfter(catalogue::register)) {
             Broker broker = cluster.broker(1);
-            TopicSpec spec = TopicSpec.named("history", 1);
-            TieredTopic topic = cluster.create(version.matches("3\\..*|4\\.0\\..*") ? spec.before41() : spec);
+            TopicSpec newest = TopicSpec.named("history", 1);
+            TopicSpec spec = version.matches("3\\..*|4\\.0\\..*") ? newest.before41() : newest;
+            TieredTopic topic = cluster.create(spec);
             try (Ledger ledger = new Ledger(topic, 0)) {
                 tierMore(topic, ledger);
 
@@ -57,6 +58,13 @@ final class KafkaVersionsBrokerTest {
                 ledger.verify();
                 tierMore(topic, ledger);
             }
+            // Under its first leader Kafka has only ever been told that nothing is tiered.
+            TieredTopic limited = cluster.create(new TopicSpec("limited", spec.replicas(), spec.config()));
+            try (Ledger ledger = new Ledger(limited, 0)) {
+                tierMore(limited, ledger);
+            }
+            limited.configure("retention.bytes", "1");
+            limited.await(0, "shortened", now -> now.start() > 0);
             topic.delete();
             TwoBrokers.eventually(
                     "the remote tier to be empty",
