@@ -174,7 +174,7 @@ class RestoreBrokerTest {
             Path bucket = cluster.remoteTier().directory();
             Path hidden = Files.move(bucket, bucket.resolveSibling("hidden"));
             assertThat(lost.run(Step.WRITE, "--silence", "1s").exits(6).output())
-                    .contains("cannot read the last segment of orders-0");
+                    .contains("cannot read the last segment of orders-0", "encryption keys");
             assertThat(lost.restored()).isEmptyDirectory();
             assertThat(states(catalogue)).containsExactly(ClusterState.READY);
             Files.move(hidden, bucket);

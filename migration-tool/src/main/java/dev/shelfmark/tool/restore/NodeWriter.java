@@ -271,7 +271,8 @@ final class NodeWriter {
             throw ToolFailure.storage(
                     "cannot read the last segment of "
                             + segment.topicIdPartition().topicPartition() + " with the settings in " + broker + ": "
-                            + reason(e) + "; check the bucket and the rights to it, or run 'shelfmark check --bucket'",
+                            + reason(e) + "; check the bucket, the rights to it and the plugin's encryption keys,"
+                            + " or run 'shelfmark check --bucket'",
                     e);
         }
     }
