@@ -165,7 +165,7 @@ public final class ExplainCommand extends ToolCommand {
             progress().soFar(() -> "reading partition " + key.partition() + " of " + keys.size());
             PartitionFacts partition = PartitionFacts.read(listing, key, logs.get(key));
             story.storage(partition);
-            if (!deleted && open.test(partition.log())) {
+            if (!deleted && !partition.damaged() && open.test(partition.log())) {
                 story.uploads(partition, brokers);
             }
             RetentionPass pass = partition.retention(retention, retentionBytes, now);
@@ -279,10 +279,11 @@ public final class ExplainCommand extends ToolCommand {
                 closed.remove(beat.brokerId());
             }
         }
-        closed.forEach((broker, why) -> story.say(
-                Subject.CATALOGUE,
-                "CLOSED on broker " + broker + ", which leads partitions of this topic and " + why + ".",
-                "Search its log for 'catalogue is not ready'. Do not restart it before you know why."));
+        closed.forEach(
+                (broker, why) -> story.say(
+                        Subject.CATALOGUE,
+                        "CLOSED on broker " + broker + ", which leads partitions of this topic and " + why + ".",
+                        "Run 'shelfmark check', and search the broker's log for 'catalogue'. Do not restart it before you know why."));
         return log -> log == null || !closed.containsKey(log.leader());
     }
 

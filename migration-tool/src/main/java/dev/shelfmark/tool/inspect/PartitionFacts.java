@@ -17,16 +17,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param log null if the brokers were not asked, or do not have the topic
  * @param live the segments that are not deleted, by start offset
+ * @param damaged whether the head counts other segments than these, so that brokers refuse the partition
  */
-record PartitionFacts(int number, @Nullable PartitionLog log, List<SegmentRecord> live, UploadProgress uploads) {
+record PartitionFacts(
+        int number, @Nullable PartitionLog log, List<SegmentRecord> live, UploadProgress uploads, boolean damaged) {
 
     static PartitionFacts read(CatalogueListing listing, PartitionKey key, @Nullable PartitionLog log) {
-        UploadProgress uploads = new UploadProgress(listing.head(key), log);
+        var head = listing.head(key);
+        UploadProgress uploads = new UploadProgress(head, log);
         List<SegmentRecord> live = new ArrayList<>();
         listing.segments(key, Kept.LIVE).forEach(live::add);
         live.forEach(uploads::add);
         listing.segments(key, Kept.DELETED).forEach(uploads::add);
-        return new PartitionFacts(key.partition(), log, live, uploads);
+        // A commit between the reads changes the count too.
+        boolean damaged =
+                head.liveSegments() != live.size() && listing.head(key).version() == head.version();
+        return new PartitionFacts(key.partition(), log, live, uploads, damaged);
     }
 
     /**

@@ -84,6 +84,10 @@ final class TopicStory {
 
     /** Counts what a partition has where, and tells what retention does with it next. */
     void storage(PartitionFacts partition) {
+        if (partition.damaged()) {
+            String text = "DAMAGED: rows were lost or changed by hand. The remote figures below may be wrong.";
+            note(Subject.CATALOGUE, "damaged", new Case(partition.number(), 0, text, "Run 'shelfmark check'."));
+        }
         PartitionLog log = partition.log();
         for (SegmentRecord segment : partition.live()) {
             long changedMs = segment.eventTimestampMs();

@@ -82,6 +82,17 @@ final class ExplainCommandTest {
     }
 
     @Test
+    void aPartitionThatLostRowsDoesNotLookHealthy() {
+        partition(0, 20);
+        assertThat(explain("")).doesNotContain("DAMAGED");
+
+        AuditFixture.of(shell.store(), "orders", 0).headOf(4, 99, Map.of());
+        assertThat(explain(""))
+                .contains("Partition 0: DAMAGED", "shelfmark check")
+                .doesNotContain("active segment");
+    }
+
+    @Test
     void withoutBrokersItSaysWhatItCouldNotAsk() {
         partition(0, 20);
         assertThat(shell.runConfigured("explain orders --output json").exits(0).out())
