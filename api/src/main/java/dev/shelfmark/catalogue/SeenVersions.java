@@ -74,8 +74,8 @@ public final class SeenVersions {
             throw new StoreException.Corrupt(
                     "partition " + key + " went back from version " + seen.version + " to " + seen.found
                             + ": the catalogue has lost its records, or was restored from a backup; this broker answers"
-                            + " nothing for it until an operator has reconciled the catalogue: run 'shelfmark state set "
-                            + key.clusterId() + " restoring' and follow docs/restore.md",
+                            + " nothing for it until an operator has reconciled the catalogue: do not restart brokers,"
+                            + " and follow docs/restore.md",
                     null);
         }
     }

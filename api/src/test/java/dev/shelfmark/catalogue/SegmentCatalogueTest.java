@@ -594,7 +594,7 @@ class SegmentCatalogueTest {
             assertThatThrownBy(() -> list(strict))
                     .isInstanceOf(StoreException.Corrupt.class)
                     .hasMessageContaining("went back from version 3 to 0")
-                    .hasMessageContaining("restoring");
+                    .hasMessageContaining("docs/restore.md");
         }
 
         @Test

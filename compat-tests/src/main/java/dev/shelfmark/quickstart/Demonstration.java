@@ -199,8 +199,13 @@ final class Demonstration implements AutoCloseable {
                 ? "users owner, broker and auditor; password in " + workspace.directory() + "/postgres/password"
                 : "region eu-central-1, any credentials";
         narrator.say(String.format("    %-12s %s  (%s)", store.product(), database.address(), login));
-        narrator.say("    inspect it   bin/shelfmark state --config "
-                + workspace.directory().resolve(ShelfmarkCommand.CONFIG));
+        String options = " --config " + workspace.directory().resolve(ShelfmarkCommand.CONFIG) + " --bootstrap-server "
+                + kafka.bootstrapServers();
+        narrator.say("    inspect it   bin/shelfmark explain " + TOPIC + options);
+        narrator.say("    check it     bin/shelfmark check" + options + " \\");
+        narrator.say("                   --bucket " + kafka.remoteTier().directory()
+                + " --aiven-custom-metadata REMOTE_SIZE,OBJECT_KEY");
+        narrator.say("                 ('repair' needs the same options)");
         narrator.say("    stop it      bin/quickstart --stop");
     }
 

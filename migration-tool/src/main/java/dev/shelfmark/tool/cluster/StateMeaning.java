@@ -33,7 +33,7 @@ public final class StateMeaning {
                 "brokers in bridge mode read the catalogue, and their writes wait for Kafka's topic; others are closed";
             case BRIDGED -> "brokers in bridge mode use Kafka's topic; others are closed";
             case RESTORING ->
-                "brokers are closed (a backup is being restored): nothing is copied or deleted, reads of"
+                "brokers are closed (for a recovery or a move): nothing is copied or deleted, reads of"
                         + " tiered data fail and are retried, local data is served";
         };
     }

@@ -75,8 +75,8 @@ final class Migration {
         SchemaStatus schema = administration.schema();
         if (!schema.pending().isEmpty()) {
             throw ToolFailure.store(
-                    "the store's schema is at version " + schema.current() + ", this build needs " + schema.supported()
-                            + "; run 'shelfmark upgrade-schema' first",
+                    "the store's schema is not up to date (pending: " + String.join(", ", schema.pending())
+                            + "); run 'shelfmark upgrade-schema' first",
                     null);
         }
         List<String> refusals = Refusals.ofCatalogue(administration, clusterId);

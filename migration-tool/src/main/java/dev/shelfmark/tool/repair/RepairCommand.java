@@ -318,7 +318,9 @@ public final class RepairCommand extends SurveyCommand {
         }
         return losses.isEmpty()
                 ? Optional.empty()
-                : Optional.of("records cannot be read: 'shelfmark check' shows " + losses + accept(survey));
+                : Optional.of("records cannot be read: 'shelfmark check' shows " + losses
+                        + ". Make sure that --bucket names the brokers' own bucket, and no copy of it"
+                        + accept(survey));
     }
 
     private static String accept(Survey survey) {

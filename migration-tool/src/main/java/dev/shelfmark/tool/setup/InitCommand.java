@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
             "Example: refused while the bucket holds segments",
             "  SHELFMARK_PASSWORD=... shelfmark init --config server.properties \\",
             "      --user shelfmark_owner --bootstrap-server broker:9092 \\",
-            "      --bucket tier --prefix PREFIX",
+            "      --bucket s3://tier --prefix PREFIX",
             "",
             "Example: before the first broker has started",
             "  shelfmark init --config server.properties --no-broker-check \\",

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
         name = "set",
         description = {
             "Changes a cluster's state. Brokers notice within seconds.",
-            "  restoring  brokers are closed: a backup is being restored",
+            "  restoring  brokers are closed, for a recovery or a move",
             "  ready      from restoring: brokers use the catalogue",
             "  importing  from restoring, for a cluster that was not cut over yet",
             "Only 'shelfmark migrate' and 'shelfmark rollback' make other changes.",

@@ -191,7 +191,8 @@ final class RecoveryTest extends TieredCluster {
     void whatCannotBeProvenKeepsTheCatalogueClosed() {
         upload(segment(0, 99));
         localStart(150);
-        assertThat(repair(" --yes").exits(1).err()).contains("1 x NOT_COVERED", "--topic orders:7", "--to-offset 150");
+        assertThat(repair(" --yes").exits(1).err())
+                .contains("1 x NOT_COVERED", "--topic orders:7", "--to-offset 150", "no copy of it");
 
         localStart(100);
         shell.brokers.leader = null;

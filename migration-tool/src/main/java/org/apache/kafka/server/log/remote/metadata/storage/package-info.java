@@ -1,5 +1,5 @@
 /**
- * Gives {@code shelfmark verify} access to Kafka's metadata cache, which is visible only within this package.
+ * Gives {@code shelfmark migrate} access to Kafka's metadata cache, which is visible only within this package.
  *
  * <p>This works because the command has a flat class path. On a broker, the plugin's own class loader would prevent it.
  */
