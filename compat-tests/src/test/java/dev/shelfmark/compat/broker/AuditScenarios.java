@@ -89,9 +89,12 @@ abstract class AuditScenarios {
             TieredTopic expiring =
                     cluster.create(TopicSpec.named("expiring", 2, 1).with("retention.bytes", "60000"));
             ExecutorService looking = Executors.newSingleThreadExecutor();
-            Future<?> checker = looking.submit(this::lookAgainAndAgain);
+            Future<?> checker;
             try (Traffic first = new Traffic(kept, false);
                     Traffic second = new Traffic(expiring, false)) {
+                // Until then there is no bucket to check.
+                kept.await(0, "tiered", now -> now.latestTiered() >= 0);
+                checker = looking.submit(this::lookAgainAndAgain);
                 while (checks.get() < CHECKS && !checker.isDone()) {
                     work(kept, expiring);
                 }
