@@ -62,9 +62,11 @@ public final class Bench implements Callable<Integer> {
 
     /** Runs the command and ends the JVM with its exit code. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new Bench())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(args));
+        System.exit(new Bench().run(args));
+    }
+
+    int run(String... args) {
+        return new CommandLine(this).setCaseInsensitiveEnumValuesAllowed(true).execute(args);
     }
 
     @Override
@@ -120,7 +122,8 @@ public final class Bench implements Callable<Integer> {
         step("import them");
         Path collections = directory.resolve("import.gc");
         ShelfmarkCommand command = ShelfmarkCommand.in(directory, database.ownerSettings(), kafka.bootstrapServers())
-                .withJavaOptions("-Xlog:gc:file=" + collections + ":none:filecount=0");
+                // With both compilers, as the command runs for an operator.
+                .withJavaOptions("-XX:TieredStopAtLevel=4 -Xlog:gc:file=" + collections + ":none:filecount=0");
         long begin = System.nanoTime();
         ShelfmarkCommand.Run run = command.start("migrate", "--import-only").awaitOutput("comparing the catalogue");
         results.shelfmark("import, s", (System.nanoTime() - begin) / 1e9);

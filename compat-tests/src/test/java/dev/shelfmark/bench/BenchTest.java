@@ -6,7 +6,6 @@ import dev.shelfmark.compat.harness.SkippedBackEnds;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
 
 /** The short form of {@code bin/bench} measures every row. The bench itself checks every answer; no time is judged. */
 @Tag("long")
@@ -21,7 +20,7 @@ final class BenchTest {
     void everyRowIsMeasured() {
         Bench bench = new Bench();
 
-        assertThat(new CommandLine(bench).execute("--quick")).isZero();
+        assertThat(bench.run("--quick")).isZero();
 
         assertThat(bench.results().table().rows())
                 .hasSize(17)
