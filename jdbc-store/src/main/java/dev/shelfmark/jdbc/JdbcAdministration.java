@@ -35,7 +35,6 @@ final class JdbcAdministration implements StoreAdministration {
     private final StoreContext context;
     private final Database database;
     private final Database migrationDatabase;
-    private final SchemaMigrator migrator;
     private final ClusterDao clusters;
     private final ProgressDao progress;
 
@@ -43,21 +42,20 @@ final class JdbcAdministration implements StoreAdministration {
         this.context = context;
         this.database = Database.unpooled(config, context);
         this.migrationDatabase = Database.unpooled(config.forMigrations(), context);
-        this.migrator = new SchemaMigrator(migrationDatabase);
         this.clusters = new ClusterDao(database);
         this.progress = new ProgressDao(database);
     }
 
     @Override
     public List<String> migrate() {
-        List<String> done = new ArrayList<>(migrator.migrate());
+        List<String> done = new ArrayList<>(new SchemaMigrator(migrationDatabase).migrate());
         done.addAll(Grants.apply(migrationDatabase));
         return done;
     }
 
     @Override
     public SchemaStatus schema() {
-        return migrator.status();
+        return new SchemaMigrator(migrationDatabase).status();
     }
 
     @Override

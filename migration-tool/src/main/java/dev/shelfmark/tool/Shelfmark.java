@@ -39,8 +39,11 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.function.Supplier;
 import java.util.logging.LogManager;
 import picocli.CommandLine;
 import picocli.CommandLine.ExecutionException;
@@ -87,7 +90,7 @@ public final class Shelfmark {
                 stop);
         int exit;
         try {
-            exit = commandLine(context, out, err)
+            exit = commandLine(context, out, err, args.length == 0 ? "" : args[0])
                     .setExecutionExceptionHandler(new FailureHandler(outputIsPipe()))
                     .execute(args);
         } catch (OutOfMemoryError e) {
@@ -116,27 +119,17 @@ public final class Shelfmark {
 
     /** The command with all its subcommands, for running it in this process. */
     public static CommandLine commandLine(ToolContext context, PrintWriter out, PrintWriter err) {
-        CommandLine state = command(new StateCommand(context)).addSubcommand(command(new StateSetCommand(context)));
-        state.addSubcommand(command(new ForgetBrokerCommand(context)))
-                .addSubcommand(command(new DeleteClusterCommand(context)));
+        return commandLine(context, out, err, "");
+    }
+
+    /** @param wanted if it names a subcommand, the others are left out: reading all their options takes long */
+    private static CommandLine commandLine(ToolContext context, PrintWriter out, PrintWriter err, String wanted) {
         CommandLine root = withExitCodes(new CommandLine(new RootCommand()));
-        root.addSubcommand(command(new InitCommand(context)))
-                .addSubcommand(command(new UpgradeSchemaCommand(context)))
-                .addSubcommand(command(new MigrateCommand(context)))
-                .addSubcommand(command(new RollbackCommand(context)))
-                .addSubcommand(state);
-        root.addSubcommand(command(new ExplainCommand(context)))
-                .addSubcommand(command(new TopicsCommand(context)))
-                .addSubcommand(command(new SegmentsCommand(context)))
-                .addSubcommand(command(new HistoryCommand(context)))
-                .addSubcommand(command(new CheckCommand(context)))
-                .addSubcommand(command(new CleanCommand(context)))
-                .addSubcommand(command(new ReportCommand(context)));
-        root.addSubcommand(command(new RepairCommand(context)));
-        root.addSubcommand(command(new BackupCommand(context)))
-                .addSubcommand(command(new RestoreCommand())
-                        .addSubcommand(command(new RestoreClusterCommand(context)))
-                        .addSubcommand(command(new RestoreFinishCommand(context))));
+        Map<String, Supplier<CommandLine>> subcommands = subcommands(context);
+        if (subcommands.containsKey(wanted)) {
+            subcommands.keySet().retainAll(List.of(wanted));
+        }
+        subcommands.values().forEach(subcommand -> root.addSubcommand(subcommand.get()));
         root.registerConverter(Duration.class, new Durations.AgeConverter())
                 .registerConverter(Instant.class, new Durations.MomentConverter(context.clock()));
         RootCommand.groupCommands(root);
@@ -147,6 +140,35 @@ public final class Shelfmark {
                 .setExecutionStrategy(parsed -> execute(parsed, out))
                 .setParameterExceptionHandler(new FailureHandler(false))
                 .setExecutionExceptionHandler(new FailureHandler(false));
+    }
+
+    private static Map<String, Supplier<CommandLine>> subcommands(ToolContext context) {
+        Map<String, Supplier<CommandLine>> all = new LinkedHashMap<>();
+        all.put("init", () -> command(new InitCommand(context)));
+        all.put("upgrade-schema", () -> command(new UpgradeSchemaCommand(context)));
+        all.put("migrate", () -> command(new MigrateCommand(context)));
+        all.put("rollback", () -> command(new RollbackCommand(context)));
+        all.put(
+                "state",
+                () -> command(new StateCommand(context))
+                        .addSubcommand(command(new StateSetCommand(context)))
+                        .addSubcommand(command(new ForgetBrokerCommand(context)))
+                        .addSubcommand(command(new DeleteClusterCommand(context))));
+        all.put("explain", () -> command(new ExplainCommand(context)));
+        all.put("topics", () -> command(new TopicsCommand(context)));
+        all.put("segments", () -> command(new SegmentsCommand(context)));
+        all.put("history", () -> command(new HistoryCommand(context)));
+        all.put("check", () -> command(new CheckCommand(context)));
+        all.put("clean", () -> command(new CleanCommand(context)));
+        all.put("report", () -> command(new ReportCommand(context)));
+        all.put("repair", () -> command(new RepairCommand(context)));
+        all.put("backup", () -> command(new BackupCommand(context)));
+        all.put(
+                "restore",
+                () -> command(new RestoreCommand())
+                        .addSubcommand(command(new RestoreClusterCommand(context)))
+                        .addSubcommand(command(new RestoreFinishCommand(context))));
+        return all;
     }
 
     private static int execute(ParseResult parsed, PrintWriter out) {

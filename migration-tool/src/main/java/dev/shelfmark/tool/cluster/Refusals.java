@@ -55,9 +55,9 @@ public final class Refusals {
                 .toList();
     }
 
-    /** Prints a warning for each refusal of a whole catalogue, of any cluster. */
-    public static void warn(StoreAdministration administration, PrintWriter err) {
-        for (ClusterRecord cluster : administration.clusters()) {
+    /** Prints a warning for each refusal of a whole catalogue, of these clusters. */
+    public static void warn(StoreAdministration administration, List<ClusterRecord> clusters, PrintWriter err) {
+        for (ClusterRecord cluster : clusters) {
             for (String refusal : ofCatalogue(administration, cluster.clusterId())) {
                 err.println("warning  " + cluster.clusterId() + ": " + refusal + ". Follow docs/restore.md");
             }

@@ -121,7 +121,7 @@ public final class ExplainCommand extends ToolCommand {
         try (Brokers brokers =
                 brokerOptions.connection().map(context.brokers()::connect).orElse(null)) {
             listing.verify();
-            Refusals.warn(target().administration(), err());
+            Refusals.warn(target().administration(), listing.clusters(), err());
             explain(listing, brokers);
             return ExitCode.OK.code();
         } finally {

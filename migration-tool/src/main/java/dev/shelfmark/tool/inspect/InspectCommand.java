@@ -71,7 +71,7 @@ public abstract class InspectCommand extends ToolCommand {
         CatalogueListing listing = PacedListing.of(openListing(), rowsPerSecond);
         try {
             listing.verify();
-            Refusals.warn(target().administration(), err());
+            Refusals.warn(target().administration(), listing.clusters(), err());
             return run(listing);
         } finally {
             progress().end();

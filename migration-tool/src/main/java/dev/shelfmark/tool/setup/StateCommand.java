@@ -73,7 +73,7 @@ public final class StateCommand extends ToolCommand {
         }
         Table table = new Table(CLUSTERS);
         StoreAdministration administration = target().administration();
-        Refusals.warn(administration, err());
+        Refusals.warn(administration, administration.clusters(), err());
         for (ClusterRecord record : administration.clusters()) {
             table.row(
                     record.clusterId(),
@@ -104,7 +104,7 @@ public final class StateCommand extends ToolCommand {
     private void printBrokers() {
         Table table = new Table(BROKERS);
         StoreAdministration administration = target().administration();
-        Refusals.warn(administration, err());
+        Refusals.warn(administration, administration.clusters(), err());
         for (ClusterRecord record : administration.clusters()) {
             for (BrokerHeartbeat beat : administration.heartbeats(record.clusterId())) {
                 ClusterState acknowledged = beat.acknowledged();

@@ -86,7 +86,7 @@ public final class StateSetCommand extends ToolCommand {
             return ExitCode.OK.code();
         }
         change(administration, current);
-        Refusals.warn(administration, err());
+        Refusals.warn(administration, administration.clusters(), err());
         out().println("cluster " + clusterId + " is " + StateMeaning.name(next) + ": " + StateMeaning.forBrokers(next));
         return ExitCode.OK.code();
     }
