@@ -5,6 +5,8 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PacedListing;
 import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Human;
@@ -51,7 +53,7 @@ public abstract class InspectCommand extends ToolCommand {
             paramLabel = "N",
             defaultValue = "" + ROWS_PER_SECOND,
             description = "Read at most N rows a second, to leave capacity for brokers; a request counts as at "
-                    + "least 100 rows. The default is ${DEFAULT-VALUE}.")
+                    + "least 100 rows. The default is ${DEFAULT-VALUE}, and no limit while every cluster is restoring.")
     private double rowsPerSecond = ROWS_PER_SECOND;
 
     private long requests;
@@ -68,11 +70,14 @@ public abstract class InspectCommand extends ToolCommand {
         if (partitions.stream().anyMatch(number -> number < 0)) {
             throw ToolFailure.usage("--partition must be 0 or more");
         }
-        CatalogueListing listing = PacedListing.of(openListing(), rowsPerSecond);
+        CatalogueListing listing = openListing();
         try {
             listing.verify();
-            Refusals.warn(target().administration(), listing.clusters(), err());
-            return run(listing);
+            List<ClusterRecord> clusters = listing.clusters();
+            Refusals.warn(target().administration(), clusters, err());
+            // No broker needs the capacity of a closed catalogue, and all wait for its recovery.
+            boolean closed = clusters.stream().allMatch(cluster -> cluster.state() == ClusterState.RESTORING);
+            return run(closed && rowsPerSecond == ROWS_PER_SECOND ? listing : PacedListing.of(listing, rowsPerSecond));
         } finally {
             progress().end();
         }
