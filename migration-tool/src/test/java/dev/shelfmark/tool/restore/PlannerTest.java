@@ -61,6 +61,15 @@ class PlannerTest {
     }
 
     @Test
+    void whatAStaleLeaderUploadedAfterItsEpochEndedIsNoGap() {
+        SegmentRecord valid = segment(0, 199, Map.of(3, 0L, 5, 100L));
+        Lineage lineage = lineage(0, valid, segment(150, 300, Map.of(3, 150L)));
+
+        assertThat(lineage.segments()).containsExactly(valid);
+        assertThat(lineage.gaps()).isEmpty();
+    }
+
+    @Test
     void anEpochThatBeginsWithASegmentFollowsTheOneThatEndsThere() {
         Lineage lineage = lineage(
                 0,
