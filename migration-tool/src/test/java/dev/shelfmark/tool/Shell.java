@@ -12,7 +12,6 @@ import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.kafka.LogRange;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
-import dev.shelfmark.tool.kafka.TopicInfo;
 import java.io.BufferedWriter;
 import java.io.FilterWriter;
 import java.io.IOException;
@@ -95,7 +94,7 @@ public final class Shell {
     public void topic(UUID id, String name, long retentionMs) {
         brokers.topics.put(
                 new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()),
-                new TopicInfo(name, true, retentionMs, false));
+                MemoryBrokers.tiered(name, "retention.ms=" + retentionMs));
     }
 
     /** Sets where the log of a partition of the cluster that the brokers form begins. */

@@ -219,7 +219,7 @@ public final class HistoryCommand extends InspectCommand {
                 && change.eventTimestampMs() - segment.maxTimestampMs() >= topic.retentionMs()) {
             return "retention.ms";
         }
-        return topic.limits().retentionBytes() < 0
+        return topic.retentionBytes() < 0
                 ? "delete-records or an earlier retention"
                 : "retention.bytes or delete-records";
     }

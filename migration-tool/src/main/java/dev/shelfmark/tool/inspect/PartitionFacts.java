@@ -55,8 +55,7 @@ record PartitionFacts(
     RetentionPass retention(@Nullable Duration time, @Nullable Long size, Instant now) {
         long limitMs =
                 time != null ? time.toMillis() : log == null ? -1 : log.topic().retentionMs();
-        long limitBytes =
-                size != null ? size : log == null ? -1 : log.topic().limits().retentionBytes();
+        long limitBytes = size != null ? size : log == null ? -1 : log.topic().retentionBytes();
         List<SegmentRecord> finished = live.stream()
                 .filter(segment -> segment.state() == SegmentState.COPY_SEGMENT_FINISHED)
                 .toList();

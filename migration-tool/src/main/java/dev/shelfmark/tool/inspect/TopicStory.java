@@ -183,7 +183,7 @@ final class TopicStory {
             note(Subject.TIERING, verb, new Case(number, attempt.eventTimestampMs(), text, ""));
         } else if (log != null && !uploads.recordsWait()) {
             note(Subject.TIERING, "done", new Case(number, 0, "no record waits for an upload.", ""));
-        } else if (log != null && uploads.waitingBytes() > log.topic().limits().segmentBytes()) {
+        } else if (log != null && uploads.waitingBytes() > log.topic().segmentBytes()) {
             String text = Human.bytes(uploads.waitingBytes()) + " wait, in part in closed segments."
                     + (log.stable() >= 0 && log.stable() < log.end()
                             ? " A transaction is open at offset " + log.stable() + "."
@@ -198,7 +198,7 @@ final class TopicStory {
     }
 
     private void activeSegment(int number, PartitionLog log, long bytes, long firstMs) {
-        TopicInfo.Limits limits = log.topic().limits();
+        TopicInfo limits = log.topic();
         long localMs = log.topic().localRetentionMs();
         long ageMs = firstMs < 0 ? 0 : now.toEpochMilli() - firstMs;
         String byTime = firstMs < 0
@@ -256,7 +256,7 @@ final class TopicStory {
     }
 
     private void settings(TopicInfo info) {
-        if (!info.tiered() && info.limits().cleanupPolicy().contains("compact")) {
+        if (!info.tiered() && info.cleanupPolicy().contains("compact")) {
             say(Subject.TIERING, "OFF: Kafka does not tier compacted topics.", "");
         } else if (!info.tiered()) {
             say(Subject.TIERING, "OFF: remote.storage.enable is false.", set(info, "remote.storage.enable=true"));
@@ -288,7 +288,7 @@ final class TopicStory {
                 "");
         say(
                 Subject.RETENTION,
-                "In all: " + limits(info.retentionMs(), info.limits().retentionBytes()) + "."
+                "In all: " + limits(info.retentionMs(), info.retentionBytes()) + "."
                         + (info.tiered()
                                 ? " On disk: " + limits(info.localRetentionMs(), info.localRetentionBytes()) + "."
                                 : ""),

@@ -95,7 +95,7 @@ public final class UploadProgress {
         } else if (log == null || !recordsWait() || log.topic().copyLagMs() < 0) {
             return Optional.empty();
         } else if (log.topic().copyLagMs() == 0
-                && waitingBytes() > 2 * log.topic().limits().segmentBytes()) {
+                && waitingBytes() > 2 * log.topic().segmentBytes()) {
             // Twice the size, because one segment may have closed a moment ago.
             return notStarted(log, null, Human.bytes(waitingBytes()) + " wait from offset " + nextOffset);
         }
@@ -166,7 +166,7 @@ public final class UploadProgress {
 
     /** Kafka closes a segment at the first record that is more than {@code segment.ms} newer than the segment's first. */
     private long closedByTimeMs(PartitionLog log, Brokers brokers) {
-        long segmentMs = log.topic().limits().segmentMs();
+        long segmentMs = log.topic().segmentMs();
         long firstMs = log.newestMs() - newestTieredMs > segmentMs ? firstWaitingMs(brokers) : -1;
         return firstMs >= 0 && log.newestMs() - firstMs > segmentMs
                 ? brokers.firstTimestampSince(log.partition(), firstMs + segmentMs + 1)

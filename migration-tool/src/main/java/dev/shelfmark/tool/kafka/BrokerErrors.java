@@ -8,7 +8,6 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Arrays;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import javax.security.auth.login.LoginException;
@@ -30,41 +29,28 @@ final class BrokerErrors {
     /** Translates the failure of a request. */
     static ToolFailure translate(KafkaConnection connection, String action, Throwable failure) {
         Throwable cause = cause(failure);
-        String where = " at " + connection.bootstrapServers();
-        if (cause instanceof ToolFailure already) {
-            return already;
-        } else if (cause instanceof SslAuthenticationException) {
-            return ToolFailure.kafka(
-                    "no TLS connection to the brokers" + where + ": "
-                            + Causes.root(cause).getMessage()
-                            + "; check the certificates, the name in --bootstrap-server and the ssl. settings in the "
-                            + "file of --command-config",
-                    cause);
+        return ToolFailure.kafka(describe(connection, action, cause), cause);
+    }
+
+    private static String describe(KafkaConnection connection, String action, Throwable cause) {
+        String brokers = "the brokers at " + connection;
+        if (cause instanceof SslAuthenticationException) {
+            return "no TLS connection to " + brokers + ": " + Causes.root(cause).getMessage()
+                    + "; check the certificates, the name in --bootstrap-server and the ssl. settings in the "
+                    + "file of --command-config";
         } else if (cause instanceof AuthenticationException) {
-            return ToolFailure.kafka(
-                    "the brokers" + where + " refused the login"
-                            + "; check the security settings in the file of --command-config",
-                    cause);
+            return brokers + " refused the login; check the security settings in the file of --command-config";
         } else if (cause instanceof AuthorizationException) {
-            return ToolFailure.kafka(
-                    "the brokers" + where + " do not let this login " + action + " ("
-                            + String.valueOf(cause.getMessage()).replaceFirst("\\.$", "")
-                            + "); grant the right, or use another login",
-                    cause);
-        } else if (cause instanceof TimeoutException
-                && probe(connection.bootstrapServers()).allMatch(Port.CLOSED::equals)) {
-            return ToolFailure.kafka(
-                    "no answer from the brokers" + where
-                            + ": connection refused; correct --bootstrap-server, or start the brokers",
-                    cause);
+            return brokers + " do not let this login " + action + " ("
+                    + String.valueOf(cause.getMessage()).replaceFirst("\\.$", "")
+                    + "); grant the right, or use another login";
         } else if (cause instanceof TimeoutException) {
-            return ToolFailure.kafka(
-                    "no answer from the brokers" + where
-                            + "; check the address, the network and whether the listener wants TLS or SASL "
-                            + "(--command-config)",
-                    cause);
+            String advice = probe(connection.bootstrapServers()).allMatch(Port.CLOSED::equals)
+                    ? ": connection refused; correct --bootstrap-server, or start the brokers"
+                    : "; check the address, the network and whether the listener wants TLS or SASL (--command-config)";
+            return "no answer from " + brokers + advice;
         }
-        return ToolFailure.kafka("the brokers" + where + " could not " + action + ": " + cause.getMessage(), cause);
+        return brokers + " could not " + action + ": " + cause.getMessage();
     }
 
     enum Port {
@@ -99,7 +85,9 @@ final class BrokerErrors {
      */
     static ToolFailure untried(KafkaConnection connection, Throwable failure) {
         Throwable cause = cause(failure);
-        if (cause instanceof ConfigException && resolvedNothing(cause)) {
+        String message = String.valueOf(cause.getMessage());
+        if (cause instanceof ConfigException && message.startsWith("No resolvable bootstrap urls")) {
+            // Kafka's client calls this a configuration error, but the cause may be the name service.
             return ToolFailure.kafka(
                     "no host of --bootstrap-server " + connection.bootstrapServers()
                             + " has an address; check the names, and whether this machine can resolve names",
@@ -112,21 +100,13 @@ final class BrokerErrors {
         }
         String settings = "the Kafka client's settings for the brokers at " + connection.bootstrapServers()
                 + " (--command-config) are wrong: ";
-        if (quotesLogin(cause)) {
+        if (cause instanceof IllegalArgumentException && message.endsWith(" in JAAS config")) {
+            // The message quotes sasl.jaas.config, which may contain a password. Neither it nor its trace is shown.
             return ToolFailure.usage(
                     settings + "sasl.jaas.config must be the name of a login module, 'required', pairs of"
                             + " key=\"value\", and a semicolon");
         }
         return ToolFailure.usage(settings + reason(failure, cause), cause);
-    }
-
-    /**
-     * Whether the message quotes {@code sasl.jaas.config}, which may contain a password. Such a message is not shown,
-     * nor is its stack trace.
-     */
-    private static boolean quotesLogin(Throwable cause) {
-        return cause instanceof IllegalArgumentException
-                && String.valueOf(cause.getMessage()).endsWith(" in JAAS config");
     }
 
     /** Kafka wraps the reason in an exception that says which file could not be loaded. */
@@ -140,19 +120,11 @@ final class BrokerErrors {
         return String.valueOf(why);
     }
 
-    /**
-     * Kafka's client reports unresolvable host names as a configuration error, but the cause may be the name service.
-     */
-    private static boolean resolvedNothing(Throwable failure) {
-        return String.valueOf(failure.getMessage()).startsWith("No resolvable bootstrap urls");
-    }
-
     private static Throwable cause(Throwable failure) {
         Throwable cause = failure;
         while (cause.getCause() != null
-                && (cause instanceof ExecutionException
-                        || cause instanceof CompletionException
-                        || cause.getClass() == KafkaException.class)) {
+                && (cause instanceof ExecutionException || cause.getClass() == KafkaException.class)) {
+
             cause = cause.getCause();
         }
         return cause;

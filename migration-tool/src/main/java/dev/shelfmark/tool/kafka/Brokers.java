@@ -5,6 +5,8 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -13,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 public interface Brokers extends AutoCloseable {
 
     /**
-     * Limits all later calls, including those of writers, to this deadline, give or take a second. Readers have only
+     * Limits all later calls, including writes, to this deadline, give or take a second. Readers have only
      * the client's own limits.
      */
     void endBy(Deadline deadline);
@@ -61,7 +63,16 @@ public interface Brokers extends AutoCloseable {
     /** Creates a reader of the metadata topic. */
     MetadataReader reader();
 
-    MetadataWriter writer();
+    /**
+     * Writes records without a key to the metadata topic, as Kafka's own manager does, and waits until all in-sync
+     * replicas have them.
+     *
+     * @param writing passes on each record's partition and value, in the order in which they are to be written
+     */
+    void write(Consumer<BiConsumer<Integer, byte[]>> writing);
+
+    /** Deletes the metadata topic's records before an offset of each of these partitions, on all live replicas. */
+    void deleteBefore(Map<Integer, Long> offsets);
 
     /**
      * Creates the metadata topic as Kafka's default manager would: not tiered, not compacted, with unlimited retention.

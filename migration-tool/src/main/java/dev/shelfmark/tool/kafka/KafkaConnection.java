@@ -1,8 +1,15 @@
 package dev.shelfmark.tool.kafka;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * The address of a Kafka cluster, and the settings of its clients.
@@ -27,6 +34,12 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
     private static final int DELIVERY_TIMEOUT_MS = 60_000;
 
     /**
+     * How long a broker may wait for new records before it answers a fetch. Short, because a fetch at the end of one
+     * partition delays the fetches of other partitions from the same broker.
+     */
+    private static final int FETCH_WAIT_MS = 20;
+
+    /**
      * The client's settings, with bounded waits unless the operator sets others. Kafka requires
      * {@code default.api.timeout.ms} to be at least {@code request.timeout.ms}, so if the operator sets one of them,
      * the other is adapted.
@@ -45,17 +58,42 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
         return settings;
     }
 
-    /**
-     * The settings of a producer. Kafka requires {@code delivery.timeout.ms} to be at least {@code linger.ms} plus
-     * {@code request.timeout.ms}.
-     */
-    Map<String, Object> settingsOfWriter(CallLimit limit) {
+    Admin admin() {
+        return create(() -> Admin.create(settings()));
+    }
+
+    /** Creates a consumer without a group, which reads only where it is told to. */
+    KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> more) {
         Map<String, Object> settings = settings();
-        int longest = number(REQUEST_TIMEOUT, REQUEST_TIMEOUT_MS) + number(LINGER, LINGER_MS);
+        settings.remove("group.id");
+        settings.put("enable.auto.commit", false);
+        settings.put("auto.offset.reset", "none");
+        settings.put("allow.auto.create.topics", false);
+        settings.putIfAbsent("fetch.max.wait.ms", FETCH_WAIT_MS);
+        settings.putAll(more);
+        return create(() -> new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
+    }
+
+    /** Creates an idempotent producer, whose retries neither duplicate nor reorder records. */
+    KafkaProducer<byte[], byte[]> producer(Duration longestBlock) {
+        Map<String, Object> settings = settings();
+        settings.remove("transactional.id");
+        settings.put("acks", "all");
+        settings.put("enable.idempotence", true);
         settings.putIfAbsent(LINGER, LINGER_MS);
-        settings.putIfAbsent("delivery.timeout.ms", Math.max(DELIVERY_TIMEOUT_MS, longest));
-        settings.putIfAbsent("max.block.ms", limit.millisLeft(number(CALL_TIMEOUT, CALL_TIMEOUT_MS)));
-        return settings;
+        // Kafka refuses a shorter delivery.timeout.ms.
+        int least = number(REQUEST_TIMEOUT, REQUEST_TIMEOUT_MS) + number(LINGER, LINGER_MS);
+        settings.putIfAbsent("delivery.timeout.ms", Math.max(DELIVERY_TIMEOUT_MS, least));
+        settings.putIfAbsent("max.block.ms", Math.min(longestBlock.toMillis(), number(CALL_TIMEOUT, CALL_TIMEOUT_MS)));
+        return create(() -> new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer()));
+    }
+
+    private <T> T create(Supplier<T> client) {
+        try {
+            return client.get();
+        } catch (RuntimeException e) {
+            throw BrokerErrors.untried(this, e);
+        }
     }
 
     /**

@@ -2,53 +2,62 @@ package dev.shelfmark.tool.kafka;
 
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 
 /** Reads the metadata topic, one partition at a time. Not thread-safe. */
-public interface MetadataReader extends AutoCloseable {
+public final class MetadataReader implements AutoCloseable {
+    private static final Duration POLL = Duration.ofMillis(500);
 
-    /** The usual limit for brokers that send nothing. */
-    Duration STALL = Duration.ofSeconds(60);
+    private final KafkaConnection connection;
+    private final Consumer<byte[], byte[]> consumer;
+    private final Duration stall;
 
-    /** Moves to an offset of a partition. */
-    void seek(int partition, long offset);
-
-    /** Returns the next records, or none if none arrive within this time. */
-    List<MetadataRecord> poll(Duration wait);
-
-    /** The next offset to read. It moves past offsets without records. */
-    long position();
+    /** @param stall how long the brokers may send nothing before the end is reached */
+    MetadataReader(KafkaConnection connection, Consumer<byte[], byte[]> consumer, Duration stall) {
+        this.connection = connection;
+        this.consumer = consumer;
+        this.stall = stall;
+    }
 
     /**
      * Reads a partition up to an end offset. It goes by the position, because the last offsets may have no records.
      *
-     * @param stall how long the brokers may send nothing before the end is reached
      * @param step receives the records that arrived, possibly none, and the next offset to read, at most the end
-     * @throws ToolFailure if the brokers send nothing for too long
+     * @throws ToolFailure if the brokers fail, or send nothing for too long
      */
-    default void read(int partition, long from, long end, Duration stall, ObjLongConsumer<List<MetadataRecord>> step) {
-        seek(partition, from);
+    public void read(int partition, long from, long end, ObjLongConsumer<List<MetadataRecord>> step) {
+        TopicPartition assigned = new TopicPartition(MetadataTopic.NAME, partition);
+        consumer.assign(List.of(assigned));
+        consumer.seek(assigned, from);
         long position = from;
         long waited = 0;
         while (position < end) {
             // Only waiting for the brokers counts, not the time that the step takes.
             long began = System.nanoTime();
-            List<MetadataRecord> records = poll(Duration.ofMillis(500)).stream()
-                    .filter(record -> record.offset() < end)
-                    .toList();
-            long now = Math.min(end, position());
-            if (now > position) {
-                waited = 0;
-                position = now;
-            } else {
-                waited += System.nanoTime() - began;
+            long before = position;
+            List<MetadataRecord> records = new ArrayList<>();
+            try {
+                for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
+                    if (record.offset() < end) {
+                        records.add(new MetadataRecord(partition, record.offset(), record.timestamp(), record.value()));
+                    }
+                }
+                position = Math.min(end, consumer.position(assigned));
+            } catch (KafkaException e) {
+                throw BrokerErrors.translate(connection, "read " + MetadataTopic.NAME, e);
             }
+            waited = position > before ? 0 : waited + System.nanoTime() - began;
             if (waited > stall.toNanos()) {
                 throw ToolFailure.kafka(
                         "the brokers sent nothing for " + stall.toSeconds() + " s, although partition " + partition
-                                + " of "
-                                + MetadataTopic.NAME + " has records from offset " + position
+                                + " of " + MetadataTopic.NAME + " has records from offset " + position
                                 + " on; check that partition's leader, then run the same command again",
                         null);
             }
@@ -57,5 +66,7 @@ public interface MetadataReader extends AutoCloseable {
     }
 
     @Override
-    void close();
+    public void close() {
+        consumer.close(CloseOptions.timeout(KafkaClients.CLOSE_TIMEOUT));
+    }
 }

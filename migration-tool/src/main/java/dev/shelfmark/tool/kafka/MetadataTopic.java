@@ -10,24 +10,11 @@ import org.apache.kafka.common.Uuid;
  *
  * @param id its topic id. Offsets are valid only for this id, not for a topic that was created again
  * @param partitions the offsets of its partitions, by partition number
- * @param retentionMs {@code retention.ms}; -1 means unlimited
- * @param retentionBytes {@code retention.bytes}; -1 means unlimited
- * @param cleanupPolicy {@code cleanup.policy}: delete, compact or both
  */
-public record MetadataTopic(
-        Uuid id, List<Offsets> partitions, long retentionMs, long retentionBytes, String cleanupPolicy) {
+public record MetadataTopic(Uuid id, List<Offsets> partitions, TopicInfo settings) {
 
     /** The topic's name, which is fixed in Kafka. */
     public static final String NAME = "__remote_log_metadata";
-
-    public MetadataTopic {
-        partitions = List.copyOf(partitions);
-    }
-
-    /** Whether the topic is compacted, and therefore rejects records without a key. */
-    public boolean compacted() {
-        return cleanupPolicy.contains("compact");
-    }
 
     /** The maximum number of records, because some offsets may have none. */
     public long records() {
@@ -46,7 +33,7 @@ public record MetadataTopic(
         List<Offsets> rest = partitions.stream()
                 .map(all -> new Offsets(all.partition(), starts.getOrDefault(all.partition(), all.start()), all.end()))
                 .toList();
-        return new MetadataTopic(id, rest, retentionMs, retentionBytes, cleanupPolicy);
+        return new MetadataTopic(id, rest, settings);
     }
 
     /** The number of offsets before the partitions' start offsets. */

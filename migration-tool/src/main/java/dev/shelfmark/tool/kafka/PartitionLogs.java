@@ -1,13 +1,15 @@
 package dev.shelfmark.tool.kafka;
 
 import dev.shelfmark.tool.cli.failure.ToolFailure;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.admin.Admin;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
@@ -18,30 +20,26 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 
 /** Asks the leaders about their logs. What one of them does not answer is unknown, and the rest is still reported. */
 final class PartitionLogs {
 
     private static final int TIMEOUT_MS = 10_000;
 
-    private final Admin admin;
-    private final CallLimit limit;
+    private final KafkaClients kafka;
     private final Consumer<String> notices;
     private final Set<String> failed = new HashSet<>();
 
-    PartitionLogs(Admin admin, CallLimit limit, Consumer<String> notices) {
-        this.admin = admin;
-        this.limit = limit;
+    PartitionLogs(KafkaClients kafka, Consumer<String> notices) {
+        this.kafka = kafka;
         this.notices = notices;
     }
 
     /** See {@link Brokers#logs}. */
-    Map<TopicIdPartition, PartitionLog> of(Map<TopicDescription, TopicInfo> topics) {
-        Map<TopicPartition, Integer> leaders = new HashMap<>();
-        for (TopicDescription topic : topics.keySet()) {
-            leaders(topic).forEach((number, leader) -> leaders.put(new TopicPartition(topic.name(), number), leader));
-        }
+    Map<TopicIdPartition, PartitionLog> of(Collection<String> names) {
+        List<TopicDescription> topics = kafka.describe(names);
+        Function<String, TopicInfo> settings = kafka.settings(names);
+        Map<TopicPartition, Integer> leaders = KafkaClients.leaders(topics);
         ListOffsetsResult starts = list(leaders.keySet(), OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED);
         ListOffsetsResult local = list(leaders.keySet(), OffsetSpec.earliestLocal(), IsolationLevel.READ_UNCOMMITTED);
         ListOffsetsResult newest = list(leaders.keySet(), OffsetSpec.maxTimestamp(), IsolationLevel.READ_UNCOMMITTED);
@@ -51,8 +49,8 @@ final class PartitionLogs {
         ListOffsetsResult stable = list(leaders.keySet(), OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
 
         Map<TopicIdPartition, PartitionLog> logs = new HashMap<>();
-        topics.forEach((topic, info) -> topic.partitions().forEach(each -> {
-            TopicPartition partition = new TopicPartition(topic.name(), each.partition());
+        topics.forEach(topic -> KafkaClients.partitions(topic).forEach(partition -> {
+            TopicInfo info = settings.apply(topic.name());
             Integer leader = leaders.get(partition);
             logs.put(
                     new TopicIdPartition(topic.topicId(), partition),
@@ -85,24 +83,27 @@ final class PartitionLogs {
 
     private Map<TopicPartition, Long> sizes(Map<TopicPartition, Integer> leaders) {
         Map<TopicPartition, Long> sizes = new HashMap<>();
-        admin.describeLogDirs(Set.copyOf(leaders.values())).descriptions().forEach((broker, directories) -> {
-            for (LogDirDescription directory : answer("read the sizes of logs", directories)
-                    .orElse(Map.of())
-                    .values()) {
-                directory.replicaInfos().forEach((partition, replica) -> {
-                    if (broker.equals(leaders.get(partition)) && !replica.isFuture()) {
-                        sizes.put(partition, replica.size());
+        kafka.admin()
+                .describeLogDirs(Set.copyOf(leaders.values()))
+                .descriptions()
+                .forEach((broker, directories) -> {
+                    for (LogDirDescription directory : answer("read the sizes of logs", directories)
+                            .orElse(Map.of())
+                            .values()) {
+                        directory.replicaInfos().forEach((partition, replica) -> {
+                            if (broker.equals(leaders.get(partition)) && !replica.isFuture()) {
+                                sizes.put(partition, replica.size());
+                            }
+                        });
                     }
                 });
-            }
-        });
         return sizes;
     }
 
     private ListOffsetsResult list(Set<TopicPartition> partitions, OffsetSpec which, IsolationLevel isolation) {
         Map<TopicPartition, OffsetSpec> request = new HashMap<>();
         partitions.forEach(partition -> request.put(partition, which));
-        return admin.listOffsets(request, new ListOffsetsOptions(isolation).timeoutMs(TIMEOUT_MS));
+        return kafka.admin().listOffsets(request, new ListOffsetsOptions(isolation).timeoutMs(TIMEOUT_MS));
     }
 
     private long offset(ListOffsetsResult answers, TopicPartition partition) {
@@ -119,23 +120,12 @@ final class PartitionLogs {
 
     private <T> Optional<T> answer(String action, KafkaFuture<T> future) {
         try {
-            return Optional.of(limit.get(action, future));
+            return Optional.of(kafka.get(action, future));
         } catch (ToolFailure e) {
             if (failed.add(action)) {
                 notices.accept("warning: " + e.getMessage());
             }
             return Optional.empty();
         }
-    }
-
-    /** The leader of each partition that has one. */
-    static Map<Integer, Integer> leaders(TopicDescription topic) {
-        Map<Integer, Integer> leaders = new HashMap<>();
-        for (TopicPartitionInfo partition : topic.partitions()) {
-            if (partition.leader() != null && !partition.leader().isEmpty()) {
-                leaders.put(partition.partition(), partition.leader().id());
-            }
-        }
-        return leaders;
     }
 }

@@ -1,53 +1,69 @@
 package dev.shelfmark.tool.kafka;
 
-/**
- * The settings of a topic that matter to tiered storage.
- *
- * @param name its name
- * @param tiered whether remote storage is enabled
- * @param retentionMs {@code retention.ms}; -1 means unlimited
- * @param copyDisabled whether copying to the remote storage is disabled ({@code remote.log.copy.disable})
- * @param copyLagMs how long a closed segment may stay on the brokers before it is uploaded; -1 if that depends on its
- *     size only
- */
-public record TopicInfo(
-        String name, boolean tiered, long retentionMs, boolean copyDisabled, long copyLagMs, Limits limits) {
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.TopicConfig;
 
-    /**
-     * When segments close, and how long they stay. Each is the setting of the same name; a retention of -1 is unlimited.
-     *
-     * @param localRetentionMs -2 means the same as {@code retention.ms}
-     * @param localRetentionBytes -2 means the same as {@code retention.bytes}
-     */
-    public record Limits(
-            long segmentMs,
-            long segmentBytes,
-            long retentionBytes,
-            long localRetentionMs,
-            long localRetentionBytes,
-            String cleanupPolicy) {
+/** A topic's settings, with those that matter to tiered storage by name. A retention of -1 is unlimited. */
+public record TopicInfo(String name, Config config) {
+    /** As a local retention: the same as the total one. */
+    private static final long AS_TOTAL = -2;
 
-        /** Kafka's defaults. */
-        public static final Limits DEFAULT = new Limits(604_800_000, 1 << 30, -1, -2, -2, "delete");
+    public boolean tiered() {
+        return Boolean.parseBoolean(text(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG));
     }
 
-    /** A topic with Kafka's default limits. */
-    public TopicInfo(String name, boolean tiered, long retentionMs, boolean copyDisabled, long copyLagMs) {
-        this(name, tiered, retentionMs, copyDisabled, copyLagMs, Limits.DEFAULT);
+    public boolean copyDisabled() {
+        return Boolean.parseBoolean(text(TopicConfig.REMOTE_LOG_COPY_DISABLE_CONFIG));
     }
 
-    /** A topic whose segments are uploaded as soon as they are closed. */
-    public TopicInfo(String name, boolean tiered, long retentionMs, boolean copyDisabled) {
-        this(name, tiered, retentionMs, copyDisabled, 0);
+    /** How long a closed segment may stay on the brokers before it is uploaded; -1 if that depends on its size only. */
+    public long copyLagMs() {
+        String lag = text(TopicConfig.REMOTE_COPY_LAG_MS_CONFIG);
+        // Before 4.4 brokers have no such setting, and upload at once. So they do if one of the two limits is 0.
+        if (lag.isEmpty() || number(TopicConfig.REMOTE_COPY_LAG_BYTES_CONFIG) == 0) {
+            return 0;
+        }
+        return lag.equals("-1") ? localRetentionMs() : Long.parseLong(lag);
     }
 
-    /** The effective {@code local.retention.ms}; -1 means unlimited. */
+    public long segmentMs() {
+        return number(TopicConfig.SEGMENT_MS_CONFIG);
+    }
+
+    public long segmentBytes() {
+        long internal = number("internal.segment.bytes");
+        return internal > 0 ? internal : number(TopicConfig.SEGMENT_BYTES_CONFIG);
+    }
+
+    public String cleanupPolicy() {
+        return text(TopicConfig.CLEANUP_POLICY_CONFIG);
+    }
+
+    public long retentionMs() {
+        return number(TopicConfig.RETENTION_MS_CONFIG);
+    }
+
+    public long retentionBytes() {
+        return number(TopicConfig.RETENTION_BYTES_CONFIG);
+    }
+
     public long localRetentionMs() {
-        return limits.localRetentionMs() == -2 ? retentionMs : limits.localRetentionMs();
+        long local = number(TopicConfig.LOCAL_LOG_RETENTION_MS_CONFIG);
+        return local == AS_TOTAL ? retentionMs() : local;
     }
 
-    /** The effective {@code local.retention.bytes}; -1 means unlimited. */
     public long localRetentionBytes() {
-        return limits.localRetentionBytes() == -2 ? limits.retentionBytes() : limits.localRetentionBytes();
+        long local = number(TopicConfig.LOCAL_LOG_RETENTION_BYTES_CONFIG);
+        return local == AS_TOTAL ? retentionBytes() : local;
+    }
+
+    private String text(String key) {
+        ConfigEntry entry = config.get(key);
+        return entry == null || entry.value() == null ? "" : entry.value();
+    }
+
+    private long number(String key) {
+        return text(key).isEmpty() ? -1 : Long.parseLong(text(key));
     }
 }

@@ -3,7 +3,6 @@ package dev.shelfmark.tool.migrate;
 import dev.shelfmark.tool.kafka.MetadataReader;
 import dev.shelfmark.tool.kafka.MetadataRecord;
 import dev.shelfmark.tool.kafka.MetadataTopic.Offsets;
-import dev.shelfmark.tool.kafka.MetadataWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,12 +37,7 @@ final class Fence {
         try (MetadataReader reader = run.kafka.reader()) {
             for (Offsets offsets : run.topic().partitions()) {
                 long from = Math.max(offsets.start(), offsets.end() - 1);
-                reader.read(
-                        offsets.partition(),
-                        from,
-                        offsets.end(),
-                        MetadataReader.STALL,
-                        (records, position) -> last.addAll(records));
+                reader.read(offsets.partition(), from, offsets.end(), (records, position) -> last.addAll(records));
             }
         }
         return (int) last.stream().filter(Fence::is).count();
@@ -52,21 +46,18 @@ final class Fence {
     /** Appends a fence to each partition, and returns the offset after it by partition. */
     static Map<Integer, Long> put(Migration run) {
         List<Offsets> partitions = run.topic().partitions();
-        try (MetadataWriter writer = run.kafka.writer()) {
+        run.kafka.write(topic -> {
             for (Offsets offsets : partitions) {
                 run.ensureUnmoved();
-                writer.send(offsets.partition(), TEXT.getBytes(StandardCharsets.US_ASCII));
+                topic.accept(offsets.partition(), TEXT.getBytes(StandardCharsets.US_ASCII));
             }
-            writer.flush();
-        }
+        });
         return run.topic().ends();
     }
 
     /** Deletes the records before these offsets: the fence, and the outdated history before it. */
     static void lift(Migration run, Map<Integer, Long> after) {
-        try (MetadataWriter writer = run.kafka.writer()) {
-            run.ensureUnmoved();
-            writer.deleteBefore(after);
-        }
+        run.ensureUnmoved();
+        run.kafka.deleteBefore(after);
     }
 }

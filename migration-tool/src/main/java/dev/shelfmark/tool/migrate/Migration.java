@@ -18,6 +18,7 @@ import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.MetadataTopic;
+import dev.shelfmark.tool.kafka.TopicInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -171,15 +172,17 @@ final class Migration {
         MetadataTopic topic = kafka.metadataTopic()
                 .orElseThrow(() -> ToolFailure.refused("the cluster has no topic " + MetadataTopic.NAME
                         + ": there is nothing to import; 'shelfmark init' registers a new cluster"));
-        if (topic.compacted()) {
+        TopicInfo settings = topic.settings();
+        if (settings.cleanupPolicy().contains("compact")) {
             throw ToolFailure.refused(
-                    "the topic " + MetadataTopic.NAME + " is compacted (cleanup.policy=" + topic.cleanupPolicy()
+                    "the topic " + MetadataTopic.NAME + " is compacted (cleanup.policy=" + settings.cleanupPolicy()
                             + "). If somebody set the policy by hand, set it to delete; if this Kafka did, the topic has a"
                             + " format (remote.log.metadata.version 1 or 2) that needs a newer Shelfmark");
         }
-        if (topic.retentionMs() >= 0 || topic.retentionBytes() >= 0) {
-            throw ToolFailure.refused("the topic " + MetadataTopic.NAME + " deletes old records (retention.ms="
-                    + topic.retentionMs() + ", retention.bytes=" + topic.retentionBytes() + "); set both to -1 first");
+        if (settings.retentionMs() >= 0 || settings.retentionBytes() >= 0) {
+            throw ToolFailure.refused(
+                    "the topic " + MetadataTopic.NAME + " deletes old records (retention.ms=" + settings.retentionMs()
+                            + ", retention.bytes=" + settings.retentionBytes() + "); set both to -1 first");
         }
         return topic;
     }

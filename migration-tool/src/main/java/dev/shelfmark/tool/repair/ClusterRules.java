@@ -84,14 +84,13 @@ final class ClusterRules {
     private void cleanupPolicy(UUID id, @Nullable TopicInfo topic) {
         if (topic != null
                 && topic.tiered()
-                && topic.limits().cleanupPolicy().isEmpty()
-                && (topic.retentionMs() >= 0 || topic.limits().retentionBytes() >= 0)
+                && topic.cleanupPolicy().isEmpty()
+                && (topic.retentionMs() >= 0 || topic.retentionBytes() >= 0)
                 && sources.filter().passes(new PartitionKey(sources.clusterId(), id, 0), topic.name())) {
             findings.add(Finding.of(
                     Kind.EMPTY_CLEANUP_POLICY,
                     new Finding.Place(sources.clusterId(), topic.name(), TextualId.of(id), null),
-                    "retention.ms is " + topic.retentionMs() + ", retention.bytes "
-                            + topic.limits().retentionBytes()));
+                    "retention.ms is " + topic.retentionMs() + ", retention.bytes " + topic.retentionBytes()));
         }
     }
 

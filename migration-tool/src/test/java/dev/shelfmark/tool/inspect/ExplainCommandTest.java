@@ -8,9 +8,9 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.kafka.MemoryBrokers;
 import dev.shelfmark.tool.kafka.PartitionLog;
 import dev.shelfmark.tool.kafka.TopicInfo;
-import dev.shelfmark.tool.kafka.TopicInfo.Limits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -133,8 +133,8 @@ final class ExplainCommandTest {
                     SegmentState.COPY_SEGMENT_FINISHED, start, start + 99, Map.of(0, start), Duration.ofDays(days)));
             start += 100;
         }
-        TopicInfo topic =
-                new TopicInfo("orders", true, 30 * DAY, false, 0, new Limits(7 * DAY, 64 * MIB, -1, DAY, -2, "delete"));
+        TopicInfo topic = MemoryBrokers.tiered(
+                "orders", "retention.ms=" + 30 * DAY, "segment.bytes=" + 64 * MIB, "local.retention.ms=" + DAY);
         TopicPartition partition = new TopicPartition("orders", number);
         shell.brokers.logs.put(
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), partition),

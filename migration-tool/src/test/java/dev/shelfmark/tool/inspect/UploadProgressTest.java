@@ -38,7 +38,7 @@ final class UploadProgressTest {
 
     private final MemoryBrokers brokers = new MemoryBrokers("c", 1);
     private final List<SegmentRecord> rows = new ArrayList<>();
-    private TopicInfo topic = new TopicInfo("orders", true, -1, false);
+    private TopicInfo topic = MemoryBrokers.tiered("orders");
 
     UploadProgressTest() {
         for (int offset = 0; offset <= 20; offset++) {
@@ -78,7 +78,7 @@ final class UploadProgressTest {
         row(21, DELETE_SEGMENT_FINISHED, 0);
         assertThat(stall(null).map(Stall::cause)).contains(Cause.FAILS);
 
-        topic = new TopicInfo("orders", true, -1, true);
+        topic = MemoryBrokers.tiered("orders", "remote.log.copy.disable=true");
         assertThat(stall(log(2, 3 * GIB))).as("copying is disabled").isEmpty();
     }
 
@@ -90,7 +90,7 @@ final class UploadProgressTest {
         brokers.timestamps.put(PARTITION, new TreeSet<>(Set.of(ago(8 * DAY), ago(60))));
         assertThat(stall(log(2, 5_000)).map(Stall::since)).contains(NOW.minusSeconds(3_600));
 
-        topic = new TopicInfo("orders", true, -1, false, 3_600_000);
+        topic = MemoryBrokers.tiered("orders", "remote.copy.lag.ms=3600000");
         assertThat(stall(log(2, 3 * GIB))).as("within remote.copy.lag.ms").isEmpty();
     }
 

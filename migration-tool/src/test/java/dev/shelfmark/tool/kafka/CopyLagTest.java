@@ -24,17 +24,20 @@ class CopyLagTest {
         "-1, 1000, -1, -1, -1",
     })
     void ofTheSettings(String lagMs, String lagBytes, String localMs, String retentionMs, long expected) {
-        assertThat(KafkaBrokers.copyLagMs(new Config(List.of(
-                        new ConfigEntry("remote.copy.lag.ms", lagMs),
-                        new ConfigEntry("remote.copy.lag.bytes", lagBytes),
-                        new ConfigEntry("local.retention.ms", localMs),
-                        new ConfigEntry("retention.ms", retentionMs)))))
+        assertThat(new TopicInfo(
+                                "orders",
+                                new Config(List.of(
+                                        new ConfigEntry("remote.copy.lag.ms", lagMs),
+                                        new ConfigEntry("remote.copy.lag.bytes", lagBytes),
+                                        new ConfigEntry("local.retention.ms", localMs),
+                                        new ConfigEntry("retention.ms", retentionMs))))
+                        .copyLagMs())
                 .isEqualTo(expected);
     }
 
     @Test
     void ofBrokersThatKnowNoDelay() {
-        assertThat(KafkaBrokers.copyLagMs(new Config(List.of(new ConfigEntry("retention.ms", "1")))))
+        assertThat(new TopicInfo("orders", new Config(List.of(new ConfigEntry("retention.ms", "1")))).copyLagMs())
                 .isZero();
     }
 }

@@ -13,9 +13,19 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -27,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 /** A cluster whose metadata topic stands in memory, written with Kafka's own serde. */
 public final class MemoryBrokers implements Brokers {
 
-    private static final int RECORDS_PER_POLL = 7;
     private static final int LED_PARTITIONS = 16;
 
     private final String clusterId;
@@ -68,6 +77,11 @@ public final class MemoryBrokers implements Brokers {
     /** Done before each record that a writer sends, and before each partition from which it deletes. */
     public Runnable onChange = () -> {};
 
+    /** How many records readers were given. */
+    public final AtomicLong polled = new AtomicLong();
+
+    Duration stall = Duration.ofMinutes(1);
+    int recordsPerPoll = 7;
     private boolean created;
     public long retentionMs = -1;
     public String cleanupPolicy = "delete";
@@ -80,10 +94,33 @@ public final class MemoryBrokers implements Brokers {
         }
     }
 
+    /** A tiered topic with unlimited retention and Kafka's other defaults, unless a "key=value" says otherwise. */
+    public static TopicInfo tiered(String name, String... settings) {
+        Map<String, String> all = new HashMap<>(Map.of(
+                "remote.storage.enable",
+                "true",
+                "segment.ms",
+                "604800000",
+                "segment.bytes",
+                "1073741824",
+                "local.retention.ms",
+                "-2",
+                "local.retention.bytes",
+                "-2",
+                "cleanup.policy",
+                "delete"));
+        Stream.of(settings).map(setting -> setting.split("=", 2)).forEach(pair -> all.put(pair[0], pair[1]));
+        return new TopicInfo(
+                name,
+                new Config(all.entrySet().stream()
+                        .map(setting -> new ConfigEntry(setting.getKey(), setting.getValue()))
+                        .toList()));
+    }
+
     /** Appends as Kafka's producer does. */
     public void write(RemoteLogMetadata metadata) {
         TopicIdPartition partition = metadata.topicIdPartition();
-        topics.putIfAbsent(partition.topicId(), new TopicInfo(partition.topic(), true, -1, false));
+        topics.putIfAbsent(partition.topicId(), tiered(partition.topic()));
         write(partitioner.metadataPartition(partition), serde.serialize(metadata));
     }
 
@@ -107,7 +144,14 @@ public final class MemoryBrokers implements Brokers {
             offsets.add(new Offsets(i, starts.getOrDefault(i, 0L), end));
             left -= end;
         }
-        return new MetadataTopic(topicId, offsets, retentionMs, -1, cleanupPolicy);
+        return new MetadataTopic(
+                topicId,
+                offsets,
+                tiered(
+                        MetadataTopic.NAME,
+                        "remote.storage.enable=false",
+                        "retention.ms=" + retentionMs,
+                        "cleanup.policy=" + cleanupPolicy));
     }
 
     /** How many records there are. */
@@ -208,32 +252,23 @@ public final class MemoryBrokers implements Brokers {
 
     @Override
     public MetadataReader reader() {
-        return new Reader();
+        return new MetadataReader(new KafkaConnection("memory:1", new Properties()), new Reader(), stall);
     }
 
     @Override
-    public MetadataWriter writer() {
-        return new MetadataWriter() {
-            @Override
-            public void send(int partition, byte[] value) {
-                onChange.run();
-                write(partition, value);
-            }
+    public void write(Consumer<BiConsumer<Integer, byte[]>> writing) {
+        writing.accept((partition, value) -> {
+            onChange.run();
+            write(partition, value);
+        });
+    }
 
-            @Override
-            public void deleteBefore(Map<Integer, Long> offsets) {
-                offsets.forEach((partition, offset) -> {
-                    onChange.run();
-                    starts.merge(partition, offset, Math::max);
-                });
-            }
-
-            @Override
-            public void flush() {}
-
-            @Override
-            public void close() {}
-        };
+    @Override
+    public void deleteBefore(Map<Integer, Long> offsets) {
+        offsets.forEach((partition, offset) -> {
+            onChange.run();
+            starts.merge(partition, offset, Math::max);
+        });
     }
 
     @Override
@@ -247,36 +282,29 @@ public final class MemoryBrokers implements Brokers {
     @Override
     public void close() {}
 
-    private final class Reader implements MetadataReader {
-
-        private int partition;
-        private int position;
-
-        @Override
-        public void seek(int partition, long offset) {
-            this.partition = partition;
-            this.position = Math.toIntExact(offset);
+    private final class Reader extends MockConsumer<byte[], byte[]> {
+        Reader() {
+            super("none");
         }
 
         @Override
-        public List<MetadataRecord> poll(Duration wait) {
+        public synchronized ConsumerRecords<byte[], byte[]> poll(Duration wait) {
             onPoll.run();
-            List<MetadataRecord> records = new ArrayList<>();
+            TopicPartition assigned = assignment().iterator().next();
             synchronized (MemoryBrokers.this) {
-                List<MetadataRecord> log = partitions.get(partition);
-                while (records.size() < RECORDS_PER_POLL && position < log.size()) {
-                    records.add(log.get(position++));
+                List<MetadataRecord> log = partitions.get(assigned.partition());
+                int from = Math.toIntExact(position(assigned));
+                for (int i = from; i < Math.min(log.size(), from + recordsPerPoll); i++) {
+                    addRecord(new ConsumerRecord<>(
+                            assigned.topic(),
+                            assigned.partition(),
+                            i,
+                            null,
+                            log.get(i).value()));
+                    polled.incrementAndGet();
                 }
             }
-            return records;
+            return super.poll(wait);
         }
-
-        @Override
-        public long position() {
-            return position;
-        }
-
-        @Override
-        public void close() {}
     }
 }

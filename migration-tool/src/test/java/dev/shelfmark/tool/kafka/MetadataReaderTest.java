@@ -12,39 +12,25 @@ import org.junit.jupiter.api.Test;
 
 class MetadataReaderTest {
 
-    private static final Duration STALL = Duration.ofMillis(50);
+    private static final Duration STALL = Duration.ofMillis(500);
 
-    private long position;
+    private final MemoryBrokers brokers = new MemoryBrokers("cluster", 1);
     private int empty;
 
-    /** Sends one record a poll, and every second time nothing. */
-    private final MetadataReader reader = new MetadataReader() {
-        private boolean nothing;
-
-        @Override
-        public void seek(int partition, long offset) {
-            position = offset;
+    /** The brokers have three records. They send one a poll, and every second time nothing. */
+    MetadataReaderTest() {
+        for (int i = 0; i < 3; i++) {
+            brokers.write(0, null);
         }
-
-        @Override
-        public List<MetadataRecord> poll(Duration wait) {
-            nothing = !nothing;
-            if (nothing || position == 3) {
+        brokers.stall = STALL;
+        brokers.onPoll = () -> {
+            brokers.recordsPerPoll = brokers.recordsPerPoll == 0 ? 1 : 0;
+            if (brokers.recordsPerPoll == 0) {
                 empty++;
                 pause(Duration.ofMillis(5));
-                return List.of();
             }
-            return List.of(new MetadataRecord(0, position++, 0, null));
-        }
-
-        @Override
-        public long position() {
-            return position;
-        }
-
-        @Override
-        public void close() {}
-    };
+        };
+    }
 
     private static void pause(Duration time) {
         LockSupport.parkNanos(time.toNanos());
@@ -53,7 +39,7 @@ class MetadataReaderTest {
     @Test
     void theTimeThatTheTakerNeedsIsNotTheBrokers() {
         List<Long> offsets = new ArrayList<>();
-        reader.read(0, 0, 3, STALL, (records, now) -> {
+        brokers.reader().read(0, 0, 3, (records, now) -> {
             records.forEach(record -> offsets.add(record.offset()));
             pause(STALL.multipliedBy(2));
         });
@@ -62,7 +48,7 @@ class MetadataReaderTest {
 
     @Test
     void brokersThatSendNothingAreGivenUp() {
-        assertThatThrownBy(() -> reader.read(0, 0, 4, STALL, (records, now) -> {}))
+        assertThatThrownBy(() -> brokers.reader().read(0, 0, 4, (records, now) -> {}))
                 .isInstanceOf(ToolFailure.class)
                 .hasMessageContaining("has records from offset 3 on");
         assertThat(empty).isGreaterThan(3);

@@ -95,10 +95,9 @@ class UnreachableBrokersTest {
     void ofTwoLimitsOneMayBeSetAlone(String key, String value) {
         KafkaConnection connection = new KafkaConnection("127.0.0.1:1", properties(Map.of(key, value)));
 
-        new KafkaBrokers(connection, line -> {}).close();
-        new KafkaMetadataReader(connection).close();
         try (Brokers cluster = new KafkaBrokers(connection, line -> {})) {
-            cluster.writer().close();
+            cluster.reader().close();
+            cluster.write(topic -> {});
         }
         assertThat(connection.settings()).containsEntry(key, value);
     }
@@ -113,12 +112,7 @@ class UnreachableBrokersTest {
             brokers.endBy(Deadline.in(Duration.ofSeconds(2)));
             assertGivenUp(brokers::registeredBrokers);
             assertGivenUp(brokers::metadataTopic);
-            try (MetadataWriter writer = brokers.writer()) {
-                assertGivenUp(() -> {
-                    writer.send(0, new byte[1]);
-                    writer.flush();
-                });
-            }
+            assertGivenUp(() -> brokers.write(topic -> topic.accept(0, new byte[1])));
         }
     }
 

@@ -12,8 +12,8 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.kafka.MemoryBrokers;
 import dev.shelfmark.tool.kafka.MetadataTopic;
-import dev.shelfmark.tool.kafka.TopicInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -172,11 +172,11 @@ final class RepairCommandTest extends TieredCluster {
 
     @Test
     void anEmptyCleanupPolicyDoesNotKeepTieredSegments() {
-        TopicInfo.Limits empty = new TopicInfo.Limits(1_000, 1 << 30, -1, -2, -2, "");
-        shell.brokers.topics.replaceAll((id, was) -> new TopicInfo(TOPIC, true, 20_000, false, 0, empty));
+        shell.brokers.topics.replaceAll(
+                (id, was) -> MemoryBrokers.tiered(TOPIC, "cleanup.policy=", "retention.ms=20000"));
         assertThat(check("").exits(1).out()).contains("EMPTY_CLEANUP_POLICY", TOPIC);
 
-        shell.brokers.topics.replaceAll((id, was) -> new TopicInfo(TOPIC, true, -1, false, 0, empty));
+        shell.brokers.topics.replaceAll((id, was) -> MemoryBrokers.tiered(TOPIC, "cleanup.policy="));
         check("").exits(0);
     }
 

@@ -7,6 +7,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.kafka.MemoryBrokers;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import dev.shelfmark.tool.kafka.MetadataTopic.Offsets;
 import java.io.IOException;
@@ -220,6 +221,9 @@ class InitCommandTest {
     }
 
     private static MetadataTopic topic(Offsets... offsets) {
-        return new MetadataTopic(Uuid.randomUuid(), List.of(offsets), -1, -1, "delete");
+        return new MetadataTopic(
+                Uuid.randomUuid(),
+                List.of(offsets),
+                MemoryBrokers.tiered(MetadataTopic.NAME, "remote.storage.enable=false"));
     }
 }

@@ -10,7 +10,6 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.MetadataTopic;
-import dev.shelfmark.tool.kafka.MetadataWriter;
 import dev.shelfmark.tool.kafka.TopicInfo;
 import dev.shelfmark.tool.migrate.verify.Verification;
 import java.time.Duration;
@@ -20,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.metadata.storage.KafkaCaches;
@@ -72,14 +72,11 @@ public final class CatalogueExport {
                     .computeIfAbsent(partitioner.metadataPartition(partition), unused -> new ArrayList<>())
                     .add(partition);
         }
-        try (MetadataWriter writer = kafka.writer()) {
-            verification.replay(kafka, topic, (caches, target) -> {
-                for (TopicIdPartition partition : partitions.getOrDefault(target, List.of())) {
-                    write(writer, target, missing(KafkaMapping.key(clusterId, partition), partition, caches));
-                }
-                writer.flush();
-            });
-        }
+        kafka.write(writer -> verification.replay(kafka, topic, (caches, target) -> {
+            for (TopicIdPartition partition : partitions.getOrDefault(target, List.of())) {
+                write(writer, target, missing(KafkaMapping.key(clusterId, partition), partition, caches));
+            }
+        }));
         return complete;
     }
 
@@ -104,7 +101,7 @@ public final class CatalogueExport {
         return missing;
     }
 
-    private void write(MetadataWriter writer, int target, List<RemoteLogMetadata> events) {
+    private void write(BiConsumer<Integer, byte[]> writer, int target, List<RemoteLogMetadata> events) {
         Deadline permitted = null;
         for (RemoteLogMetadata event : events) {
             // Never between a segment's first event and the next: by itself, the first sets a finished segment back.
@@ -112,7 +109,7 @@ public final class CatalogueExport {
                 permitted = Deadline.in(PERMISSION);
                 mayWrite.run();
             }
-            writer.send(target, serde.serialize(event));
+            writer.accept(target, serde.serialize(event));
         }
     }
 }

@@ -60,11 +60,10 @@ public final class TopicImport {
      * The limits of an import.
      *
      * @param recordsPerWindow how many records are loaded together, while as many are read
-     * @param stall how long the brokers may send nothing before the end is reached
      * @param firstPause the pause after the first failure; it doubles with each further one without progress
      */
-    public record Limits(int recordsPerWindow, Duration stall, Duration firstPause) {
-        public static final Limits DEFAULT = new Limits(25_000, MetadataReader.STALL, Duration.ofMillis(200));
+    public record Limits(int recordsPerWindow, Duration firstPause) {
+        public static final Limits DEFAULT = new Limits(25_000, Duration.ofMillis(200));
     }
 
     /**
@@ -166,7 +165,7 @@ public final class TopicImport {
         }
         List<TopicEvent> window = new ArrayList<>();
         windowBegins = from;
-        reader.read(offsets.partition(), from, offsets.end(), limits.stall(), (records, position) -> {
+        reader.read(offsets.partition(), from, offsets.end(), (records, position) -> {
             proceed.run();
             records.forEach(record -> window.add(decoder.decode(record)));
             if (position >= offsets.end() || window.size() >= limits.recordsPerWindow()) {

@@ -120,16 +120,11 @@ public final class Verification {
         try (MetadataReader reader = kafka.reader()) {
             for (Offsets offsets : topic.partitions()) {
                 KafkaCaches caches = new KafkaCaches();
-                reader.read(
-                        offsets.partition(),
-                        offsets.start(),
-                        offsets.end(),
-                        MetadataReader.STALL,
-                        (records, position) -> {
-                            records.forEach(record -> decoder.read(record).ifPresent(caches::handle));
-                            listener.read(records.size());
-                            proceed.run();
-                        });
+                reader.read(offsets.partition(), offsets.start(), offsets.end(), (records, position) -> {
+                    records.forEach(record -> decoder.read(record).ifPresent(caches::handle));
+                    listener.read(records.size());
+                    proceed.run();
+                });
                 each.accept(caches, offsets.partition());
             }
         }

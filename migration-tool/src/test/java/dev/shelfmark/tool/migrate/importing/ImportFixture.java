@@ -62,16 +62,8 @@ public final class ImportFixture {
 
     /** Imports up to the end of what the topic is said to hold. Returns what was skipped. */
     List<String> run(MetadataTopic topic, int window, UnaryOperator<BulkLoader> wrapped) {
-        return run(topic, window, wrapped, UnaryOperator.identity());
-    }
-
-    List<String> run(
-            MetadataTopic topic,
-            int window,
-            UnaryOperator<BulkLoader> wrapped,
-            UnaryOperator<MetadataReader> wrappedReader) {
         try (BulkLoader loader = claim();
-                MetadataReader reader = wrappedReader.apply(brokers.reader());
+                MetadataReader reader = brokers.reader();
                 SkippedEvents skipped = new SkippedEvents(directory.resolve("skipped.jsonl"))) {
 
             TopicImport history = new TopicImport(
@@ -84,7 +76,7 @@ public final class ImportFixture {
                     skipped,
                     ProgressListener.NONE,
                     () -> {},
-                    new TopicImport.Limits(window, Duration.ofSeconds(10), Duration.ofMillis(1)));
+                    new TopicImport.Limits(window, Duration.ofMillis(1)));
             history.run();
             return skipped.summary();
         }

@@ -8,22 +8,19 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
-import dev.shelfmark.tool.kafka.MetadataReader;
-import dev.shelfmark.tool.kafka.MetadataRecord;
 import dev.shelfmark.tool.kafka.MetadataTopic.Offsets;
 import dev.shelfmark.tool.migrate.importing.ImportFixture.Kept;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -55,25 +52,8 @@ class ImportOverlapTest {
         return history;
     }
 
-    private void run(ImportFixture fixture, UnaryOperator<BulkLoader> loader, UnaryOperator<MetadataReader> reader) {
-        fixture.run(brokers.upTo(Long.MAX_VALUE), WINDOW, loader, reader);
-    }
-
-    /** Counts the records that were handed out. */
-    private static final class CountingReader extends FaultyReader {
-        private final AtomicLong records;
-
-        CountingReader(MetadataReader reader, AtomicLong records) {
-            super(reader, new Random(0), Integer.MAX_VALUE);
-            this.records = records;
-        }
-
-        @Override
-        public List<MetadataRecord> poll(Duration wait) {
-            List<MetadataRecord> polled = super.poll(wait);
-            records.addAndGet(polled.size());
-            return polled;
-        }
+    private void run(ImportFixture fixture, UnaryOperator<BulkLoader> loader) {
+        fixture.run(brokers.upTo(Long.MAX_VALUE), WINDOW, loader);
     }
 
     /** Does something before its first load. */
@@ -99,19 +79,15 @@ class ImportOverlapTest {
     @Test
     void theNextWindowIsReadWhileOneIsLoadedAndNoFurther() {
         history(1);
-        AtomicLong read = new AtomicLong();
         Thread reading = Thread.currentThread();
         List<Long> readMeanwhile = new ArrayList<>();
         Runnable untilItWaits = () -> {
             // It waits for nothing but this load.
             awaitState(reading, Thread.State.WAITING);
-            readMeanwhile.add(read.get());
+            readMeanwhile.add(brokers.polled.get());
         };
 
-        run(
-                new ImportFixture(brokers, directory),
-                loader -> new HeldUp(loader, untilItWaits),
-                reader -> new CountingReader(reader, read));
+        run(new ImportFixture(brokers, directory), loader -> new HeldUp(loader, untilItWaits));
 
         assertThat(readMeanwhile)
                 .as("records read until it waited: two windows, each as large as the answers that fill it")
@@ -130,6 +106,14 @@ class ImportOverlapTest {
         Random random = new Random(seed);
         ImportFixture parts = new ImportFixture(brokers, directory);
 
+        // Its own numbers: it is asked by another thread.
+        Random ofReader = new Random(seed + 1);
+        brokers.onPoll = () -> {
+            if (ofReader.nextInt(40) == 0) {
+                throw new org.apache.kafka.common.errors.TimeoutException("away");
+            }
+        };
+
         run(
                 parts,
                 loader -> new WatchedLoader(new FaultyLoader(
@@ -137,9 +121,7 @@ class ImportOverlapTest {
                         random,
                         40,
                         () -> new StoreException.Unavailable("away", null),
-                        () -> new StoreException.OutcomeUnknown("lost", null))),
-                // Its own numbers: it is asked by another thread.
-                reader -> new FaultyReader(reader, new Random(seed + 1), 40));
+                        () -> new StoreException.OutcomeUnknown("lost", null))));
 
         assertThat(parts.kept(history.partitions())).isEqualTo(kept);
     }
@@ -150,25 +132,19 @@ class ImportOverlapTest {
         history(1);
         CountDownLatch readingFailed = new CountDownLatch(1);
         StoreException.Corrupt corrupt = new StoreException.Corrupt("can't be read", null);
+        brokers.onPoll = () -> {
+            if (brokers.polled.get() > WINDOW + 7) {
+                readingFailed.countDown();
+                throw ToolFailure.kafka("no such topic", null);
+            }
+        };
 
         assertThatThrownBy(() -> run(
                         new ImportFixture(brokers, directory),
                         loader -> new HeldUp(loader, () -> {
                             await(readingFailed);
                             throw corrupt;
-                        }),
-                        reader -> new FaultyReader(reader, new Random(0), Integer.MAX_VALUE) {
-                            private int polls;
-
-                            @Override
-                            public List<MetadataRecord> poll(Duration wait) {
-                                if (++polls * 7 > WINDOW + 14) {
-                                    readingFailed.countDown();
-                                    throw ToolFailure.kafka("no such topic", null);
-                                }
-                                return super.poll(wait);
-                            }
-                        }))
+                        })))
                 .isSameAs(corrupt)
                 .satisfies(thrown -> assertThat(thrown.getSuppressed())
                         .singleElement()
@@ -182,7 +158,7 @@ class ImportOverlapTest {
         brokers.write(2, new byte[] {99, 98, 97});
         ImportFixture parts = new ImportFixture(brokers, directory);
 
-        assertThatThrownBy(() -> run(parts, WatchedLoader::new, UnaryOperator.identity()))
+        assertThatThrownBy(() -> run(parts, WatchedLoader::new))
                 .isInstanceOf(ToolFailure.class)
                 .hasMessageContaining("partition 2, offset ");
 
@@ -208,10 +184,8 @@ class ImportOverlapTest {
             throw outcome;
         };
 
-        Throwable thrown = catchThrowable(() -> run(
-                new ImportFixture(brokers, directory),
-                loader -> new HeldUp(loader, interruptItsWait),
-                reader -> reader));
+        Throwable thrown = catchThrowable(
+                () -> run(new ImportFixture(brokers, directory), loader -> new HeldUp(loader, interruptItsWait)));
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(thrown).isSameAs(outcome);
