@@ -3,9 +3,7 @@ package dev.shelfmark.bench;
 import dev.shelfmark.compat.broker.FileTrees;
 import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.TestCluster;
-import dev.shelfmark.compat.broker.catalogue.CatalogueAccess;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
-import dev.shelfmark.compat.broker.catalogue.PluginDirectory;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -136,8 +134,7 @@ public final class Bench implements Callable<Integer> {
                         .mapToDouble(found -> Double.parseDouble(found.group(1)))
                         .max()
                         .orElse(0));
-        try (StoreAdministration administration =
-                CatalogueAccess.with(database.ownerSettings()).administration()) {
+        try (StoreAdministration administration = database.administration()) {
             long revision =
                     administration.cluster(kafka.clusterId()).orElseThrow().revision();
             administration.putCluster(new ClusterRecord(
@@ -169,9 +166,7 @@ public final class Bench implements Callable<Integer> {
         manager.put("cluster.id", kafka.clusterId());
         manager.put("cache.max.segments", Long.toString(2 * layout.liveSegments()));
         Map<String, String> settings = managed(manager);
-        settings.put(
-                ManagerMeasurement.PLUGIN,
-                PluginDirectory.ofStore(database.store()).directory() + "/*");
+        settings.put(ManagerMeasurement.PLUGIN, database.pluginDirectory() + "/*");
         return settings;
     }
 

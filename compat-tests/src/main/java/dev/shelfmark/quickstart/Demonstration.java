@@ -11,7 +11,6 @@ import dev.shelfmark.compat.broker.TopicSpec;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
-import dev.shelfmark.compat.broker.catalogue.PluginDirectory;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import java.io.IOException;
@@ -87,7 +86,7 @@ final class Demonstration implements AutoCloseable {
         }
     }
 
-    private CatalogueServer startDatabase() {
+    private CatalogueServer startDatabase() throws IOException {
         narrator.step("Start " + store.product());
         CatalogueServer database = switch (store) {
             case jdbc -> JdbcCatalogue.startEmpty(workspace.directory().resolve("postgres"));
@@ -101,7 +100,8 @@ final class Demonstration implements AutoCloseable {
     private void register(CatalogueServer database) {
         ShelfmarkCommand command = ShelfmarkCommand.in(workspace.directory(), database.ownerSettings(), "");
         narrator.step("Prepare the database and register the new cluster: bin/shelfmark init");
-        narrator.done(withoutPolicies(command.withoutBrokers("init", "--cluster-id", clusterId, "--no-broker-check")));
+        ShelfmarkCommand.Result init = command.ask("init", "--cluster-id", clusterId, "--no-broker-check");
+        narrator.done(withoutPolicies(init.exits(0).output()));
     }
 
     /** Keeps only the headings of IAM policies, which would fill the screen. */
@@ -113,17 +113,16 @@ final class Demonstration implements AutoCloseable {
     }
 
     private TestCluster startBroker(CatalogueServer database) {
-        PluginDirectory plugin = PluginDirectory.ofStore(database.store());
         narrator.step("Start a Kafka " + KafkaDistribution.locate().version() + " broker with the plugin");
         TestCluster.Builder builder = TestCluster.builder()
                 .directory(workspace.directory().resolve("kafka"))
                 .clusterId(clusterId)
                 .port(port)
-                .catalogue(plugin.brokerProperties(database.brokerSettings()));
+                .catalogue(database.brokerProperties());
         TestCluster kafka = (keep ? builder.outlivingParent() : builder).start();
         cluster = kafka;
         narrator.done(kafka.bootstrapServers() + ", cluster " + clusterId + "\n"
-                + "remote.log.metadata.manager.class.path=" + plugin.directory() + "/*");
+                + "remote.log.metadata.manager.class.path=" + database.pluginDirectory() + "/*");
         return kafka;
     }
 
@@ -203,7 +202,7 @@ final class Demonstration implements AutoCloseable {
                 + kafka.bootstrapServers();
         narrator.say("    inspect it   bin/shelfmark explain " + TOPIC + options);
         narrator.say("    check it     bin/shelfmark check" + options + " \\");
-        narrator.say("                   --bucket " + kafka.remoteTier().directory()
+        narrator.say("                   --bucket " + kafka.remoteTier()
                 + " --aiven-custom-metadata REMOTE_SIZE,OBJECT_KEY");
         narrator.say("                 ('repair' needs the same options)");
         narrator.say("    stop it      bin/quickstart --stop");

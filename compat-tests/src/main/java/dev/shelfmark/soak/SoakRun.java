@@ -10,7 +10,6 @@ import dev.shelfmark.compat.broker.TierOffsets;
 import dev.shelfmark.compat.broker.TieredTopic;
 import dev.shelfmark.compat.broker.TopicSpec;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
-import dev.shelfmark.compat.broker.catalogue.PluginDirectory;
 import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.compat.harness.FaultProxy;
 import dev.shelfmark.retry.Backoff;
@@ -76,7 +75,7 @@ final class SoakRun implements AutoCloseable {
         settings.put(key, address.replace(server.getAuthority(), database.host() + ":" + database.port()));
         cluster = TestCluster.builder()
                 .brokers(3)
-                .catalogue(PluginDirectory.ofStore(catalogue.store()).brokerProperties(settings))
+                .catalogue(catalogue.brokerProperties(settings))
                 .startAfter(catalogue::register);
         begin = System.nanoTime();
         note("three brokers run; the catalogue is at " + catalogue.address() + "; seed " + seed);

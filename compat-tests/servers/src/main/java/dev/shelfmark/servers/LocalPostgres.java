@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -25,16 +26,16 @@ public final class LocalPostgres extends PostgresServer {
             "--inh-caps=+dac_override",
             "--ambient-caps=+dac_override");
 
-    /**
-     * A script that stops the server and removes its directory when its input closes, at the latest when this JVM
-     * exits. A shutdown hook would not run after a kill, and would delay every exit.
-     */
-    private static final String GUARD = "trap '' HUP INT TERM; cat >/dev/null; \"$@\"; rm -rf \"$0\"";
+    /** A script that stops the server and removes its directory. */
+    private static final String REMOVE = "\"$@\"; rm -rf \"$0\"";
+
+    /** Does the same when this JVM exits. A shutdown hook would not run after a kill, and would delay every exit. */
+    private static final String GUARD = "trap '' HUP INT TERM; read -r _; " + REMOVE;
 
     private final Path programs = PostgresPrograms.find();
     private final Path directory;
     private final String options;
-    private final @Nullable Process guard;
+    private final @Nullable ChildProcess guard;
 
     private LocalPostgres(Path directory, boolean durable, boolean lasting) {
         super("127.0.0.1", Ports.free(), "postgres", UUID.randomUUID().toString());
@@ -50,7 +51,7 @@ public final class LocalPostgres extends PostgresServer {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write to " + directory, e);
         }
-        guard = lasting ? null : guard();
+        guard = lasting ? null : ChildProcess.start("the guard of " + directory, script(GUARD), log(), false);
         run(
                 "initdb",
                 "--username=postgres",
@@ -88,7 +89,7 @@ public final class LocalPostgres extends PostgresServer {
 
     /** The directory of its programs. The Maven artifact has no client programs. */
     public Path programs() {
-        return PostgresPrograms.find();
+        return programs;
     }
 
     /** Starts the server on its existing data. */
@@ -98,7 +99,9 @@ public final class LocalPostgres extends PostgresServer {
 
     /** Stops the server, if it is running, and closes every connection. */
     public void stop() {
-        if (Program.exitCode(Program.start(log(), command("pg_ctl", "status"))) == 0) {
+        if (ChildProcess.start("pg_ctl", command("pg_ctl", "status"), log(), false)
+                        .awaitExit(Duration.ofMinutes(3))
+                == 0) {
             run("pg_ctl", "--mode=fast", "--wait", "stop");
         }
     }
@@ -106,32 +109,27 @@ public final class LocalPostgres extends PostgresServer {
     /** Stops the server and removes its data. */
     @Override
     public void close() {
-        Process ending = guard == null ? guard() : guard;
-        try {
-            ending.getOutputStream().close();
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot end PostgreSQL in " + directory, e);
-        }
-        if (Program.exitCode(ending) != 0) {
-            throw new IllegalStateException("cannot remove " + directory);
+        ChildProcess.run(ChildProcess.NO_LOG, script(REMOVE));
+        if (guard != null) {
+            guard.kill();
         }
     }
 
-    private Process guard() {
-        List<String> command = new ArrayList<>(List.of("sh", "-c", GUARD, directory.toString()));
+    private List<String> script(String script) {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", script, directory.toString()));
         command.addAll(command("pg_ctl", "--mode=immediate", "--wait", "stop"));
-        return Program.start(log(), command);
+        return command;
     }
 
     private List<String> command(String program, String... arguments) {
-        List<String> command = new ArrayList<>("root".equals(System.getProperty("user.name")) ? AS_NOBODY : List.of());
+        List<String> command = new ArrayList<>(Machine.ROOT ? AS_NOBODY : List.of());
         command.addAll(List.of(programs.resolve(program).toString(), "--pgdata=" + data()));
         command.addAll(List.of(arguments));
         return command;
     }
 
     private void run(String program, String... arguments) {
-        Program.run(log(), command(program, arguments));
+        ChildProcess.run(log(), command(program, arguments));
     }
 
     private Path log() {

@@ -44,12 +44,12 @@ public class PostgresServer implements AutoCloseable {
 
     /** Returns the configured server, or starts one that stops when this JVM exits. */
     public static PostgresServer find() {
-        return Setting.of("compat.postgres.url").map(PostgresServer::given).orElseGet(PostgresServer::startOwn);
+        return Machine.setting("compat.postgres.url").map(PostgresServer::given).orElseGet(PostgresServer::startOwn);
     }
 
     /** Starts a server even if one is configured, for tests that change its settings. */
     public static PostgresServer startOwn() {
-        return PostgresPrograms.installed().isEmpty() && Docker.isAvailable()
+        return PostgresPrograms.installed().isEmpty() && Machine.hasDocker()
                 ? startContainer()
                 : LocalPostgres.startTemporary();
     }
@@ -63,8 +63,8 @@ public class PostgresServer implements AutoCloseable {
         return new PostgresServer(
                 uri.getHost(),
                 uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort(),
-                Setting.of("compat.postgres.user").orElse("postgres"),
-                Setting.of("compat.postgres.password").orElse(""));
+                Machine.setting("compat.postgres.user").orElse("postgres"),
+                Machine.setting("compat.postgres.password").orElse(""));
     }
 
     @SuppressWarnings("resource") // Closed by close(), or by Testcontainers when the JVM ends.
@@ -109,12 +109,7 @@ public class PostgresServer implements AutoCloseable {
 
     /** Runs a statement as superuser. */
     public final void execute(String database, String sql) {
-        try (Connection connection = connect(database);
-                Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        } catch (SQLException e) {
-            throw new IllegalStateException("PostgreSQL at " + url(database) + " refused a statement", e);
-        }
+        query(database, sql);
     }
 
     /** Runs a query that returns one number, as superuser. */
@@ -122,13 +117,13 @@ public class PostgresServer implements AutoCloseable {
         return Double.parseDouble(query(database, sql).get(0));
     }
 
-    /** Runs a query as superuser and returns its first column. */
+    /** Runs a statement as superuser and returns the first column of its result, if it has one. */
     public final List<String> query(String database, String sql) {
         try (Connection connection = connect(database);
                 Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(sql)) {
+                ResultSet rows = statement.execute(sql) ? statement.getResultSet() : null) {
             List<String> values = new ArrayList<>();
-            while (rows.next()) {
+            while (rows != null && rows.next()) {
                 values.add(rows.getString(1));
             }
             return values;

@@ -9,15 +9,18 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.DriverManager;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 final class LocalPostgresTest {
 
-    /** Starts a server, says where, and ends without a word to it. */
+    /** Starts a tied process and a server, prints how to find them, and halts without stopping them. */
     static final class Program {
         public static void main(String[] args) {
+            System.out.println(ChildProcess.start("sleep", List.of("sleep", "300"), ChildProcess.NO_LOG, true)
+                    .pid());
             System.out.println(LocalPostgres.startTemporary().data().getParent());
             Runtime.getRuntime().halt(0);
         }
@@ -47,7 +50,7 @@ final class LocalPostgresTest {
     }
 
     @Test
-    void aServerEndsWithItsJvm() throws Exception {
+    void aServerAndATiedProcessEndWithTheirJvm() throws Exception {
         Process jvm = new ProcessBuilder(
                         ProcessHandle.current().info().command().orElseThrow(),
                         "-cp",
@@ -56,13 +59,22 @@ final class LocalPostgresTest {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader output = jvm.inputReader()) {
+            long tied = Long.parseLong(output.readLine());
             Path directory = Path.of(output.readLine());
             assertThat(jvm.waitFor()).isZero();
             long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-            while (Files.exists(directory) && System.nanoTime() - end < 0) {
+            while ((Files.exists(directory) || running(tied)) && System.nanoTime() - end < 0) {
                 Thread.sleep(50);
             }
             assertThat(directory).doesNotExist();
+            assertThat(running(tied)).isFalse();
         }
+    }
+
+    /** A killed process that nobody has reaped still counts as alive, but has no command. */
+    private static boolean running(long pid) {
+        return ProcessHandle.of(pid)
+                .flatMap(process -> process.info().command())
+                .isPresent();
     }
 }

@@ -1,13 +1,14 @@
 package dev.shelfmark.compat.broker;
 
 import dev.shelfmark.compat.remote.StorageControl;
-import dev.shelfmark.servers.Program;
+import dev.shelfmark.servers.ChildProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,12 +44,20 @@ public final class Broker {
 
     /** The id of the running process. */
     public long pid() {
-        return running().pid();
+        return process().pid();
     }
 
     /** Where Kafka keeps the partitions. */
     public Path data() {
         return directory.resolve("data");
+    }
+
+    /** The base offsets of a partition's local segments that are not marked for deletion, ascending. */
+    public List<Long> baseOffsets(TopicPartition partition) {
+        return FileTrees.names(data().resolve(partition.toString())).stream()
+                .filter(name -> name.endsWith(".log"))
+                .map(name -> Long.parseLong(name.replace(".log", "")))
+                .toList();
     }
 
     /** The file with its output since the first start. */
@@ -87,8 +96,8 @@ public final class Broker {
             throw new IllegalStateException(this + " is already running");
         }
         writeProperties();
-        earlierStarts = Files.exists(log()) ? logLines(STARTED).size() : 0;
-        process = ChildProcess.start(toString(), runtime.broker(propertiesFile()), log(), runtime.tiedToParent());
+        earlierStarts = logLines(STARTED).size();
+        process = runtime.start(toString(), propertiesFile(), log());
     }
 
     /**
@@ -97,9 +106,7 @@ public final class Broker {
      * @throws IllegalStateException if it takes too long or leaves no clean-shutdown marker
      */
     public void stop() {
-        boolean ended = running().terminate(STOP_LIMIT);
-        process = null;
-        if (!ended) {
+        if (!process().terminate(STOP_LIMIT)) {
             throw new IllegalStateException(this + " did not stop within " + STOP_LIMIT + " and was killed");
         }
         // A pure controller writes no marker.
@@ -111,49 +118,46 @@ public final class Broker {
 
     /** Sends SIGKILL. */
     public void kill() {
-        running().kill();
-        process = null;
+        process().kill();
     }
 
     /** Sends SIGSTOP, so that the process appears to hang. */
     public void pause() {
-        running().signal("STOP");
+        process().signal("STOP");
     }
 
     /** Sends SIGCONT. */
     public void resume() {
-        running().signal("CONT");
+        process().signal("CONT");
     }
 
     void format(String clusterId) {
         writeProperties();
-        Program.run(directory.resolve("format.log"), runtime.format(clusterId, propertiesFile()));
+        ChildProcess.run(directory.resolve("format.log"), runtime.format(clusterId, propertiesFile()));
     }
 
-    /** Fails with the tail of the log if the process has exited. */
-    void requireAlive() {
+    /** Whether the current process has finished starting. Fails with the tail of the log if it has exited. */
+    boolean started() {
         if (!alive()) {
             throw new IllegalStateException(this + " has ended:\n" + logTail());
         }
-    }
-
-    /** Whether the current process has finished starting. The log also has the lines of earlier ones. */
-    boolean started() {
         return logLines(STARTED).size() > earlierStarts;
     }
 
     String logTail() {
-        return ChildProcess.tail(log(), TAIL);
+        List<String> lines = logLines("");
+        return String.join("\n", lines.subList(Math.max(0, lines.size() - TAIL), lines.size()));
     }
 
     /** Returns the log lines that contain a text. */
     public List<String> logLines(String text) {
-        return FileTrees.read(log()).lines().filter(line -> line.contains(text)).toList();
+        String output = process != null && Files.exists(log()) ? process.output() : "";
+        return output.lines().filter(line -> line.contains(text)).toList();
     }
 
-    private ChildProcess running() {
+    private ChildProcess process() {
         if (process == null) {
-            throw new IllegalStateException(this + " is not started");
+            throw new IllegalStateException(this + " was never started");
         }
         return process;
     }

@@ -3,7 +3,6 @@ package dev.shelfmark.compat.broker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -51,15 +50,6 @@ public final class FileTrees {
             return List.of();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot list " + directory, e);
-        }
-    }
-
-    /** Reads a log, whose last character may be incomplete. */
-    static String read(Path file) {
-        try {
-            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + file, e);
         }
     }
 

@@ -1,7 +1,5 @@
 package dev.shelfmark.compat.broker;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,19 +49,6 @@ public record KafkaDistribution(Path directory) {
                     .toURI());
         } catch (URISyntaxException e) {
             throw new IllegalStateException("cannot locate this module's classes", e);
-        }
-    }
-
-    /** Copies one of this module's classes into a directory that can be on a broker's class path. */
-    public static void copyClass(String name, Path classes) throws IOException {
-        String resource = name.replace('.', '/') + ".class";
-        Path target = classes.resolve(resource);
-        Files.createDirectories(target.getParent());
-        try (InputStream content = KafkaDistribution.class.getClassLoader().getResourceAsStream(resource)) {
-            if (content == null) {
-                throw new IOException(resource + " is not on the class path");
-            }
-            Files.copy(content, target);
         }
     }
 

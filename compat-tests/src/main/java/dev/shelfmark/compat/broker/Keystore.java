@@ -1,6 +1,6 @@
 package dev.shelfmark.compat.broker;
 
-import dev.shelfmark.servers.Program;
+import dev.shelfmark.servers.ChildProcess;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -31,7 +31,7 @@ public record Keystore(Path file, String password) {
                 "CN=broker",
                 "-ext",
                 "san=ip:127.0.0.1");
-        Program.run(file.resolveSibling(file.getFileName() + ".log"), command);
+        ChildProcess.run(file.resolveSibling(file.getFileName() + ".log"), command);
         return new Keystore(file, password);
     }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.compat.broker;
 
+import dev.shelfmark.servers.ChildProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -8,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Builds the command lines of a cluster's processes.
+ * Runs Kafka's programs for the nodes of a cluster.
  *
  * @param kafka the jars
  * @param directory the cluster's directory, for files that all nodes share
@@ -65,16 +66,13 @@ record NodeRuntime(KafkaDistribution kafka, Path directory, boolean tiedToParent
             Files.createDirectories(directory);
             Files.writeString(logging(), LOGGING);
             Files.writeString(loggingBefore4(), LOGGING_BEFORE_4);
-            KafkaDistribution.copyClass(OrphanGuard.class.getName(), launcher());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot prepare " + directory, e);
         }
     }
 
-    List<String> broker(Path properties) {
-        return tiedToParent
-                ? java(OrphanGuard.class.getName(), "kafka.Kafka", properties.toString())
-                : java("kafka.Kafka", properties.toString());
+    ChildProcess start(String name, Path properties, Path log) {
+        return ChildProcess.start(name, java("kafka.Kafka", properties.toString()), log, tiedToParent);
     }
 
     List<String> format(String clusterId, Path properties) {
@@ -90,7 +88,7 @@ record NodeRuntime(KafkaDistribution kafka, Path directory, boolean tiedToParent
         command.add("-Dlog4j2.configurationFile=" + logging());
         command.add("-Dlog4j.configuration=file:" + loggingBefore4());
         command.add("-cp");
-        command.add((tiedToParent ? launcher() + ":" : "") + kafka.classPath());
+        command.add(kafka.classPath());
         command.addAll(List.of(mainAndArguments));
         return command;
     }
@@ -101,9 +99,5 @@ record NodeRuntime(KafkaDistribution kafka, Path directory, boolean tiedToParent
 
     private Path loggingBefore4() {
         return directory.resolve("log4j.properties");
-    }
-
-    private Path launcher() {
-        return directory.resolve("launcher");
     }
 }

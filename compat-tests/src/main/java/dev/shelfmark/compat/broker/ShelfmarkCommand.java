@@ -1,9 +1,11 @@
 package dev.shelfmark.compat.broker;
 
+import dev.shelfmark.servers.ChildProcess;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.tool.Shelfmark;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.kafka.KafkaBrokers;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -23,10 +25,9 @@ import org.awaitility.Awaitility;
  *
  * @param directory holds its configuration and output
  * @param bootstrapServers the cluster's address
- * @param program the launcher script
  * @param javaOptions additional JVM options; may be empty
  */
-public record ShelfmarkCommand(Path directory, String bootstrapServers, Path program, String javaOptions) {
+public record ShelfmarkCommand(Path directory, String bootstrapServers, String javaOptions) {
 
     /** Its configuration file in the directory. */
     public static final String CONFIG = "owner.properties";
@@ -39,12 +40,12 @@ public record ShelfmarkCommand(Path directory, String bootstrapServers, Path pro
     /** Writes the store's settings to a directory and returns a command that uses them. */
     public static ShelfmarkCommand in(Path directory, Map<String, String> settings, String bootstrapServers) {
         FileTrees.writeProperties(directory.resolve(CONFIG), settings);
-        return new ShelfmarkCommand(directory, bootstrapServers, launcher(), "");
+        return new ShelfmarkCommand(directory, bootstrapServers, "");
     }
 
     /** The same command in a JVM with these options, such as {@code -Xmx80m}. */
     public ShelfmarkCommand withJavaOptions(String options) {
-        return new ShelfmarkCommand(directory, bootstrapServers, program, options);
+        return new ShelfmarkCommand(directory, bootstrapServers, options);
     }
 
     /** The exit code and output of a run. */
@@ -60,30 +61,21 @@ public record ShelfmarkCommand(Path directory, String bootstrapServers, Path pro
     }
 
     /** A command that was started. */
-    public static final class Run {
-        private final String name;
-        private final ChildProcess process;
-        private final Path output;
-
-        private Run(String name, ChildProcess process, Path output) {
-            this.name = name;
-            this.process = process;
-            this.output = output;
-        }
+    public record Run(ChildProcess process) {
 
         /** The output so far. */
         public String output() {
-            return FileTrees.read(output);
+            return process.output();
         }
 
         /** Waits until the output contains a text. */
         public Run awaitOutput(String text) {
-            Awaitility.await(name + " to print '" + text + "'")
+            Awaitility.await(process + " to print '" + text + "'")
                     .atMost(LIMIT)
                     .pollInterval(Duration.ofMillis(10))
                     .until(() -> {
                         if (!process.alive() && !output().contains(text)) {
-                            throw new IllegalStateException(name + " ended:\n" + output());
+                            throw new IllegalStateException(process + " ended:\n" + output());
                         }
                         return output().contains(text);
                     });
@@ -118,21 +110,20 @@ public record ShelfmarkCommand(Path directory, String bootstrapServers, Path pro
     }
 
     private Run start(boolean brokers, String... arguments) {
-        List<String> command = new ArrayList<>(
-                List.of("env", "SHELFMARK_JAVA_OPTS=" + SHORT_LIVED + " " + javaOptions, program.toString()));
+        List<String> command = new ArrayList<>(List.of(
+                "env",
+                "SHELFMARK_JAVA_OPTS=" + SHORT_LIVED + " " + javaOptions,
+                launcher().toString()));
         command.addAll(List.of(arguments));
-        command.add("--config");
-        command.add(directory.resolve(CONFIG).toString());
+        command.addAll(List.of("--config", directory.resolve(CONFIG).toString()));
         if (brokers) {
-            command.add("--bootstrap-server");
-            command.add(bootstrapServers);
+            command.addAll(List.of("--bootstrap-server", bootstrapServers));
         }
         try {
             Path output = Files.createTempFile(directory, arguments[0] + "-", ".out");
-            return new Run(
-                    "shelfmark " + arguments[0],
-                    ChildProcess.start("shelfmark " + arguments[0], command, output, false, directory),
-                    output);
+            ProcessBuilder builder =
+                    new ProcessBuilder(command).directory(directory.toFile()).redirectInput(new File("/dev/null"));
+            return new Run(new ChildProcess("shelfmark " + arguments[0], builder, output));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot run " + command, e);
         }
@@ -146,11 +137,6 @@ public record ShelfmarkCommand(Path directory, String bootstrapServers, Path pro
     /** Runs a subcommand without {@code --bootstrap-server}, and waits for it. */
     public Result ask(String... arguments) {
         return start(false, arguments).await();
-    }
-
-    /** Like {@link #ask}, but requires success and returns the output. */
-    public String withoutBrokers(String... arguments) {
-        return ask(arguments).exits(0).output();
     }
 
     public static Path launcher() {

@@ -7,7 +7,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +51,6 @@ public final class TestCluster implements AutoCloseable {
     private final Duration upLimit;
     private final Thread onExit = new Thread(this::remove, "remove-test-cluster");
     private final Admin admin;
-    private boolean removed;
 
     private TestCluster(Builder spec, Path directory) {
         this.directory = directory;
@@ -82,7 +80,7 @@ public final class TestCluster implements AutoCloseable {
                 ? NodeProperties.combined(id, clientPort, controllerPort, spec.brokers)
                 : NodeProperties.broker(id, clientPort, CONTROLLER_ID, controllerPort, spec.brokers);
         Path node = directory.resolve("broker-" + id);
-        properties.putAll(NodeProperties.remoteStorage(remoteTier().directory(), Broker.controlDirectory(node)));
+        properties.putAll(NodeProperties.remoteStorage(remoteTier(), Broker.controlDirectory(node)));
         properties.putAll(spec.config);
         if (!spec.users.isEmpty()) {
             int securedPort = ports.next();
@@ -101,7 +99,7 @@ public final class TestCluster implements AutoCloseable {
     public static final class Builder {
 
         private int brokers = 1;
-        private final Map<String, String> config = new HashMap<>();
+        private final Map<String, String> config = new HashMap<>(KAFKAS_CATALOGUE);
         private String clusterId = Uuid.randomUuid().toString();
         private @Nullable KafkaDistribution kafka;
         private @Nullable Path directory;
@@ -112,9 +110,7 @@ public final class TestCluster implements AutoCloseable {
         private List<String> jvm = NodeRuntime.SMALL;
         private Duration upLimit = Duration.ofMinutes(5);
 
-        private Builder() {
-            config.putAll(KAFKAS_CATALOGUE);
-        }
+        private Builder() {}
 
         /** The number of brokers. Default: 1. */
         public Builder brokers(int count) {
@@ -192,9 +188,7 @@ public final class TestCluster implements AutoCloseable {
 
         /** Another option of the brokers' JVMs, such as {@code -Duser.timezone=IST}. */
         public Builder jvmOption(String option) {
-            List<String> more = new ArrayList<>(jvm);
-            more.add(option);
-            this.jvm = List.copyOf(more);
+            this.jvm = Stream.concat(jvm.stream(), Stream.of(option)).toList();
             return this;
         }
 
@@ -263,10 +257,7 @@ public final class TestCluster implements AutoCloseable {
         Awaitility.await(broker + " to serve")
                 .atMost(upLimit)
                 .pollInterval(Duration.ofMillis(100))
-                .until(() -> {
-                    broker.requireAlive();
-                    return servingBrokers().contains(broker.id()) && broker.started();
-                });
+                .until(() -> broker.started() && servingBrokers().contains(broker.id()));
     }
 
     /** Waits until the controller has taken a broker out of service. */
@@ -333,8 +324,9 @@ public final class TestCluster implements AutoCloseable {
         return List.copyOf(brokers.values());
     }
 
-    public RemoteTier remoteTier() {
-        return new RemoteTier(directory.resolve("remote-tier"));
+    /** The directory that holds the remote segments. */
+    public Path remoteTier() {
+        return directory.resolve("remote-tier");
     }
 
     /** A client for everything that the helpers do not cover; closed with the cluster. */
@@ -374,10 +366,6 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private synchronized void remove() {
-        if (removed) {
-            return;
-        }
-        removed = true;
         nodes().stream().filter(Broker::alive).forEach(Broker::kill);
         FileTrees.delete(directory);
     }

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -17,7 +19,6 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -25,20 +26,11 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /** A topic of a {@link TestCluster}: its offsets in each tier, and administrative operations. */
-public final class TieredTopic {
+public record TieredTopic(TestCluster cluster, String name, Uuid id) {
 
     private static final Duration TIER_LIMIT = Duration.ofSeconds(90);
     private static final Duration POLL = Duration.ofMillis(100);
-
-    private final TestCluster cluster;
-    private final String name;
-    private final Uuid id;
-
-    private TieredTopic(TestCluster cluster, String name, Uuid id) {
-        this.cluster = cluster;
-        this.name = name;
-        this.id = id;
-    }
+    private static final Pattern MANIFEST = Pattern.compile("^\\d{20}-(.+)\\.rsm-manifest$");
 
     static TieredTopic create(TestCluster cluster, TopicSpec spec) {
         Map<Integer, List<Integer>> assignment = new HashMap<>();
@@ -46,26 +38,11 @@ public final class TieredTopic {
             assignment.put(partition, spec.replicas().get(partition));
         }
         NewTopic topic = new NewTopic(spec.name(), assignment).configs(spec.config());
-        var created = cluster.admin().createTopics(List.of(topic));
-        Kafka.answer(created.all(), "creating topic " + spec.name());
-        Uuid id = Kafka.answer(created.topicId(spec.name()), "the id of topic " + spec.name());
+        Uuid id = Kafka.answer(
+                cluster.admin().createTopics(List.of(topic)).topicId(spec.name()), "creating topic " + spec.name());
         TieredTopic tiered = new TieredTopic(cluster, spec.name(), id);
-        for (int partition = 0; partition < spec.replicas().size(); partition++) {
-            tiered.awaitLeader(partition, leader -> true);
-        }
+        assignment.keySet().forEach(tiered::leader);
         return tiered;
-    }
-
-    public String name() {
-        return name;
-    }
-
-    public Uuid id() {
-        return id;
-    }
-
-    public TestCluster cluster() {
-        return cluster;
     }
 
     public TopicPartition partition(int number) {
@@ -108,14 +85,7 @@ public final class TieredTopic {
                 "tiered and gone locally",
                 now -> now.latestTiered() >= 0
                         && now.localStart() == now.latestTiered() + 1
-                        && activeSegmentOnly(partition, now));
-    }
-
-    /** Whether the active segment is the only one on the leader's disk. */
-    private boolean activeSegmentOnly(int partition, TierOffsets now) {
-        return LocalLog.of(leader(partition), partition(partition))
-                .baseOffsets()
-                .equals(List.of(now.localStart()));
+                        && leader(partition).baseOffsets(partition(partition)).equals(List.of(now.localStart())));
     }
 
     public Broker leader(int partition) {
@@ -151,7 +121,14 @@ public final class TieredTopic {
     /** Waits until exactly these brokers are in sync. */
     public void awaitInSync(int partition, Set<Integer> brokers) {
         polling("the in-sync replicas of " + partition(partition) + " to be " + brokers)
-                .until(() -> inSync(partition, brokers));
+                .until(() -> inSync(partition), brokers::equals);
+    }
+
+    private Set<Integer> inSync(int partition) {
+        return description().stream()
+                .flatMap(topic -> topic.partitions().get(partition).isr().stream())
+                .map(Node::id)
+                .collect(Collectors.toSet());
     }
 
     /** Moves a partition to these brokers and waits until they are in sync. */
@@ -161,15 +138,6 @@ public final class TieredTopic {
                 cluster.admin().alterPartitionReassignments(move).all(),
                 "moving " + partition(partition) + " to " + brokers);
         awaitInSync(partition, Set.copyOf(brokers));
-    }
-
-    /** Whether these brokers are in sync, and no others. */
-    public boolean inSync(int partition, Set<Integer> brokers) {
-        return description()
-                .map(topic -> topic.partitions().get(partition))
-                .map(TopicPartitionInfo::isr)
-                .filter(isr -> Set.copyOf(isr.stream().map(Node::id).toList()).equals(brokers))
-                .isPresent();
     }
 
     /** Moves the leadership to a broker, which must be the first of the replicas. */
@@ -199,9 +167,12 @@ public final class TieredTopic {
         Kafka.answer(cluster.admin().deleteTopics(List.of(name)).all(), "deleting topic " + name);
     }
 
-    /** The ids of the segments in the remote tier. */
+    /** The ids of the complete segments in the remote tier. */
     public Set<String> remoteSegments(int partition) {
-        return cluster.remoteTier().segments(name, id, partition);
+        return FileTrees.names(cluster.remoteTier().resolve(name + "-" + id + "/" + partition)).stream()
+                .flatMap(file -> MANIFEST.matcher(file).results())
+                .map(match -> match.group(1))
+                .collect(Collectors.toSet());
     }
 
     @Override

@@ -1,11 +1,9 @@
 package dev.shelfmark.compat.dynamodb;
 
-import dev.shelfmark.servers.Docker;
+import dev.shelfmark.servers.ChildProcess;
+import dev.shelfmark.servers.Machine;
 import dev.shelfmark.servers.MissingPrerequisite;
 import dev.shelfmark.servers.Ports;
-import dev.shelfmark.servers.Program;
-import dev.shelfmark.servers.Setting;
-import dev.shelfmark.servers.UserCache;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -16,10 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.GenericContainer;
@@ -54,7 +50,7 @@ public record DynamoDbServer(URI endpoint, String description, Runnable stop) im
      * @throws MissingPrerequisite if none is available
      */
     public static DynamoDbServer start() {
-        return external().orElseGet(() -> Docker.isAvailable() ? container() : dynoxide(null));
+        return external().orElseGet(() -> Machine.hasDocker() ? container() : dynoxide(null));
     }
 
     /**
@@ -64,11 +60,11 @@ public record DynamoDbServer(URI endpoint, String description, Runnable stop) im
      * @param lasting whether the server must outlive this JVM, which rules out a container
      */
     public static DynamoDbServer startIn(Path directory, boolean lasting) {
-        return external().orElseGet(() -> !lasting && Docker.isAvailable() ? container() : dynoxide(directory));
+        return external().orElseGet(() -> !lasting && Machine.hasDocker() ? container() : dynoxide(directory));
     }
 
     private static Optional<DynamoDbServer> external() {
-        return Setting.of("compat.dynamodb.endpoint")
+        return Machine.setting("compat.dynamodb.endpoint")
                 .map(endpoint -> new DynamoDbServer(URI.create(endpoint), "an external server", () -> {}));
     }
 
@@ -90,36 +86,26 @@ public record DynamoDbServer(URI endpoint, String description, Runnable stop) im
         if (directory != null) {
             command.addAll(List.of("--db-path", directory + "/dynamodb.sqlite"));
         }
-        Process process = Program.start(Path.of("/dev/null"), command);
-        if (directory == null) {
-            Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly, "dynoxide-stop"));
-        }
+        ChildProcess process = ChildProcess.start("dynoxide", command, ChildProcess.NO_LOG, directory == null);
         Awaitility.await(binary)
                 .atMost(START_LIMIT)
                 .pollInterval(Duration.ofMillis(20))
-                .failFast(binary + " has ended", () -> !process.isAlive())
+                .failFast(binary + " has ended", () -> !process.alive())
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
         String description = "dynoxide " + DYNOXIDE_VERSION + ", process " + process.pid();
-        return new DynamoDbServer(URI.create("http://127.0.0.1:" + port), description, () -> {
-            process.destroyForcibly();
-            process.onExit()
-                    .orTimeout(START_LIMIT.toSeconds(), TimeUnit.SECONDS)
-                    .join();
-        });
+        return new DynamoDbServer(URI.create("http://127.0.0.1:" + port), description, process::kill);
     }
 
     /** Installs the binary for this platform once. npm checks its digest. */
     private static Path installDynoxide() {
-        String system = System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("mac") ? "darwin" : "linux";
-        String architecture = List.of("aarch64", "arm64").contains(System.getProperty("os.arch")) ? "arm64" : "x64";
-        String platform = system + "-" + architecture;
+        String platform = Machine.SYSTEM + (Machine.ARM ? "-arm64" : "-x64");
         String dynoxide = "@dynoxide/" + platform;
-        UserCache.Installer npm = directory -> Program.run(
+        Machine.Installer npm = directory -> ChildProcess.run(
                 directory.resolve("npm.log"),
                 List.of("npm", "install", "--prefix=" + directory, "--no-save", dynoxide + "@" + DYNOXIDE_VERSION));
         try {
-            return UserCache.directory(platform + "-" + DYNOXIDE_VERSION, npm)
+            return Machine.install(platform + "-" + DYNOXIDE_VERSION, npm)
                     .resolve("node_modules/" + dynoxide + "/dynoxide");
         } catch (IllegalStateException | UncheckedIOException e) {
             throw new MissingPrerequisite("npm could not install " + dynoxide

@@ -166,7 +166,7 @@ abstract class AuditScenarios {
         private List<String> check(String age) {
             String command = "check --each --output csv --columns kind,topic,segmentId,detail"
                     + " --rows-per-second 1000000 --age " + age
-                    + " --bucket " + cluster.remoteTier().directory().toAbsolutePath()
+                    + " --bucket " + cluster.remoteTier().toAbsolutePath()
                     + " --bootstrap-server " + auditor.bootstrapServers()
                     + " --config " + directory.resolve(ShelfmarkCommand.CONFIG);
             Result result = ShelfmarkCommand.inProcess(Clock.systemUTC(), command.split(" ", -1));
@@ -185,7 +185,7 @@ abstract class AuditScenarios {
                     .startOffset();
             String key = String.format(
                     Locale.ROOT, "%s-%s/0/%020d-%s.%s", topic.name(), topic.id(), start, segmentId, suffix);
-            return cluster.remoteTier().directory().resolve(key);
+            return cluster.remoteTier().resolve(key);
         }
 
         private void plantInTheStorage(TieredTopic kept, TieredTopic expiring) {

@@ -99,7 +99,7 @@ abstract class LeadershipScenarios {
 
             topic.moveTo(0, List.of(2));
             topic.awaitLeader(0, leader -> leader.id() == 2);
-            assertThat(LocalLog.of(brokers.broker(2), topic.partition(0)).baseOffsets())
+            assertThat(brokers.broker(2).baseOffsets(topic.partition(0)))
                     .allSatisfy(offset -> assertThat(offset).isGreaterThanOrEqualTo(before.localStart()));
             assertThat(topic.offsets(0).start()).isZero();
             assertThat(ledger.verify().records()).isEqualTo(800);

@@ -56,7 +56,7 @@ final class LostCluster {
         }
         placeholders.put("CLUSTER", cluster.clusterId());
         placeholders.put("broker:9092", cluster.bootstrapServers());
-        placeholders.put("s3://tiered", cluster.remoteTier().directory().toString());
+        placeholders.put("s3://tiered", cluster.remoteTier().toString());
         placeholders.put("/opt/kafka", KafkaDistribution.locate().directory().toString());
     }
 

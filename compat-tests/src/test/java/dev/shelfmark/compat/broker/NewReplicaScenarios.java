@@ -46,9 +46,7 @@ abstract class NewReplicaScenarios {
                     "tiered, with some of it on the leader's disk",
                     now -> now.localStart() > 0
                             && now.localStart() < now.latestTiered()
-                            && LocalLog.of(leader, topic.partition(0))
-                                    .baseOffsets()
-                                    .contains(now.latestTiered() + 1));
+                            && leader.baseOffsets(topic.partition(0)).contains(now.latestTiered() + 1));
             leader.storage().pauseAt(StoragePoint.AFTER_COPY);
             ledger.write(100);
             TwoBrokers.eventually(
@@ -61,9 +59,7 @@ abstract class NewReplicaScenarios {
 
             topic.moveTo(0, List.of(1, 2));
 
-            long start = LocalLog.of(brokers.broker(2), topic.partition(0))
-                    .baseOffsets()
-                    .get(0);
+            long start = brokers.broker(2).baseOffsets(topic.partition(0)).get(0);
             assertThat(start)
                     .as("the first offset on the new replica's disk; the leader stood at %s", finished)
                     .isBetween(finished.latestTiered() + 1, topic.offsets(0).latestTiered() + 1);

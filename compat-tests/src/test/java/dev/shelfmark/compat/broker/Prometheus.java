@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.shelfmark.servers.ChildProcess;
 import dev.shelfmark.servers.Ports;
 import java.io.File;
 import java.io.IOException;
@@ -30,13 +31,11 @@ final class Prometheus implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
     private final HttpClient client = HttpClient.newHttpClient();
-    private final Path log;
     private final ChildProcess process;
     private final String address;
 
-    private Prometheus(ChildProcess process, Path log, int port) {
+    private Prometheus(ChildProcess process, int port) {
         this.process = process;
-        this.log = log;
         this.address = "http://127.0.0.1:" + port + "/api/v1/";
     }
 
@@ -80,9 +79,10 @@ final class Prometheus implements AutoCloseable {
                     "--config.file=" + config,
                     "--storage.tsdb.path=" + directory.resolve("data"),
                     "--web.listen-address=127.0.0.1:" + port);
-            ChildProcess process = ChildProcess.start("Prometheus", command, log, false, directory);
+            ChildProcess process =
+                    new ChildProcess("Prometheus", new ProcessBuilder(command).directory(directory.toFile()), log);
             Runtime.getRuntime().addShutdownHook(new Thread(process::kill));
-            return new Prometheus(process, log, port);
+            return new Prometheus(process, port);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -110,7 +110,7 @@ final class Prometheus implements AutoCloseable {
                     .isEqualTo(200);
             return JSON.readTree(answer.body()).path("data");
         } catch (IOException e) {
-            throw new AssertionError("Prometheus does not answer:\n" + ChildProcess.tail(log, 20), e);
+            throw new AssertionError("Prometheus does not answer:\n" + process.output(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted", e);

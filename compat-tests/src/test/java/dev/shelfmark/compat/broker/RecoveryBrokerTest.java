@@ -111,8 +111,7 @@ class RecoveryBrokerTest {
                     "owner.properties", tool.resolve(ShelfmarkCommand.CONFIG).toString(),
                     "plan.jsonl", tool.resolve("plan.jsonl").toString(),
                     "broker:9092", cluster.bootstrapServers(),
-                    "s3://tiered",
-                            cluster.remoteTier().directory().toAbsolutePath().toString(),
+                    "s3://tiered", cluster.remoteTier().toAbsolutePath().toString(),
                     "CLUSTER", cluster.clusterId());
             this.kept = cluster.create(TopicSpec.named("kept", 1));
             this.expiring =
@@ -208,7 +207,7 @@ class RecoveryBrokerTest {
         }
 
         private Set<String> objectsOfKept() {
-            return new DirectoryStorage(cluster.remoteTier().directory())
+            return new DirectoryStorage(cluster.remoteTier())
                     .list("kept-")
                     .map(StoredObject::key)
                     .collect(Collectors.toSet());

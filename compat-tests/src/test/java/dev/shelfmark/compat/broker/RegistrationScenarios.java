@@ -50,8 +50,7 @@ abstract class RegistrationScenarios {
     }
 
     private static void refusesToWork(SingleBroker single, TieredTopic topic, Ledger ledger) {
-        LocalLog log = LocalLog.of(single.broker(), topic.partition(0));
-        List<Long> segments = log.baseOffsets();
+        List<Long> segments = single.broker().baseOffsets(topic.partition(0));
         assertThat(segments).hasSizeGreaterThan(5);
         TwoBrokers.eventually(
                 "the broker to say what to do",
@@ -61,7 +60,7 @@ abstract class RegistrationScenarios {
         SingleBroker.stays("nothing copied, nothing deleted", () -> {
             assertThat(topic.offsets(0)).isEqualTo(new TierOffsets(0, 0, -1, 600));
             assertThat(topic.remoteSegments(0)).isEmpty();
-            assertThat(log.baseOffsets()).isEqualTo(segments);
+            assertThat(single.broker().baseOffsets(topic.partition(0))).isEqualTo(segments);
         });
         assertThat(ledger.verify().records()).isEqualTo(600);
     }
@@ -73,8 +72,7 @@ abstract class RegistrationScenarios {
 
     private static void keepsTheHistory(SingleBroker single, TieredTopic topic, Ledger ledger) {
         Set<String> remote = topic.remoteSegments(0);
-        LocalLog log = LocalLog.of(single.broker(), topic.partition(0));
-        long localStart = log.baseOffsets().get(0);
+        long localStart = single.broker().baseOffsets(topic.partition(0)).get(0);
         assertThat(remote).hasSizeGreaterThan(5);
         assertThat(localStart).isPositive();
 

@@ -26,15 +26,16 @@ final class RemoteTierTest {
 
     @Test
     void aSegmentIsListedAndReadUntilItIsDeleted(@TempDir Path directory) throws Exception {
-        RemoteTier tier = new RemoteTier(directory.resolve("tier"));
+        Path tier = directory.resolve("tier");
         StorageControl control = new StorageControl(directory);
         Uuid topic = Uuid.randomUuid();
+        Path objects = tier.resolve("orders-" + topic + "/3");
         var id = RemoteLogSegmentId.generateNew(new TopicIdPartition(topic, 3, "orders"));
         var started = new RemoteLogSegmentMetadata(id, 5, 9, 0, 1, 0, 7, Map.of(0, 5L));
         Path file = Files.writeString(directory.resolve("content"), "records");
         var data = new LogSegmentData(file, file, file, Optional.empty(), file, ByteBuffer.allocate(1));
         try (var storage = new FileSystemRemoteStorageManager()) {
-            storage.configure(Map.of("directory", tier.directory(), "control.directory", directory));
+            storage.configure(Map.of("directory", tier, "control.directory", directory));
             var finished = started.createWithUpdates(new RemoteLogSegmentMetadataUpdate(
                     id, 0, storage.copyLogSegmentData(started, data), RemoteLogSegmentState.COPY_SEGMENT_FINISHED, 1));
             assertThat(storage.fetchLogSegment(finished, 2)).hasContent("cords");
@@ -42,13 +43,12 @@ final class RemoteTierTest {
 
             control.failAt(StoragePoint.BEFORE_DELETE);
             assertThatThrownBy(() -> storage.deleteLogSegmentData(finished)).hasMessageContaining("cannot delete");
-            assertThat(tier.segments("orders", topic, 3))
-                    .containsExactly(id.id().toString());
+            assertThat(FileTrees.names(objects)).hasSize(3);
 
             control.release(StoragePoint.BEFORE_DELETE);
             storage.deleteLogSegmentData(finished);
             storage.deleteLogSegmentData(finished);
-            assertThat(tier.segments("orders", topic, 3)).isEmpty();
+            assertThat(objects).isEmptyDirectory();
         }
     }
 }

@@ -3,7 +3,6 @@ package dev.shelfmark.compat.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.LostCluster.Step;
-import dev.shelfmark.compat.broker.catalogue.CatalogueAccess;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
@@ -171,7 +170,7 @@ class RestoreBrokerTest {
             int oldPort = Ports.free();
             Broker old = moveAway(cluster, oldPort);
 
-            Path bucket = cluster.remoteTier().directory();
+            Path bucket = cluster.remoteTier();
             Path hidden = Files.move(bucket, bucket.resolveSibling("hidden"));
             assertThat(lost.run(Step.WRITE, "--silence", "1s").exits(6).output())
                     .contains("cannot read the last segment of orders-0", "encryption keys");
@@ -263,15 +262,14 @@ class RestoreBrokerTest {
     }
 
     private static List<ClusterState> states(CatalogueServer catalogue) {
-        try (var administration =
-                CatalogueAccess.with(catalogue.ownerSettings()).administration()) {
+        try (var administration = catalogue.administration()) {
             return administration.clusters().stream().map(ClusterRecord::state).toList();
         }
     }
 
     private static List<Path> objects(TieredTopic topic) throws IOException {
         try (Stream<Path> files =
-                Files.list(topic.cluster().remoteTier().directory().resolve(topic.name() + "-" + topic.id() + "/0"))) {
+                Files.list(topic.cluster().remoteTier().resolve(topic.name() + "-" + topic.id() + "/0"))) {
             return files.sorted().toList();
         }
     }

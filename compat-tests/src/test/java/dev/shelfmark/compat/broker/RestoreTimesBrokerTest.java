@@ -138,9 +138,7 @@ class RestoreTimesBrokerTest {
         Path snapshot = cluster.directory().resolve("snapshot");
         ProducerStateManager.writeSnapshot(snapshot.toFile(), Map.of(), false);
         try (var storage = new FileSystemRemoteStorageManager()) {
-            storage.configure(Map.of(
-                    FileSystemRemoteStorageManager.DIRECTORY,
-                    cluster.remoteTier().directory()));
+            storage.configure(Map.of(FileSystemRemoteStorageManager.DIRECTORY, cluster.remoteTier()));
             for (int i = 0; i < partitions; i++) {
                 int topic = i / PARTITIONS_PER_TOPIC;
                 var partition = new TopicIdPartition(new Uuid(1, topic), i % PARTITIONS_PER_TOPIC, "topic-" + topic);

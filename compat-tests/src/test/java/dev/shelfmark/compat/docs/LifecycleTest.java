@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.jdbc.JdbcStoreProvider;
+import dev.shelfmark.servers.ChildProcess;
 import dev.shelfmark.servers.LocalPostgres;
-import dev.shelfmark.servers.Program;
 import dev.shelfmark.tool.Shelfmark;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.kafka.Brokers;
@@ -267,7 +267,7 @@ final class LifecycleTest {
         String script = "cd '%s' && yes %s | PATH='%s':$PATH PGPASSWORD='%s' %s"
                 .formatted(directory, ROTATED, server.programs(), server.password(), here);
         // Without a terminal, psql reads the new password from its input.
-        Program.run(Files.createTempFile(directory, "shell", ".log"), List.of("setsid", "-w", "sh", "-c", script));
+        ChildProcess.run(Files.createTempFile(directory, "shell", ".log"), List.of("setsid", "-w", "sh", "-c", script));
     }
 
     private String shelfmark(String line) {

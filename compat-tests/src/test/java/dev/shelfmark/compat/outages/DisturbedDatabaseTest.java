@@ -8,7 +8,6 @@ import dev.shelfmark.compat.broker.TestCluster;
 import dev.shelfmark.compat.broker.TieredTopic;
 import dev.shelfmark.compat.broker.TopicSpec;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
-import dev.shelfmark.compat.broker.catalogue.PluginDirectory;
 import dev.shelfmark.compat.harness.FaultProxy;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import java.time.Duration;
@@ -49,7 +48,7 @@ class DisturbedDatabaseTest {
         cluster = TestCluster.builder()
                 .brokers(2)
                 .brokerConfig("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector")
-                .catalogue(PluginDirectory.ofStore(catalogue.store()).brokerProperties(settings))
+                .catalogue(catalogue.brokerProperties(settings))
                 .startAfter(catalogue::register);
     }
 

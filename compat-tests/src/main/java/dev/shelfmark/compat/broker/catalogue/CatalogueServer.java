@@ -1,8 +1,28 @@
 package dev.shelfmark.compat.broker.catalogue;
 
+import dev.shelfmark.catalogue.CatalogueListener;
+import dev.shelfmark.catalogue.CatalogueSettings;
+import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.compat.broker.KafkaDistribution;
+import dev.shelfmark.compat.harness.StoreHarness;
+import dev.shelfmark.compat.store.TestPartition;
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.StoreContext;
+import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicIdPartition;
@@ -14,8 +34,7 @@ import org.apache.kafka.common.Uuid;
  */
 public interface CatalogueServer extends AutoCloseable {
 
-    /** The store's name, such as {@code jdbc}. */
-    String store();
+    StoreProvider provider();
 
     /** The catalogue's address, for display. */
     String address();
@@ -40,22 +59,67 @@ public interface CatalogueServer extends AutoCloseable {
 
     /** The properties of brokers that load the store's plugin and keep their catalogue here. */
     default Map<String, String> brokerProperties() {
-        return PluginDirectory.ofStore(store()).brokerProperties(brokerSettings());
+        return brokerProperties(brokerSettings());
+    }
+
+    /** Like {@link #brokerProperties()}, with other settings for the plugin. */
+    default Map<String, String> brokerProperties(Map<String, String> settings) {
+        Map<String, String> properties = new HashMap<>();
+        properties.put("remote.log.metadata.manager.class.name", "dev.shelfmark.CatalogueRemoteLogMetadataManager");
+        properties.put("remote.log.metadata.manager.class.path", pluginDirectory() + "/*");
+        settings.forEach((key, value) -> properties.put("rlmm.config." + key, value));
+        return properties;
+    }
+
+    /** The directory of jars that an operator puts on a broker. */
+    default Path pluginDirectory() {
+        String store = provider().name();
+        return KafkaDistribution.built(store + "-store", "shelfmark-" + store + "-");
+    }
+
+    /** Opens the administration, with the owner's rights. */
+    default StoreAdministration administration() {
+        return provider().administration(context(ownerSettings()));
+    }
+
+    /** Creates the schema in the catalogue that an owner's settings name. */
+    default void migrate(Map<String, String> settings) {
+        try (StoreAdministration administration = provider().administration(context(settings))) {
+            administration.migrate();
+        }
+    }
+
+    private StoreContext context(Map<String, String> settings) {
+        return new StoreContext(
+                provider().configDef().parse(settings), StoreHarness.A_DAY, "shelfmark-compat", StoreListener.NONE);
     }
 
     /** Registers a cluster as ready. */
     default void register(String clusterId) {
-        CatalogueAccess.with(ownerSettings()).register(clusterId);
+        ClusterRecord ready =
+                new ClusterRecord(clusterId, ClusterState.READY, 1, Instant.now(), "test", "a new cluster");
+        try (StoreAdministration administration = administration()) {
+            if (!administration.putCluster(ready)) {
+                throw new IllegalStateException("cluster " + clusterId + " is already registered");
+            }
+        }
     }
 
     /** Every record of a partition that the catalogue still has, those of deleted segments included. */
     default List<SegmentRecord> records(String clusterId, Uuid topicId, int partition) {
-        return CatalogueAccess.with(ownerSettings()).records(clusterId, topicId, partition);
+        PartitionKey key = KafkaMapping.key(clusterId, new TopicIdPartition(topicId, partition, ""));
+        try (CatalogueStore store = provider().open(context(ownerSettings()))) {
+            return new TestPartition(store, key).select(new Selection.ChangedSince(0));
+        }
     }
 
     /** Changes a partition by the catalogue's rules, as a broker does, whatever the cluster's state. */
     default void write(String clusterId, TopicIdPartition partition, List<MetadataEvent> events) {
-        CatalogueAccess.with(brokerSettings()).write(clusterId, partition, events);
+        PartitionKey key = KafkaMapping.key(clusterId, partition);
+        try (CatalogueStore store = provider().open(context(brokerSettings()))) {
+            new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run)
+                    .write(key, partition.topic(), events, Deadline.in(Duration.ofSeconds(30)));
+        }
     }
 
     /** Removes a partition's head and leaves its segments, as an incomplete restore might. */

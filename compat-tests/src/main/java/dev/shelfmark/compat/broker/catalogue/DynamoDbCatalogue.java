@@ -2,9 +2,10 @@ package dev.shelfmark.compat.broker.catalogue;
 
 import dev.shelfmark.compat.dynamodb.DynamoDbServer;
 import dev.shelfmark.compat.harness.FaultProxy;
+import dev.shelfmark.dynamodb.DynamoDbStoreProvider;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.StoreProvider;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,13 +34,8 @@ public final class DynamoDbCatalogue implements CatalogueServer {
         URI endpoint = server.endpoint();
         FaultProxy proxy = new FaultProxy(endpoint.getHost(), endpoint.getPort());
         DynamoDbCatalogue catalogue = new DynamoDbCatalogue(server, "shelfmark-compat-" + UUID.randomUUID(), proxy);
-        try {
-            CatalogueAccess.with(catalogue.ownerSettings()).migrate();
-            return catalogue;
-        } catch (RuntimeException e) {
-            catalogue.close();
-            throw e;
-        }
+        catalogue.migrate(catalogue.ownerSettings());
+        return catalogue;
     }
 
     /**
@@ -48,18 +44,14 @@ public final class DynamoDbCatalogue implements CatalogueServer {
      * @param directory holds the data of a local emulator
      * @param lasting whether the server must outlive this JVM
      */
-    public static DynamoDbCatalogue startEmpty(Path directory, String table, boolean lasting) {
-        try {
-            Files.createDirectories(directory);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot create " + directory, e);
-        }
+    public static DynamoDbCatalogue startEmpty(Path directory, String table, boolean lasting) throws IOException {
+        Files.createDirectories(directory);
         return new DynamoDbCatalogue(DynamoDbServer.startIn(directory, lasting), table, null);
     }
 
     @Override
-    public String store() {
-        return "dynamodb";
+    public StoreProvider provider() {
+        return new DynamoDbStoreProvider();
     }
 
     @Override
@@ -71,7 +63,7 @@ public final class DynamoDbCatalogue implements CatalogueServer {
     public Map<String, String> addEmpty(String name) {
         Map<String, String> settings = brokerSettings();
         settings.put("dynamodb.table", table + "-" + name);
-        CatalogueAccess.with(settings).migrate();
+        migrate(settings);
         return settings;
     }
 
@@ -93,7 +85,7 @@ public final class DynamoDbCatalogue implements CatalogueServer {
 
     private Map<String, String> settings() {
         Map<String, String> settings = server.settings(table);
-        settings.put("store", store());
+        settings.put("store", "dynamodb");
         if (proxy != null) {
             settings.put("dynamodb.endpoint", "http://" + proxy.host() + ":" + proxy.port());
         }

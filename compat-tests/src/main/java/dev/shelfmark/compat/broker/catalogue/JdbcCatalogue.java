@@ -1,7 +1,9 @@
 package dev.shelfmark.compat.broker.catalogue;
 
+import dev.shelfmark.jdbc.JdbcStoreProvider;
 import dev.shelfmark.servers.LocalPostgres;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.StoreProvider;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,7 +39,7 @@ public final class JdbcCatalogue implements CatalogueServer {
 
     private static JdbcCatalogue migrated(LocalPostgres server) {
         JdbcCatalogue catalogue = new JdbcCatalogue(server);
-        CatalogueAccess.with(catalogue.ownerSettings()).migrate();
+        catalogue.migrate(catalogue.ownerSettings());
         return catalogue;
     }
 
@@ -57,8 +59,8 @@ public final class JdbcCatalogue implements CatalogueServer {
     }
 
     @Override
-    public String store() {
-        return "jdbc";
+    public StoreProvider provider() {
+        return new JdbcStoreProvider();
     }
 
     @Override
@@ -69,7 +71,7 @@ public final class JdbcCatalogue implements CatalogueServer {
     @Override
     public Map<String, String> addEmpty(String database) {
         createDatabase(database);
-        CatalogueAccess.with(ownerSettings(database)).migrate();
+        migrate(ownerSettings(database));
         return brokerSettings(database);
     }
 
@@ -113,7 +115,7 @@ public final class JdbcCatalogue implements CatalogueServer {
 
     private Map<String, String> settings(String database, String role) {
         Map<String, String> settings = new HashMap<>();
-        settings.put("store", store());
+        settings.put("store", "jdbc");
         settings.put("jdbc.url", server.url(database));
         settings.put("jdbc.user", role);
         settings.put("jdbc.password", server.password());
