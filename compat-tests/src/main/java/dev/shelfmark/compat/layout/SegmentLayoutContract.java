@@ -3,12 +3,10 @@ package dev.shelfmark.compat.layout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.bucket.DirectoryStorage;
-import dev.shelfmark.tool.bucket.ObjectName;
-import dev.shelfmark.tool.bucket.SegmentDescription;
-import dev.shelfmark.tool.bucket.SegmentLayout;
-import dev.shelfmark.tool.bucket.SegmentName;
-import dev.shelfmark.tool.bucket.StoredObject;
+import dev.shelfmark.tool.bucket.ObjectStorage;
 import dev.shelfmark.tool.bucket.StoredSegment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +23,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -49,8 +47,8 @@ public abstract class SegmentLayoutContract {
     @TempDir
     private Path directory = Path.of("");
 
-    /** The layout, configured as the manager is. */
-    protected abstract SegmentLayout layout();
+    /** The command's view of these objects, with the layout under test. */
+    protected abstract Bucket bucket(ObjectStorage objects);
 
     /** The manager, with its files below a directory. */
     protected abstract RemoteStorageManager storage(Path root);
@@ -76,57 +74,35 @@ public abstract class SegmentLayoutContract {
                 3,
                 BROKER_TIME,
                 log.length,
-                EPOCHS);
+                EPOCHS,
+                !transactions);
         Optional<CustomMetadata> custom;
         try (RemoteStorageManager storage = storage(root)) {
             custom = storage.copyLogSegmentData(metadata, data(log, transactions));
         }
 
-        SegmentName name = new SegmentName(
-                KafkaMapping.uuid(PARTITION.topicId()),
-                7,
-                KafkaMapping.uuid(metadata.remoteLogSegmentId().id()));
-        DirectoryStorage source = new DirectoryStorage(root);
-        List<StoredObject> objects = source.list("").toList();
-        Map<String, StoredObject> files = new HashMap<>();
-        for (StoredObject object : objects) {
-            ObjectName parsed = layout().parse(object.key()).orElseThrow(() -> new AssertionError(object.key()));
-            assertThat(parsed.segment()).isEqualTo(name);
-            assertThat(object.key()).startsWith(layout().topicPrefix(PARTITION.topic(), name.topicId()));
-            files.put(parsed.file(), object);
+        ObjectStorage objects = new DirectoryStorage(root);
+        try (Bucket bucket = bucket(objects)) {
+            List<StoredSegment> listed = new ArrayList<>();
+            bucket.list(PARTITION.topic(), KafkaMapping.uuid(PARTITION.topicId()), listed::add);
+            assertThat(listed).hasSize(1);
+            StoredSegment segment = listed.get(0);
+            assertThat(segment.files().values())
+                    .as("an object whose key the layout cannot parse is never deleted")
+                    .hasSameElementsAs(objects.list("").toList());
+            SegmentRecord row = KafkaMapping.record(metadata);
+            assertThat(bucket.find(segment.name(), PARTITION.topic(), row)).isEqualTo(segment);
+
+            RemoteLogSegmentMetadata found = bucket.describe(segment);
+            assertThat(found.topicIdPartition().topic()).isIn("", PARTITION.topic());
+            assertThat(found.topicIdPartition().topicId()).isEqualTo(PARTITION.topicId());
+            assertThat(found.topicIdPartition().partition()).isEqualTo(PARTITION.partition());
+            assertThat(found.customMetadata()).isEqualTo(custom);
+            assertThat(KafkaMapping.record(found))
+                    .usingRecursiveComparison()
+                    .ignoringFields("state", "customMetadata", "brokerId", "eventTimestampMs")
+                    .isEqualTo(row);
         }
-        assertThat(files.keySet())
-                .as("a file that the layout calls neither required nor optional would be missed")
-                .containsAll(layout().required())
-                .isSubsetOf(union(layout()));
-        assertThat(layout().keys("", PARTITION.topic(), name.topicId(), 7, START, name.segmentId()))
-                .as("the keys of the required files")
-                .containsExactlyInAnyOrderElementsOf(objects.stream()
-                        .map(StoredObject::key)
-                        .filter(key -> layout().required()
-                                .contains(layout().parse(key).orElseThrow().file()))
-                        .toList());
-
-        SegmentDescription found = layout().describe(new StoredSegment(name, files), source);
-        assertThat(found.topic()).isIn(null, PARTITION.topic());
-        assertThat(found.startOffset()).isEqualTo(START);
-        assertThat(found.endOffset()).isEqualTo(END);
-        assertThat(found.leaderEpochs().toMap()).isEqualTo(EPOCHS);
-        assertThat(found.maxTimestampMs()).isEqualTo(END);
-        assertThat(found.sizeInBytes()).isEqualTo(log.length);
-        assertThat(found.txnIndexEmpty()).isEqualTo(!transactions);
-        assertThat(
-                        found.customMetadata() == null
-                                ? null
-                                : found.customMetadata().bytes())
-                .as("the manager gets these bytes back with each request")
-                .isEqualTo(custom.map(CustomMetadata::value).orElse(null));
-    }
-
-    private static List<String> union(SegmentLayout layout) {
-        List<String> files = new ArrayList<>(layout.required());
-        files.addAll(layout.optional());
-        return files;
     }
 
     /** Two batches of ten records, whose timestamps are their offsets. */
@@ -139,9 +115,7 @@ public abstract class SegmentLayoutContract {
             }
             log.put(MemoryRecords.withRecords(first, Compression.NONE, records).buffer());
         }
-        byte[] bytes = new byte[log.position()];
-        log.flip().get(bytes);
-        return bytes;
+        return Utils.toArray(log.flip());
     }
 
     private LogSegmentData data(byte[] log, boolean transactions) throws IOException {

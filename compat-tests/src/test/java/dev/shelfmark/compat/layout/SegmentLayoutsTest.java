@@ -3,7 +3,8 @@ package dev.shelfmark.compat.layout;
 import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
 import dev.shelfmark.tool.bucket.AivenCustomMetadata;
 import dev.shelfmark.tool.bucket.AivenLayout;
-import dev.shelfmark.tool.bucket.SegmentLayout;
+import dev.shelfmark.tool.bucket.Bucket;
+import dev.shelfmark.tool.bucket.ObjectStorage;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
@@ -25,8 +26,13 @@ final class SegmentLayoutsTest {
     @Nested
     final class Aiven extends SegmentLayoutContract {
         @Override
-        protected SegmentLayout layout() {
-            return new AivenLayout(Set.of(AivenCustomMetadata.REMOTE_SIZE, AivenCustomMetadata.OBJECT_KEY));
+        protected Bucket bucket(ObjectStorage objects) {
+            return new Bucket(
+                    objects,
+                    "",
+                    new AivenLayout(),
+                    Set.of(AivenCustomMetadata.REMOTE_SIZE, AivenCustomMetadata.OBJECT_KEY),
+                    null);
         }
 
         @Override

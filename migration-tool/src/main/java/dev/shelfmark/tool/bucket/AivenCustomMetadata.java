@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.types.Field;
 import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.protocol.types.Type;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The fields of custom metadata that Aiven's RemoteStorageManager can be configured to keep with each segment, in the
@@ -83,26 +81,15 @@ public enum AivenCustomMetadata {
     }
 
     /**
-     * Encodes the metadata as the plugin does when it uploads a segment. Returns null if it is configured to keep none.
+     * Encodes the metadata as the plugin does when it uploads a segment.
      *
      * @param remoteSize the total size of the segment's three objects, in bytes
      * @param mainPath the common part of their keys, without prefix and suffix
      */
-    static @Nullable CustomMetadata encode(
-            Set<AivenCustomMetadata> kept, long remoteSize, String prefix, String mainPath) {
-        if (kept.isEmpty()) {
-            return null;
-        }
-        NavigableMap<Integer, Object> values = new TreeMap<>();
-        for (AivenCustomMetadata field : kept) {
-            values.put(
-                    field.tag,
-                    switch (field) {
-                        case REMOTE_SIZE -> (Object) remoteSize;
-                        case OBJECT_PREFIX -> prefix;
-                        case OBJECT_KEY -> mainPath;
-                    });
-        }
+    static CustomMetadata encode(Set<AivenCustomMetadata> kept, long remoteSize, String prefix, String mainPath) {
+        Map<AivenCustomMetadata, ?> all = Map.of(REMOTE_SIZE, remoteSize, OBJECT_PREFIX, prefix, OBJECT_KEY, mainPath);
+        Map<Integer, Object> values = new TreeMap<>();
+        kept.forEach(field -> values.put(field.tag, all.get(field)));
         ByteBuffer buffer = ByteBuffer.allocate(FIELDS.sizeOf(values));
         FIELDS.write(buffer, values);
         return CustomMetadata.of(buffer.array());

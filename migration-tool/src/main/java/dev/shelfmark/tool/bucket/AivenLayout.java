@@ -1,18 +1,15 @@
 package dev.shelfmark.tool.bucket;
 
-import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.ZeroPadded;
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /**
  * The layout of Aiven's RemoteStorageManager, version 1. Each segment has three objects,
@@ -22,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class AivenLayout implements SegmentLayout {
 
     private static final String MANIFEST = "rsm-manifest";
-    private static final Set<String> FILES =
-            Collections.unmodifiableSet(new LinkedHashSet<>(List.of("log", "indexes", MANIFEST)));
+    private static final List<String> FILES = List.of("log", "indexes", MANIFEST);
 
     /** Ids may contain the separator "-", and nothing separates the prefix from the topic's name. */
     private static final Pattern KEY = Pattern.compile(
@@ -32,22 +28,6 @@ public final class AivenLayout implements SegmentLayout {
     private static final int KEY_PARTS = 3;
     private static final int OFFSET_DIGITS = 20;
 
-    private final @Nullable Set<AivenCustomMetadata> fields;
-
-    /** Creates a layout that describes segments without custom metadata. No object says whether they had any. */
-    public AivenLayout() {
-        this.fields = null;
-    }
-
-    /** Creates the layout of a plugin with these fields in its {@code custom.metadata.fields.include}. */
-    public AivenLayout(Set<AivenCustomMetadata> fields) {
-        this.fields = Set.copyOf(fields);
-    }
-
-    boolean knowsFields() {
-        return fields != null;
-    }
-
     @Override
     public String name() {
         return "aiven";
@@ -55,11 +35,22 @@ public final class AivenLayout implements SegmentLayout {
 
     @Override
     public Optional<ObjectName> parse(String key) {
-        return ObjectName.match(KEY, KEY_PARTS, key);
+        // A pattern that skips the folders of the prefix by itself takes several times as long.
+        int slash = key.length();
+        for (int i = 0; i < KEY_PARTS; i++) {
+            slash = key.lastIndexOf('/', slash - 1);
+        }
+        Matcher parts = KEY.matcher(key).region(slash + 1, key.length());
+        if (!parts.matches()) {
+            return Optional.empty();
+        }
+        SegmentName segment = new SegmentName(
+                TextualId.parse(parts.group(1)), Integer.parseInt(parts.group(2)), TextualId.parse(parts.group(3)));
+        return Optional.of(new ObjectName(key.substring(0, slash + 1), segment, parts.group(4)));
     }
 
     @Override
-    public Set<String> required() {
+    public List<String> required() {
         return FILES;
     }
 
@@ -74,26 +65,10 @@ public final class AivenLayout implements SegmentLayout {
                 + ZeroPadded.of(startOffset, OFFSET_DIGITS) + "-" + TextualId.of(segment.segmentId()) + ".";
     }
 
+    /** No object says whether the plugin keeps {@link AivenCustomMetadata}, so {@link Bucket} adds it. */
     @Override
-    public SegmentDescription describe(StoredSegment segment, ObjectStorage storage)
+    public RemoteLogSegmentMetadata describe(StoredSegment segment, ObjectStorage storage)
             throws UnreadableSegmentException, IOException {
-        StoredObject object = segment.object(MANIFEST, AivenManifest.MOST_BYTES);
-        String key = object.key();
-        try (InputStream in = storage.open(key)) {
-            AivenManifest manifest = AivenManifest.read(in);
-            String path = segmentPrefix(manifest.topic(), manifest.name(), manifest.startOffset());
-            if (!key.endsWith(path + MANIFEST)) {
-                throw new UnreadableSegmentException(
-                        "its manifest describes the segment " + path + "*, which is not the one that its key names");
-            }
-            String prefix = key.substring(0, key.length() - path.length() - MANIFEST.length());
-            CustomMetadata custom = fields == null
-                    ? null
-                    : AivenCustomMetadata.encode(fields, segment.size(), prefix, path.substring(0, path.length() - 1));
-            return manifest.description(custom, object.lastModified().toEpochMilli());
-        } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new UnreadableSegmentException(
-                    "its manifest contradicts itself or lacks a field: " + e.getMessage(), e);
-        }
+        return AivenManifest.read(Objects.requireNonNull(segment.files().get(MANIFEST)), storage);
     }
 }

@@ -9,24 +9,22 @@ import com.fasterxml.jackson.core.filter.FilteringParserDelegate;
 import com.fasterxml.jackson.core.filter.TokenFilter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.shelfmark.store.CustomMetadata;
-import dev.shelfmark.store.LeaderEpochs;
-import dev.shelfmark.store.TextualId;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The manifest of Aiven's RemoteStorageManager, version 1. Methods throw {@link IllegalArgumentException} or
- * {@link ArithmeticException} if a field is missing or out of range.
- */
+/** The manifest of Aiven's RemoteStorageManager, version 1. */
 record AivenManifest(JsonNode root) {
 
     /** A manifest grows by a few bytes per chunk. A larger object is not one. */
-    static final int MOST_BYTES = 32 * 1024 * 1024;
+    private static final int MOST_BYTES = 32 * 1024 * 1024;
 
     private static final String METADATA = "/remoteLogSegmentMetadata";
     private static final String PARTITION = METADATA + "/remoteLogSegmentId/topicIdPartition";
@@ -55,56 +53,50 @@ record AivenManifest(JsonNode root) {
         }
     };
 
-    static AivenManifest read(InputStream in) throws UnreadableSegmentException, IOException {
-        JsonNode root;
-        try (JsonParser parser = MAPPER.createParser(in)) {
-            root = MAPPER.readTree(
+    static RemoteLogSegmentMetadata read(StoredObject object, ObjectStorage storage)
+            throws UnreadableSegmentException, IOException {
+        if (object.size() > MOST_BYTES) {
+            throw new UnreadableSegmentException(
+                    "its manifest has " + object.size() + " bytes; the limit is " + MOST_BYTES);
+        }
+        try (InputStream in = storage.open(object.key());
+                JsonParser parser = MAPPER.createParser(in)) {
+            JsonNode root = MAPPER.readTree(
                     new FilteringParserDelegate(parser, NEEDED, TokenFilter.Inclusion.INCLUDE_ALL_AND_PATH, true));
+            if (root == null || !root.isObject()) {
+                throw new UnreadableSegmentException("its manifest is empty or has none of the known fields");
+            }
+            return new AivenManifest(root).segment();
         } catch (StreamConstraintsException e) {
             throw new UnreadableSegmentException("its manifest has too many or too long values", e);
         } catch (JsonProcessingException | CharConversionException e) {
             throw new UnreadableSegmentException("its manifest is cut short or not JSON", e);
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw new UnreadableSegmentException(
+                    "its manifest contradicts itself or lacks a field: " + e.getMessage(), e);
         }
-        if (root == null || !root.isObject()) {
-            throw new UnreadableSegmentException("its manifest is empty or has none of the known fields");
-        }
+    }
+
+    private RemoteLogSegmentMetadata segment() throws UnreadableSegmentException {
         String version = root.path("version").asText();
         if (!version.equals("1")) {
             throw new UnreadableSegmentException(
                     "its manifest is of version '" + version + "', and this build knows version '1' only");
         }
-        return new AivenManifest(root);
-    }
-
-    SegmentName name() {
-        return new SegmentName(
-                TextualId.parse(text(PARTITION + "/topicId")),
+        TopicIdPartition partition = new TopicIdPartition(
+                Uuid.fromString(text(PARTITION + "/topicId")),
                 Math.toIntExact(number(PARTITION + "/topicPartition/partition")),
-                TextualId.parse(text(METADATA + "/remoteLogSegmentId/id")));
-    }
-
-    String topic() {
-        return text(PARTITION + "/topicPartition/topic");
-    }
-
-    long startOffset() {
-        return number(METADATA + "/startOffset");
-    }
-
-    /** @param finishedMs when the upload ended */
-    SegmentDescription description(@Nullable CustomMetadata custom, long finishedMs) {
-        return new SegmentDescription(
-                topic(),
-                startOffset(),
+                text(PARTITION + "/topicPartition/topic"));
+        return new RemoteLogSegmentMetadata(
+                new RemoteLogSegmentId(partition, Uuid.fromString(text(METADATA + "/remoteLogSegmentId/id"))),
+                number(METADATA + "/startOffset"),
                 number(METADATA + "/endOffset"),
-                epochs(),
                 number(METADATA + "/maxTimestampMs"),
-                Math.toIntExact(number("/chunkIndex/originalFileSize")),
-                txnIndexEmpty(),
-                custom,
                 Math.toIntExact(number(METADATA + "/brokerId")),
                 number(METADATA + "/eventTimestampMs"),
-                finishedMs);
+                Math.toIntExact(number("/chunkIndex/originalFileSize")),
+                epochs(),
+                txnIndexEmpty());
     }
 
     /** True if the broker reported it, or if the manifest lists no transaction index. */
@@ -114,13 +106,13 @@ record AivenManifest(JsonNode root) {
                 || number("/segmentIndexes/transaction/size") == 0;
     }
 
-    private LeaderEpochs epochs() {
+    private TreeMap<Integer, Long> epochs() {
         String path = METADATA + "/segmentLeaderEpochs";
         TreeMap<Integer, Long> epochs = new TreeMap<>();
         field(path, JsonNode::isObject)
                 .fieldNames()
                 .forEachRemaining(epoch -> epochs.put(Integer.parseInt(epoch), number(path + "/" + epoch)));
-        return LeaderEpochs.of(epochs);
+        return epochs;
     }
 
     private String text(String path) {

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.bucket;
 
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.cli.failure.FileErrors;
@@ -11,12 +12,13 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,22 +34,27 @@ public final class Bucket implements AutoCloseable {
     private final ObjectStorage storage;
     private final String prefix;
     private final @Nullable Inventory inventory;
-    private volatile SegmentLayout layout;
+    private final SegmentLayout layout;
+    private volatile @Nullable Set<AivenCustomMetadata> aivenFields;
 
     /**
      * Takes ownership of the storage.
      *
      * @param prefix exactly what the RemoteStorageManager puts before every key
+     * @param aivenFields the plugin's {@code custom.metadata.fields.include}, or null if it is unknown
+     * @param inventory replaces listings of the storage, or null
      */
-    public Bucket(ObjectStorage storage, String prefix, SegmentLayout layout) {
-        this(storage, prefix, layout, null);
-    }
-
-    Bucket(ObjectStorage storage, String prefix, SegmentLayout layout, @Nullable Inventory inventory) {
+    public Bucket(
+            ObjectStorage storage,
+            String prefix,
+            SegmentLayout layout,
+            @Nullable Set<AivenCustomMetadata> aivenFields,
+            @Nullable Inventory inventory) {
         this.storage = storage;
         this.prefix = prefix;
         this.layout = layout;
         this.inventory = inventory;
+        this.aivenFields = layout instanceof AivenLayout ? aivenFields : Set.of();
     }
 
     /**
@@ -131,18 +138,17 @@ public final class Bucket implements AutoCloseable {
     }
 
     /**
-     * Reads what describes a segment.
+     * Reads a segment's metadata; see {@link SegmentLayout#describe}.
      *
      * @throws UnreadableSegmentException if an object is missing, archived, too large or invalid
      */
-    public SegmentDescription describe(StoredSegment segment) throws UnreadableSegmentException {
+    public RemoteLogSegmentMetadata describe(StoredSegment segment) throws UnreadableSegmentException {
         List<String> missing = missing(segment);
         if (!missing.isEmpty()) {
             throw new UnreadableSegmentException("it lacks " + String.join(", ", missing));
         }
-        SegmentDescription description;
         try {
-            description = layout.describe(segment, storage);
+            return accept(layout.describe(segment, storage), segment);
         } catch (NoSuchFileException e) {
             throw new UnreadableSegmentException("an object that was listed is gone: " + e.getFile(), e);
         } catch (IllegalArgumentException e) {
@@ -151,20 +157,35 @@ public final class Bucket implements AutoCloseable {
             throw ToolFailure.storage(
                     "can't read segment " + segment.name() + " in " + this + ": " + FileErrors.reason(e), e);
         }
-        if (description.sizeInBytes() < 0
-                || description.leaderEpochs().epoch(0) < 0
-                || description.endOffset() == Long.MAX_VALUE) {
+    }
+
+    /** Checks what a layout has read, and adds Aiven's custom metadata. */
+    private RemoteLogSegmentMetadata accept(RemoteLogSegmentMetadata read, StoredSegment segment)
+            throws UnreadableSegmentException {
+        SegmentRecord row = KafkaMapping.record(read);
+        if (row.sizeInBytes() < 0 || row.leaderEpochs().epoch(0) < 0 || row.endOffset() == Long.MAX_VALUE) {
             throw new UnreadableSegmentException("its size, first leader epoch or end offset is out of range");
         }
-        String topic = Objects.requireNonNullElse(description.topic(), "");
-        String expected = prefix + layout.segmentPrefix(topic, segment.name(), description.startOffset());
+        TopicIdPartition where = read.topicIdPartition();
+        SegmentName name = new SegmentName(KafkaMapping.uuid(where.topicId()), where.partition(), row.segmentId());
+        if (!name.equals(segment.name())) {
+            throw new UnreadableSegmentException("it describes segment " + name + ", not the one that its key names");
+        }
+        String path = layout.segmentPrefix(where.topic(), name, row.startOffset());
         for (StoredObject object : segment.files().values()) {
-            if (!object.key().startsWith(expected)) {
-                throw new UnreadableSegmentException("brokers would look for it at " + expected + "*, not at "
+            if (!object.key().startsWith(prefix + path)) {
+                throw new UnreadableSegmentException("brokers would look for it at " + prefix + path + "*, not at "
                         + object.key() + "; is --prefix right?");
             }
         }
-        return description;
+        Set<AivenCustomMetadata> fields = aivenFields;
+        if (fields == null || fields.isEmpty()) {
+            return read;
+        }
+        String withoutDot = path.substring(0, path.length() - 1);
+        CustomMetadata custom = AivenCustomMetadata.encode(fields, segment.size(), prefix, withoutDot);
+        return KafkaMapping.segment(
+                where, row.toBuilder().customMetadata(custom).build());
     }
 
     /**
@@ -173,12 +194,12 @@ public final class Bucket implements AutoCloseable {
      */
     public StoredSegment find(SegmentName name, String topic, SegmentRecord row) {
         String path = layout.segmentPrefix(topic, name, row.startOffset());
-        StoredSegment found = findBelow(prefix, path, name);
+        StoredSegment found = objectsAt(prefix + path, name);
         CustomMetadata metadata = row.customMetadata();
         if (found.files().isEmpty() && metadata != null && layout instanceof AivenLayout) {
             return AivenCustomMetadata.prefix(metadata)
                     .filter(former -> !former.equals(prefix))
-                    .map(former -> findBelow(former, path, name))
+                    .map(former -> objectsAt(former + path, name))
                     .orElse(found);
         }
         return found;
@@ -187,17 +208,15 @@ public final class Bucket implements AutoCloseable {
     /** Returns the objects that the segment of a key has now, which may be none. {@link #name} must accept the key. */
     public StoredSegment segmentOf(String key) {
         ObjectName name = name(key).orElseThrow();
-        return findBelow("", key.substring(0, key.length() - name.file().length()), name.segment());
+        return objectsAt(key.substring(0, key.length() - name.file().length()), name.segment());
     }
 
-    private StoredSegment findBelow(String below, String path, SegmentName name) {
+    private StoredSegment objectsAt(String path, SegmentName name) {
         Map<String, StoredObject> files = new HashMap<>();
-        storage.list(below + path).forEach(object -> {
-            String file = object.key().substring(below.length() + path.length());
-            if (layout.required().contains(file) || layout.optional().contains(file)) {
-                files.put(file, object);
-            }
-        });
+        storage.list(path)
+                .forEach(object -> layout.parse(object.key())
+                        .filter(parsed -> object.key().equals(path + parsed.file()))
+                        .ifPresent(parsed -> files.put(parsed.file(), object)));
         return new StoredSegment(name, files);
     }
 
@@ -211,17 +230,15 @@ public final class Bucket implements AutoCloseable {
 
     /** Takes the fields of Aiven's custom metadata from that of a finished row, unless they are known already. */
     public synchronized void learnFrom(@Nullable CustomMetadata example) {
-        if (example != null && layout instanceof AivenLayout aiven && !aiven.knowsFields()) {
+        if (example != null && aivenFields == null) {
             Set<AivenCustomMetadata> fields = AivenCustomMetadata.fieldsOf(example);
-            if (!fields.isEmpty()) {
-                layout = new AivenLayout(fields);
-            }
+            aivenFields = fields.isEmpty() ? null : fields;
         }
     }
 
     /** A warning for the operator if descriptions may lack custom metadata that the segments once had. */
     public Optional<String> customMetadataWarning() {
-        return layout instanceof AivenLayout aiven && !aiven.knowsFields()
+        return aivenFields == null
                 ? Optional.of(
                         "added rows have no custom metadata. If the brokers set custom.metadata.fields.include,"
                                 + " run the command again with its value as --aiven-custom-metadata; if not, 'none' silences this warning")

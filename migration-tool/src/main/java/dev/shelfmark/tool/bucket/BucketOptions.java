@@ -3,6 +3,7 @@ package dev.shelfmark.tool.bucket;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -83,12 +84,14 @@ public final class BucketOptions {
         if (bucket == null) {
             throw ToolFailure.usage("--bucket is missing: give s3://NAME, or the path of a directory");
         }
-        SegmentLayout chosen = layout();
-        if (bucket.startsWith("/") || bucket.startsWith(".")) {
-            return open(new DirectoryStorage(Path.of(bucket)), prefix, chosen);
+        SegmentLayout chosen = SegmentLayout.named(layout);
+        if (customMetadata != null && !(chosen instanceof AivenLayout)) {
+            throw ToolFailure.usage("--aiven-custom-metadata is for --layout aiven");
         }
+        Set<AivenCustomMetadata> fields = customMetadata == null ? null : AivenCustomMetadata.parse(customMetadata);
         String[] parts = bucket.startsWith(S3) ? bucket.substring(S3.length()).split("/", 2) : new String[] {bucket};
-        if (!parts[0].matches("[\\w.-]+")) {
+        boolean directory = bucket.startsWith("/") || bucket.startsWith(".");
+        if (!directory && !parts[0].matches("[\\w.-]+")) {
             throw ToolFailure.usage(
                     "--bucket '" + bucket + "' is neither s3://NAME nor a path that begins with / or ./");
         }
@@ -96,31 +99,20 @@ public final class BucketOptions {
         if (!path.isEmpty() && !prefix.isEmpty()) {
             throw ToolFailure.usage("give the prefix either in --bucket or as --prefix");
         }
-        return open(new S3Bucket(parts[0], region, endpoint), path + prefix, chosen);
-    }
-
-    private Bucket open(ObjectStorage storage, String given, SegmentLayout chosen) {
+        Inventory listing = inventory == null ? null : new Inventory(inventory, workDirectory);
+        ObjectStorage storage =
+                directory ? new DirectoryStorage(Path.of(bucket)) : new S3Bucket(parts[0], region, endpoint);
         try {
-            // People leave out a folder's slash, but a plugin's prefix need not end with one.
-            boolean folder = !given.isEmpty()
-                    && !given.endsWith("/")
-                    && storage.list(given + "/").findAny().isPresent();
-            Inventory listing = inventory == null ? null : new Inventory(inventory, workDirectory);
-            return new Bucket(storage, folder ? given + "/" : given, chosen, listing);
+            return new Bucket(storage, exactPrefix(path + prefix, storage), chosen, fields, listing);
         } catch (RuntimeException e) {
             storage.close();
             throw e;
         }
     }
 
-    private SegmentLayout layout() {
-        SegmentLayout named = SegmentLayout.named(layout);
-        if (customMetadata == null) {
-            return named;
-        }
-        if (!(named instanceof AivenLayout)) {
-            throw ToolFailure.usage("--aiven-custom-metadata is for --layout aiven");
-        }
-        return new AivenLayout(AivenCustomMetadata.parse(customMetadata));
+    /** People leave out a folder's slash, but a plugin's prefix need not end with one. */
+    private static String exactPrefix(String given, ObjectStorage storage) {
+        boolean withoutSlash = !given.isEmpty() && !given.endsWith("/");
+        return withoutSlash && storage.list(given + "/").findAny().isPresent() ? given + "/" : given;
     }
 }

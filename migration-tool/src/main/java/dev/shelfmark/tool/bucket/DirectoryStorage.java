@@ -14,10 +14,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The files below a directory, such as a mounted share. A file's key is its relative path, with slashes. */
 public final class DirectoryStorage implements ObjectStorage {
@@ -34,23 +35,16 @@ public final class DirectoryStorage implements ObjectStorage {
     @Override
     public Stream<StoredObject> list(String prefix) {
         Deque<Path> pending = new ArrayDeque<>(entries(path(prefix.substring(0, prefix.lastIndexOf('/') + 1)), prefix));
-        return Stream.generate(() -> next(pending))
-                .takeWhile(Optional::isPresent)
-                .map(Optional::orElseThrow);
+        return Stream.iterate(nextFile(pending), Objects::nonNull, previous -> nextFile(pending))
+                .flatMap(this::object);
     }
 
-    /** Walks on, depth first, to the next file. Does not follow links to directories, which could form a loop. */
-    private Optional<StoredObject> next(Deque<Path> pending) {
-        Optional<StoredObject> found = Optional.empty();
-        while (found.isEmpty() && !pending.isEmpty()) {
-            Path entry = pending.pop();
-            if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
-                entries(entry, "").descendingSet().forEach(pending::push);
-            } else {
-                found = object(entry);
-            }
+    /** Walks on, depth first. Does not follow links to directories, which could form a loop. */
+    private @Nullable Path nextFile(Deque<Path> pending) {
+        while (!pending.isEmpty() && Files.isDirectory(pending.getFirst(), LinkOption.NOFOLLOW_LINKS)) {
+            entries(pending.pop(), "").descendingSet().forEach(pending::push);
         }
-        return found;
+        return pending.poll();
     }
 
     @Override
@@ -78,16 +72,16 @@ public final class DirectoryStorage implements ObjectStorage {
         return Files.newInputStream(path(key));
     }
 
-    private Optional<StoredObject> object(Path file) {
+    private Stream<StoredObject> object(Path file) {
         try {
             BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
             return found.isRegularFile()
-                    ? Optional.of(new StoredObject(
+                    ? Stream.of(new StoredObject(
                             key(file), found.size(), found.lastModifiedTime().toInstant()))
-                    : Optional.empty();
+                    : Stream.empty();
         } catch (NoSuchFileException e) {
             requireRoot(e);
-            return Optional.empty();
+            return Stream.empty();
         } catch (IOException e) {
             throw failure("look at", file, e);
         }

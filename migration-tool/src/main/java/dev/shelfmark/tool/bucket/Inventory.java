@@ -28,7 +28,7 @@ import java.util.zip.GZIPInputStream;
  * @param file compressed if its name ends with {@code .gz}
  * @param workDirectory where temporary files go
  */
-record Inventory(Path file, Path workDirectory) {
+public record Inventory(Path file, Path workDirectory) {
 
     private static final Pattern LINE =
             Pattern.compile("\"[^\"]*\",\"([^\"]{1,4096})\",\"([0-9]+)\",\"([^\"]+)\"(,.*)?");

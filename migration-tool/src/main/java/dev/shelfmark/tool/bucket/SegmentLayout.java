@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /**
  * How a RemoteStorageManager names and describes its objects. Implementations are stateless and thread-safe, have a
@@ -23,12 +23,7 @@ public interface SegmentLayout {
     Optional<ObjectName> parse(String key);
 
     /** The files that every complete segment has, in the order in which they are uploaded. */
-    Set<String> required();
-
-    /** The files that only some segments have, such as a transaction index. */
-    default Set<String> optional() {
-        return Set.of();
-    }
+    List<String> required();
 
     /** What the keys of this topic, and of no other, begin with after the RemoteStorageManager's prefix. */
     String topicPrefix(String topic, UUID topicId);
@@ -44,14 +39,16 @@ public interface SegmentLayout {
     }
 
     /**
-     * Describes a segment from its objects, in bounded memory whatever they contain.
+     * Returns the metadata that the broker passed to the RemoteStorageManager with a segment, and the custom metadata
+     * that it got back. Needs bounded memory, whatever the objects contain. If they do not have the topic's name, it is
+     * empty; an unknown broker or time is -1.
      *
      * @param segment a segment with all {@link #required} files
      * @param storage reads the objects
-     * @throws UnreadableSegmentException if an object has invalid content or belongs to another segment
+     * @throws UnreadableSegmentException if an object has invalid content
      * @throws IOException if an object cannot be read
      */
-    SegmentDescription describe(StoredSegment segment, ObjectStorage storage)
+    RemoteLogSegmentMetadata describe(StoredSegment segment, ObjectStorage storage)
             throws UnreadableSegmentException, IOException;
 
     /** All layouts on the class path, by name. */

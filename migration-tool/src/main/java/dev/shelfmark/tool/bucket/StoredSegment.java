@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.bucket;
 
+import dev.shelfmark.store.TextualId;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -19,23 +20,6 @@ public record StoredSegment(SegmentName name, Map<String, StoredObject> files) {
         files = Map.copyOf(files);
     }
 
-    /**
-     * Returns the object of a file, to read it.
-     *
-     * @throws UnreadableSegmentException if there is none, or if it is larger than the limit
-     */
-    public StoredObject object(String file, int mostBytes) throws UnreadableSegmentException {
-        StoredObject object = files.get(file);
-        if (object == null) {
-            throw new UnreadableSegmentException("it lacks " + file);
-        }
-        if (object.size() > mostBytes) {
-            throw new UnreadableSegmentException(
-                    "its " + file + " has " + object.size() + " bytes; the limit is " + mostBytes);
-        }
-        return object;
-    }
-
     /** When the newest object was written, by the storage's clock. */
     public Instant lastModified() {
         return files.values().stream()
@@ -50,7 +34,9 @@ public record StoredSegment(SegmentName name, Map<String, StoredObject> files) {
     }
 
     public void write(DataOutput out) throws IOException {
-        name.write(out);
+        out.writeUTF(TextualId.of(name.topicId()));
+        out.writeInt(name.partition());
+        out.writeUTF(TextualId.of(name.segmentId()));
         out.writeInt(files.size());
         for (Map.Entry<String, StoredObject> file : files.entrySet()) {
             out.writeUTF(file.getKey());
@@ -60,7 +46,7 @@ public record StoredSegment(SegmentName name, Map<String, StoredObject> files) {
 
     /** Reads what {@link #write} has written. */
     public static StoredSegment read(DataInput in) throws IOException {
-        SegmentName name = SegmentName.read(in);
+        SegmentName name = new SegmentName(TextualId.parse(in.readUTF()), in.readInt(), TextualId.parse(in.readUTF()));
         Map<String, StoredObject> files = new HashMap<>();
         for (int left = in.readInt(); left > 0; left--) {
             files.put(in.readUTF(), StoredObject.read(in));

@@ -2,10 +2,10 @@ package dev.shelfmark.tool.repair;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.bucket.Bucket;
-import dev.shelfmark.tool.bucket.SegmentDescription;
 import dev.shelfmark.tool.bucket.SegmentName;
 import dev.shelfmark.tool.bucket.SpillFiles;
 import dev.shelfmark.tool.bucket.StoredObject;
@@ -30,6 +30,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class BucketIndex implements AutoCloseable {
 
+    private static final RemoteLogMetadataSerde SERDE = new RemoteLogMetadataSerde();
+
     /**
      * The objects of a segment.
      *
@@ -51,7 +55,7 @@ final class BucketIndex implements AutoCloseable {
     record Segment(
             StoredSegment stored,
             boolean complete,
-            @Nullable SegmentDescription description,
+            @Nullable RemoteLogSegmentMetadata description,
             String problem) {
 
         UUID id() {
@@ -75,10 +79,9 @@ final class BucketIndex implements AutoCloseable {
         SegmentRecord row(Instant now) {
             return description == null
                     ? null
-                    : description.started(id()).toBuilder()
+                    : KafkaMapping.record(description).toBuilder()
                             .state(COPY_SEGMENT_FINISHED)
-                            .customMetadata(description.customMetadata())
-                            .eventTimestampMs(Math.min(description.eventMs(), now.toEpochMilli()))
+                            .eventTimestampMs(Math.min(Math.max(0, writtenMs()), now.toEpochMilli()))
                             .build();
         }
 
@@ -87,7 +90,9 @@ final class BucketIndex implements AutoCloseable {
             out.writeBoolean(complete);
             out.writeBoolean(description != null);
             if (description != null) {
-                description.write(out);
+                byte[] bytes = SERDE.serialize(description);
+                out.writeInt(bytes.length);
+                out.write(bytes);
             }
             out.writeUTF(problem);
         }
@@ -96,7 +101,7 @@ final class BucketIndex implements AutoCloseable {
             return new Segment(
                     StoredSegment.read(in),
                     in.readBoolean(),
-                    in.readBoolean() ? SegmentDescription.read(in) : null,
+                    in.readBoolean() ? (RemoteLogSegmentMetadata) SERDE.deserialize(in.readNBytes(in.readInt())) : null,
                     in.readUTF());
         }
     }
@@ -170,9 +175,9 @@ final class BucketIndex implements AutoCloseable {
             return segment;
         }
         try {
-            SegmentDescription description = bucket.describe(segment.stored());
+            RemoteLogSegmentMetadata description = bucket.describe(segment.stored());
             String problem =
-                    RowRules.wrongEpochs(description.started(segment.id())).orElse("");
+                    RowRules.wrongEpochs(KafkaMapping.record(description)).orElse("");
             return new Segment(segment.stored(), true, problem.isEmpty() ? description : null, problem);
         } catch (UnreadableSegmentException e) {
             return new Segment(segment.stored(), true, null, String.valueOf(e.getMessage()));
@@ -211,7 +216,8 @@ final class BucketIndex implements AutoCloseable {
         return segments.values().stream()
                 .flatMap(segment -> Stream.ofNullable(read(segment).description()))
                 .findFirst()
-                .map(SegmentDescription::topic)
+                .map(description -> description.topicIdPartition().topic())
+                .filter(name -> !name.isEmpty())
                 .orElse(null);
     }
 
@@ -242,10 +248,10 @@ final class BucketIndex implements AutoCloseable {
         requests.finish();
     }
 
-    /** When a segment was uploaded, by its description if possible: a copy's objects have the time of the copying. */
+    /** When a segment was uploaded, by its description, or -1: a copy's objects have the time of the copying. */
     long uploadedMs(Segment segment) {
-        SegmentDescription description = read(segment).description();
-        return description == null ? -1 : description.started(segment.id()).eventTimestampMs();
+        RemoteLogSegmentMetadata description = read(segment).description();
+        return description == null ? -1 : description.eventTimestampMs();
     }
 
     /** Reads one segment whose row has no custom metadata, to see whether it should have some. */
@@ -256,7 +262,7 @@ final class BucketIndex implements AutoCloseable {
                         .flatMap(row -> Stream.ofNullable(evidence.objectsOf(row)))
                         .flatMap(segment -> Stream.ofNullable(read(segment).description()))
                         .limit(1)
-                        .anyMatch(description -> description.customMetadata() != null);
+                        .anyMatch(description -> description.customMetadata().isPresent());
     }
 
     /** Looks again for the objects of rows that seem lost. They may be newer than the listing, or below a former prefix. */

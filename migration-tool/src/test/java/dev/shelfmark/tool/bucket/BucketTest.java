@@ -3,6 +3,7 @@ package dev.shelfmark.tool.bucket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.servers.S3Server;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.zip.GZIPOutputStream;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -84,10 +86,12 @@ final class BucketTest {
         return segments;
     }
 
-    private static SegmentDescription only(Bucket bucket) throws UnreadableSegmentException {
+    private static SegmentRecord only(Bucket bucket) throws UnreadableSegmentException {
         List<StoredSegment> segments = list(bucket);
         assertThat(segments).extracting(StoredSegment::name).containsExactly(NAME);
-        return bucket.describe(segments.get(0));
+        RemoteLogSegmentMetadata described = bucket.describe(segments.get(0));
+        assertThat(described.topicIdPartition().topic()).isEqualTo(TOPIC);
+        return KafkaMapping.record(described);
     }
 
     private void unreadable(String options, String reason) {
@@ -139,7 +143,7 @@ final class BucketTest {
     @Test
     void aPrefixNeedNotEndWithASlash() throws Exception {
         upload("prod-" + PATH, MANIFEST);
-        assertThat(only(open("--prefix prod-")).topic()).isEqualTo(TOPIC);
+        assertThat(only(open("--prefix prod-")).startOffset()).isEqualTo(10);
         unreadable("", "is --prefix right?");
     }
 
@@ -188,12 +192,16 @@ final class BucketTest {
     @Test
     void aManifestOfManyChunksDescribesItsSegment() throws Exception {
         upload(PATH, MANIFEST.replace("CHUNKS", "A".repeat(3_000_000)));
-        SegmentDescription found = only(open(""));
+        SegmentRecord found = only(open(""));
         LeaderEpochs epochs = LeaderEpochs.of(new int[] {3, 5}, new long[] {11, 12});
-        long modified = Files.getLastModifiedTime(root().resolve(PATH + ".rsm-manifest"))
-                .toMillis();
         assertThat(found)
-                .isEqualTo(new SegmentDescription(TOPIC, 10, 19, epochs, 77, 4321, true, null, 3, 88, modified));
+                .isEqualTo(SegmentRecord.builder(NAME.segmentId(), 10, 19, epochs)
+                        .maxTimestampMs(77)
+                        .sizeInBytes(4321)
+                        .txnIndexEmpty(true)
+                        .brokerId(3)
+                        .eventTimestampMs(88)
+                        .build());
 
         String transactions = MANIFEST.replace("null", "{\"size\":34}");
         upload(PATH, transactions);
@@ -216,7 +224,10 @@ final class BucketTest {
         reasons.put("\0\0\0{zzzz", "not JSON");
         reasons.put(MANIFEST.substring(0, MANIFEST.length() - 1), "cut short");
         reasons.put(MANIFEST.replace("\"brokerId\":3", "\"brokerId\":99999999999"), "overflow");
-        reasons.put(MANIFEST.replace(":19", ":9"), "offsets 10 to 9");
+        reasons.put(MANIFEST.replace(":19", ":9"), "end offset = 9");
+        reasons.put(MANIFEST.replace(":10", ":11"), "brokers would look for it at");
+        reasons.put(MANIFEST.replace("\"3\":11,\"5\":12", ""), "empty");
+        reasons.put(MANIFEST.replace(SEGMENT_ID, "A".repeat(20) + "=="), "contradicts itself");
         reasons.put(MANIFEST.replace("4321", "-1"), "out of range");
         reasons.put(MANIFEST.replace(":7}", ":8}"), "not the one that its key names");
         for (String field :
@@ -260,7 +271,7 @@ final class BucketTest {
         none.learnFrom(other);
         assertThat(only(none).customMetadata()).isNull();
 
-        SegmentRecord row = only(none).started(NAME.segmentId());
+        SegmentRecord row = only(none);
         assertThat(open("--prefix new/").find(NAME, TOPIC, row).files()).isEmpty();
         assertThat(open("--prefix new/")
                         .find(

@@ -67,7 +67,11 @@ final class LargeBucketTest extends TieredCluster implements ObjectStorage {
         AtomicLong missing = new AtomicLong();
         try (Requests requests = new Requests(32, () -> false);
                 BucketIndex index = new BucketIndex(
-                        new Bucket(this, "", new AivenLayout()), Shell.CLUSTER, requests, false, directory)) {
+                        new Bucket(this, "", new AivenLayout(), null, null),
+                        Shell.CLUSTER,
+                        requests,
+                        false,
+                        directory)) {
             survey.list(index, false);
             survey.run(
                     true,

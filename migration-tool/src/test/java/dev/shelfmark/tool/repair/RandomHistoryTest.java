@@ -91,9 +91,11 @@ final class RandomHistoryTest {
         Bucket bucket = new Bucket(
                 history,
                 "",
-                new AivenLayout(history.customMetadata().stream()
+                new AivenLayout(),
+                history.customMetadata().stream()
                         .map(AivenCustomMetadata::valueOf)
-                        .collect(Collectors.toSet())));
+                        .collect(Collectors.toSet()),
+                null);
         Mender mender = new Mender(into, () -> {});
         Set<Kind> kinds = EnumSet.noneOf(Kind.class);
         try (Requests requests = new Requests(4, () -> false);
