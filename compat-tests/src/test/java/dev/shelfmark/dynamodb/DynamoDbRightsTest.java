@@ -2,10 +2,9 @@ package dev.shelfmark.dynamodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.dynamodb.connection.ApiOperation;
-import dev.shelfmark.dynamodb.connection.ApiOperation.Role;
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
 import dev.shelfmark.dynamodb.items.ItemKeys;
+import dev.shelfmark.dynamodb.schema.AccessPolicy;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
@@ -49,7 +48,7 @@ import software.amazon.awssdk.services.dynamodb.model.GetItemRequest;
 import software.amazon.awssdk.services.dynamodb.model.QueryRequest;
 import software.amazon.awssdk.services.dynamodb.model.TransactWriteItemsRequest;
 
-/** The list behind the IAM policies, held against the calls that are really made. */
+/** The IAM policies, held against the calls that are really made. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class DynamoDbRightsTest {
 
@@ -69,7 +68,7 @@ final class DynamoDbRightsTest {
 
         assertThat(called.names)
                 .as("a missing table is described as well, which DynamoDbAdministrationTest sees")
-                .isEqualTo(without(ApiOperation.calledBy(Role.BROKER), "DescribeTable"));
+                .isEqualTo(without(allowed(AccessPolicy.BROKER), "DescribeTable"));
     }
 
     /** Whoever narrows a broker to its own cluster goes by the page. */
@@ -130,7 +129,7 @@ final class DynamoDbRightsTest {
         StoreAdministration administration = dynamoDb.administration(Map.of(), called);
         administration.clusters();
 
-        assertThat(ApiOperation.calledBy(Role.AUDITOR)).containsAll(called.names);
+        assertThat(allowed(AccessPolicy.AUDITOR)).containsAll(called.names);
     }
 
     @Test
@@ -151,7 +150,7 @@ final class DynamoDbRightsTest {
 
         assertThat(called.names)
                 .as("a missing table is described as well")
-                .isEqualTo(without(ApiOperation.calledBy(Role.AUDITOR), "DescribeTable"));
+                .isEqualTo(without(allowed(AccessPolicy.AUDITOR), "DescribeTable"));
     }
 
     @Test
@@ -181,11 +180,22 @@ final class DynamoDbRightsTest {
 
         Set<String> asBroker = Set.of("BatchGetItem");
         Set<String> notOffered = Set.of("UpdateContinuousBackups");
-        assertThat(ApiOperation.calledBy(Role.OWNER)).containsAll(called.names);
+        assertThat(allowed(AccessPolicy.OWNER)).containsAll(called.names);
         assertThat(called.names)
                 .containsAll(without(
-                        without(ApiOperation.calledBy(Role.OWNER), asBroker.toArray(String[]::new)),
+                        without(allowed(AccessPolicy.OWNER), asBroker.toArray(String[]::new)),
                         notOffered.toArray(String[]::new)));
+    }
+
+    /** The operations that a policy allows. Its statement with a condition stands for transactions. */
+    private static Set<String> allowed(AccessPolicy policy) {
+        String json = policy.json("table")
+                .replaceAll("\"Action\".*\n.*\n.*EnclosingOperation.*", "dynamodb:TransactWriteItems");
+        return Pattern.compile("dynamodb:(\\w+)")
+                .matcher(json)
+                .results()
+                .map(found -> found.group(1))
+                .collect(Collectors.toSet());
     }
 
     private static PartitionLoad load() {

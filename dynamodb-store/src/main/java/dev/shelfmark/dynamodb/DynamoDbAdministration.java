@@ -11,7 +11,7 @@ import dev.shelfmark.dynamodb.items.Query;
 import dev.shelfmark.dynamodb.load.DynamoDbBulkLoader;
 import dev.shelfmark.dynamodb.load.ImportProgress;
 import dev.shelfmark.dynamodb.partition.PartitionWriter;
-import dev.shelfmark.dynamodb.schema.AccessPolicies;
+import dev.shelfmark.dynamodb.schema.AccessPolicy;
 import dev.shelfmark.dynamodb.schema.SchemaMigrator;
 import dev.shelfmark.dynamodb.schema.TableSchema;
 import dev.shelfmark.store.PartitionKey;
@@ -32,7 +32,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /** Creates and upgrades the table, and keeps the cluster records. */
 final class DynamoDbAdministration implements StoreAdministration {
@@ -64,7 +63,7 @@ final class DynamoDbAdministration implements StoreAdministration {
     @Override
     public List<String> rights() {
         SchemaMigrator migrator = new SchemaMigrator(table, DynamoDbStoreConfig.CALL_TIMEOUT);
-        return AccessPolicies.lines(migrator.awaitActive().tableArn());
+        return AccessPolicy.lines(migrator.awaitActive().tableArn());
     }
 
     @Override
@@ -93,7 +92,7 @@ final class DynamoDbAdministration implements StoreAdministration {
         TableSchema.require(table);
         progress.put(clusterId, brokerId, Presence.NONE);
         Call call = table.changing("forget.broker", "removal of broker " + brokerId);
-        table.delete(call, ItemKeys.brokers(clusterId), List.of(ItemKeys.broker(brokerId)));
+        call.delete(ItemKeys.brokers(clusterId), List.of(ItemKeys.broker(brokerId)));
     }
 
     @Override
@@ -109,7 +108,7 @@ final class DynamoDbAdministration implements StoreAdministration {
         deleteAll(ItemKeys.imports(clusterId), unused -> {});
         deleteAll(ItemKeys.brokers(clusterId), unused -> {});
         deleteAll(ItemKeys.progress(clusterId), unused -> {});
-        table.delete(deletion(clusterId), ItemKeys.CLUSTERS, List.of(ItemKeys.cluster(clusterId)));
+        deletion(clusterId).delete(ItemKeys.CLUSTERS, List.of(ItemKeys.cluster(clusterId)));
     }
 
     /**
@@ -118,15 +117,13 @@ final class DynamoDbAdministration implements StoreAdministration {
      * @param first receives each sort key before its item is deleted
      */
     private void deleteAll(String pk, Consumer<String> first) {
-        Map<String, AttributeValue> after = Map.of();
+        Query query = new Query(pk).limit(DELETED_AT_ONCE);
         do {
             Call call = table.reading("delete.list", "items of " + pk);
-            DynamoDbTable.Part page = table.part(call, new Query(pk).limit(DELETED_AT_ONCE), after);
-            List<String> sortKeys = page.items().stream().map(Item::sortKey).toList();
+            List<String> sortKeys = call.page(query).stream().map(Item::sortKey).toList();
             sortKeys.forEach(first);
-            table.delete(deletion(pk), pk, sortKeys);
-            after = page.last();
-        } while (!after.isEmpty());
+            deletion(pk).delete(pk, sortKeys);
+        } while (query.hasMore());
     }
 
     private Call deletion(String of) {
@@ -157,6 +154,6 @@ final class DynamoDbAdministration implements StoreAdministration {
 
     @Override
     public void close() {
-        table.requests().close();
+        table.close();
     }
 }

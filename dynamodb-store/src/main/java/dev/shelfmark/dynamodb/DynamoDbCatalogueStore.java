@@ -81,14 +81,14 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
     /** Returns 0: DynamoDB's time to live removes the records. */
     @Override
     public int purgeDeleted(String clusterId, int limit) {
-        table.requests().ensureOpen("purge of deleted segments");
+        table.ensureOpen("purge of deleted segments");
         return 0;
     }
 
     /** Returns 0: DynamoDB's time to live removes the history. */
     @Override
     public int purgeHistory(int limit) {
-        table.requests().ensureOpen("purge of the history");
+        table.ensureOpen("purge of the history");
         return 0;
     }
 
@@ -130,6 +130,6 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
 
     @Override
     public void close() {
-        table.requests().close();
+        table.close();
     }
 }

@@ -2,8 +2,7 @@ package dev.shelfmark.dynamodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.dynamodb.connection.ApiOperation.Role;
-import dev.shelfmark.dynamodb.schema.AccessPolicies;
+import dev.shelfmark.dynamodb.schema.AccessPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +22,7 @@ final class AccessPoliciesTest {
         String page = Files.readString(PAGE);
         int begin = page.indexOf(BEGIN) + BEGIN.length();
         int end = page.indexOf(END);
-        String policies = "\n```json\n" + AccessPolicies.policy(Role.OWNER, TABLE) + "```\n\n";
+        String policies = "\n```json\n" + AccessPolicy.OWNER.json(TABLE) + "```\n\n";
         String right = page.substring(0, begin) + policies + page.substring(end);
         if (Boolean.getBoolean(WRITE)) {
             Files.writeString(PAGE, right);
@@ -35,13 +34,12 @@ final class AccessPoliciesTest {
 
     @Test
     void anAuditorChangesNothing() {
-        assertThat(AccessPolicies.policy(Role.AUDITOR, TABLE))
-                .doesNotContain("Put", "Update", "Delete", "Write", "Create");
+        assertThat(AccessPolicy.AUDITOR.json(TABLE)).doesNotContain("Put", "Update", "Delete", "Write", "Create");
     }
 
     @Test
     void aBrokerWritesInTransactionsOnlyAndNeverTouchesTheTable() {
-        String policy = AccessPolicies.policy(Role.BROKER, TABLE);
+        String policy = AccessPolicy.BROKER.json(TABLE);
         assertThat(policy).doesNotContain("CreateTable", "UpdateTable", "DeleteItem", "Scan");
         String write = policy.substring(policy.indexOf("dynamodb:PutItem"));
         assertThat(write).contains("EnclosingOperation", "TransactWriteItems");
@@ -50,9 +48,8 @@ final class AccessPoliciesTest {
 
     @Test
     void queriesReachTheIndexes() {
-        for (Role role : Role.values()) {
-            assertThat(AccessPolicies.policy(role, TABLE))
-                    .contains("\"Action\": [\"dynamodb:Query\"]", TABLE + "/index/*");
+        for (AccessPolicy role : AccessPolicy.values()) {
+            assertThat(role.json(TABLE)).contains("\"Action\": [\"dynamodb:Query\"]", TABLE + "/index/*");
         }
     }
 }

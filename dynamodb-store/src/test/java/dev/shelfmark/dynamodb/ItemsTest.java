@@ -12,6 +12,7 @@ import dev.shelfmark.dynamodb.items.SegmentItem;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -63,7 +64,12 @@ final class ItemsTest {
     void headThereAndBack() {
         for (Set<UUID> deleted : Set.of(Set.<UUID>of(), Set.of(new UUID(-1, 2), new UUID(3, -4)))) {
             HeadItem head = new HeadItem(
-                    12, "orders", 9, 999, PartitionDeletion.DELETE_PARTITION_MARKED, "id", 11, 1, 2, deleted);
+                    new PartitionHead(12, "orders", 9, 999, PartitionDeletion.DELETE_PARTITION_MARKED, new TreeMap<>()),
+                    "id",
+                    11,
+                    1,
+                    2,
+                    deleted);
             assertThat(HeadItem.parse(head.toItem(PARTITION))).isEqualTo(head);
         }
     }

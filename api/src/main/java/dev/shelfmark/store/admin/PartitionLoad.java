@@ -6,6 +6,7 @@ import dev.shelfmark.store.SegmentRecord;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * An atomic change of a partition during a bulk load.
@@ -42,6 +43,11 @@ public record PartitionLoad(
             throw new IllegalArgumentException(
                     "a load must raise the version: from " + expectedVersion + " to " + head.version());
         }
+    }
+
+    /** Returns the added and the replaced segments. */
+    public List<SegmentRecord> written() {
+        return Stream.concat(added.stream(), replaced.stream()).toList();
     }
 
     /** Returns the number of segments that the load changes. */

@@ -2,6 +2,7 @@ package dev.shelfmark.dynamodb.cluster;
 
 import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
+import dev.shelfmark.dynamodb.connection.Refusal;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.Query;
@@ -49,11 +50,11 @@ public final class ClusterTable {
 
     public Optional<ClusterRecord> get(String clusterId) {
         Call call = table.reading("cluster", "record of cluster " + clusterId);
-        return table.get(call, ItemKeys.CLUSTERS, ItemKeys.cluster(clusterId)).map(ClusterTable::cluster);
+        return call.get(ItemKeys.CLUSTERS, ItemKeys.cluster(clusterId)).map(ClusterTable::cluster);
     }
 
     public List<ClusterRecord> list() {
-        List<Item> items = table.list(table.reading("clusters", "list of clusters"), new Query(ItemKeys.CLUSTERS));
+        List<Item> items = table.reading("clusters", "list of clusters").list(new Query(ItemKeys.CLUSTERS));
         return items.stream().map(ClusterTable::cluster).toList();
     }
 
@@ -68,7 +69,8 @@ public final class ClusterTable {
                 ? Write.put(item).ifAbsent()
                 : Write.put(item).onlyIf("#revision = ?", next.revision() - 1);
         Call call = table.changing("cluster.put", "record of cluster " + next.clusterId());
-        return table.writes().alone(call, put, true, (found, mayBeApplied) -> mayBeApplied && found.equals(item));
+        Refusal refusal = call.transaction(put).orElse(null);
+        return refusal == null || (refusal.mayBeApplied() && refusal.found(0).equals(Optional.of(item)));
     }
 
     /** The condition that a cluster is in a state. */
@@ -110,12 +112,12 @@ public final class ClusterTable {
                 .with("at", beat.at().toString())
                 .with("waitingFor", beat.waitingFor());
         String about = "heartbeat of broker " + beat.brokerId() + " of cluster " + beat.clusterId();
-        table.writes().transaction(table.changing("heartbeat", about), Write.put(item));
+        table.changing("heartbeat", about).transaction(Write.put(item));
     }
 
     public List<BrokerHeartbeat> heartbeats(String clusterId) {
         Call call = table.reading("heartbeats", "heartbeats of cluster " + clusterId);
-        List<Item> items = table.list(call, new Query(ItemKeys.brokers(clusterId)));
+        List<Item> items = call.list(new Query(ItemKeys.brokers(clusterId)));
         return items.stream().map(item -> heartbeat(clusterId, item)).toList();
     }
 

@@ -58,7 +58,7 @@ public final class ProgressTable {
         Call call = table.reading("progress", "progress of cluster " + clusterId);
         Item catalogue = null;
         NavigableMap<Integer, BrokerProgress> brokers = new TreeMap<>();
-        for (Item item : table.list(call, new Query(ItemKeys.progress(clusterId)))) {
+        for (Item item : call.list(new Query(ItemKeys.progress(clusterId)))) {
             if (item.sortKey().equals(CATALOGUE)) {
                 catalogue = item;
             } else {
@@ -99,7 +99,8 @@ public final class ProgressTable {
         Write put = Write.put(
                 Item.of(ItemKeys.progress(clusterId), CATALOGUE).with(ID, id).with(REPLACES, text(replaces)));
         Call call = table.changing("progress.id", "id of the catalogue of cluster " + clusterId);
-        return table.writes().transaction(call, current == null ? put.ifAbsent() : put.onlyIf("#id = ?", current));
+        return call.transaction(current == null ? put.ifAbsent() : put.onlyIf("#id = ?", current))
+                .isEmpty();
     }
 
     /** Replaces a broker's progress, unless its counter is higher. */
@@ -111,7 +112,7 @@ public final class ProgressTable {
                 .with(REASON, progress.regression().reason());
         Write put = Write.put(item).onlyIf("attribute_not_exists(#counter) or #counter <= ?", progress.counter());
         String about = "progress of broker " + progress.brokerId() + " of cluster " + clusterId;
-        table.writes().transaction(table.changing("progress.put", about), put);
+        table.changing("progress.put", about).transaction(put);
     }
 
     /** Replaces a broker's presence. */
@@ -120,7 +121,7 @@ public final class ProgressTable {
                 .with(PROCESS, presence.process())
                 .with(ASKED_BY, presence.askedBy());
         String about = "presence of broker " + brokerId + " of cluster " + clusterId;
-        table.writes().transaction(table.changing("progress.presence", about), Write.put(item));
+        table.changing("progress.presence", about).transaction(Write.put(item));
     }
 
     private static String text(Set<String> ids) {

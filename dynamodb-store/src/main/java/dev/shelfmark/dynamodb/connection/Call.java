@@ -1,18 +1,190 @@
 package dev.shelfmark.dynamodb.connection;
 
+import static software.amazon.awssdk.services.dynamodb.model.ReturnConsumedCapacity.TOTAL;
+
+import dev.shelfmark.dynamodb.items.Item;
+import dev.shelfmark.dynamodb.items.ItemKeys;
+import dev.shelfmark.dynamodb.items.Query;
+import dev.shelfmark.dynamodb.items.Write;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.BatchGetItemRequest;
+import software.amazon.awssdk.services.dynamodb.model.BatchWriteItemRequest;
+import software.amazon.awssdk.services.dynamodb.model.ConsumedCapacity;
+import software.amazon.awssdk.services.dynamodb.model.GetItemRequest;
+import software.amazon.awssdk.services.dynamodb.model.KeysAndAttributes;
+import software.amazon.awssdk.services.dynamodb.model.QueryResponse;
+import software.amazon.awssdk.services.dynamodb.model.TransactWriteItemsRequest;
+import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
 
 /**
- * Describes a request, for its failures and for the listener.
+ * One task on the table, such as a read or a commit. Its requests share a deadline. Every read is strongly consistent,
+ * and every request reports the capacity that it consumed.
  *
  * @param operation one of a small fixed set, for the listener
- * @param about what the request does, for messages, such as {@code commit to ...}
+ * @param about what the task does, for messages, such as {@code commit to ...}
  * @param changes whether it may change something, so that a lost answer leaves the outcome unknown
- * @param deadline when the request must have ended, retries included
+ * @param deadline when it must have ended, retries included
  */
-public record Call(String operation, String about, boolean changes, Deadline deadline) {
+public record Call(DynamoDbTable table, String operation, String about, boolean changes, Deadline deadline) {
 
-    public static Call reading(String operation, String about, Deadline deadline) {
-        return new Call(operation, about, false, deadline);
+    /** DynamoDB's limit on the actions of a transaction. */
+    public static final int MAX_ACTIONS = 100;
+
+    /** DynamoDB's limit on the keys in one BatchGetItem. */
+    private static final int READ_BATCH = 100;
+
+    /** DynamoDB's limit on the writes in one BatchWriteItem. */
+    private static final int WRITE_BATCH = 25;
+
+    public Optional<Item> get(String pk, String sk) {
+        var request = GetItemRequest.builder()
+                .tableName(table.name())
+                .key(ItemKeys.of(pk, sk))
+                .consistentRead(true)
+                .returnConsumedCapacity(TOTAL);
+        var response = table.send(this, request, DynamoDbClient::getItem, got -> got.hasItem() ? 1 : 0);
+        billed(response.consumedCapacity());
+        return response.hasItem() ? Optional.of(new Item(response.item())) : Optional.empty();
+    }
+
+    /** Returns the next page of a query, which may be empty even if more follow: the limit applies before the filter. */
+    public List<Item> page(Query query) {
+        var request =
+                query.request().tableName(table.name()).consistentRead(true).returnConsumedCapacity(TOTAL);
+        var response = table.send(this, request, DynamoDbClient::query, QueryResponse::scannedCount);
+        billed(response.consumedCapacity());
+        query.after(response.lastEvaluatedKey());
+        return response.items().stream().map(Item::new).toList();
+    }
+
+    /** Passes on every item that a query finds, page by page. */
+    public void query(Query query, Consumer<Item> items) {
+        do {
+            page(query).forEach(items);
+        } while (query.hasMore());
+    }
+
+    public List<Item> list(Query query) {
+        List<Item> found = new ArrayList<>();
+        query(query, found::add);
+        return found;
+    }
+
+    /** Returns the first items that a query finds, in its order, and at most {@code limit}. */
+    public List<Item> first(int limit, Query query) {
+        List<Item> found = new ArrayList<>();
+        do {
+            found.addAll(page(query.limit(limit)));
+        } while (query.hasMore() && found.size() < limit);
+        return found.subList(0, Math.min(limit, found.size()));
+    }
+
+    /** Returns the items that exist for these keys, in no particular order. */
+    public List<Item> batch(List<Map<String, AttributeValue>> keys) {
+        List<Item> found = new ArrayList<>();
+        inBatches(keys, READ_BATCH, batch -> {
+            var wanted =
+                    KeysAndAttributes.builder().keys(batch).consistentRead(true).build();
+            var request = BatchGetItemRequest.builder()
+                    .requestItems(Map.of(table.name(), wanted))
+                    .returnConsumedCapacity(TOTAL);
+            var response = table.send(this, request, DynamoDbClient::batchGetItem, got -> count(got.responses()));
+            response.consumedCapacity().forEach(this::billed);
+            ofOurs(response.responses()).forEach(item -> found.add(new Item(item)));
+            return response.unprocessedKeys().values().stream()
+                    .flatMap(rest -> rest.keys().stream())
+                    .toList();
+        });
+        return found;
+    }
+
+    /** Deletes the items with these keys, in batches and not atomically. */
+    public void delete(String pk, List<String> sortKeys) {
+        List<WriteRequest> deletions = sortKeys.stream()
+                .map(sk -> WriteRequest.builder()
+                        .deleteRequest(deletion -> deletion.key(ItemKeys.of(pk, sk)))
+                        .build())
+                .toList();
+        inBatches(deletions, WRITE_BATCH, batch -> {
+            var request = BatchWriteItemRequest.builder()
+                    .requestItems(Map.of(table.name(), batch))
+                    .returnConsumedCapacity(TOTAL);
+            var response = table.send(
+                    this, request, DynamoDbClient::batchWriteItem, got -> batch.size() - count(got.unprocessedItems()));
+            response.consumedCapacity().forEach(this::billed);
+            return ofOurs(response.unprocessedItems());
+        });
+    }
+
+    /** Sends batches. {@code send} returns what was not processed for lack of throughput, which is sent again. */
+    private <T> void inBatches(List<T> all, int size, UnaryOperator<List<T>> send) {
+        for (int from = 0; from < all.size(); from += size) {
+            List<T> open = all.subList(from, Math.min(from + size, all.size()));
+            for (int attempts = 0; !open.isEmpty(); attempts++) {
+                if (attempts > 0 && !table.pause(deadline, attempts)) {
+                    throw new StoreException.Unavailable(
+                            about + " in DynamoDB table " + table.name()
+                                    + ": some keys were not processed for lack of throughput; check the table's throttling metrics and limits",
+                            null);
+                }
+                open = send.apply(open);
+            }
+        }
+    }
+
+    /** A batch names one table only, but the response may call it by its name or by its ARN. */
+    private static <T> List<T> ofOurs(Map<String, List<T>> byTable) {
+        return byTable.values().stream().flatMap(List::stream).toList();
+    }
+
+    private static <T> int count(Map<String, List<T>> byTable) {
+        return ofOurs(byTable).size();
+    }
+
+    /** Sends a transaction, the only way in which brokers may write. Returns empty if it was applied. */
+    public Optional<Refusal> transaction(Write... writes) {
+        return transaction(UUID.randomUUID().toString(), List.of(writes));
+    }
+
+    /**
+     * If an answer is lost, the transaction is sent again with the same client token. DynamoDB applies it at most once
+     * within ten minutes, which is longer than the deadline of any call.
+     */
+    public Optional<Refusal> transaction(String token, List<Write> writes) {
+        var actions = writes.stream().map(write -> write.action(table.name())).toList();
+        var request = TransactWriteItemsRequest.builder()
+                .clientRequestToken(token)
+                .transactItems(actions)
+                .returnConsumedCapacity(TOTAL);
+        try {
+            var response = table.send(this, request, DynamoDbClient::transactWriteItems, got -> actions.size());
+            // A repeat of an applied transaction is billed as a read.
+            response.consumedCapacity().forEach(used -> billed(used.readCapacityUnits(), used.writeCapacityUnits()));
+            return Optional.empty();
+        } catch (Refusal refusal) {
+            return Optional.of(refusal);
+        }
+    }
+
+    /** Reports the capacity units of a request that only reads or only writes. */
+    private void billed(@Nullable ConsumedCapacity used) {
+        if (used != null) {
+            billed(changes ? null : used.capacityUnits(), changes ? used.capacityUnits() : null);
+        }
+    }
+
+    private void billed(@Nullable Double read, @Nullable Double written) {
+        table.listener.consumed(operation, read == null ? 0 : read, written == null ? 0 : written);
     }
 }

@@ -20,7 +20,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClientBuilder;
 
 /**
- * The SDK's client, and what must be closed with it. The client itself never retries. {@link Requests} does, because
+ * The SDK's client, and what must be closed with it. The client itself never retries. {@link DynamoDbTable} does, because
  * only it knows whether an earlier attempt may have been applied.
  *
  * <p>Apache's HTTP client is the smallest one that limits its pool and the wait for a connection. The smaller
@@ -65,7 +65,7 @@ public final class DynamoDbClients implements AutoCloseable {
         all.addAll(interceptors);
         DynamoDbClientBuilder builder = DynamoDbClient.builder()
                 .region(Region.of(config.region()))
-                .credentialsProvider(credentials.provider())
+                .credentialsProvider(credentials)
                 .httpClient(http)
                 .overrideConfiguration(limits.executionInterceptors(all).build());
         config.endpoint().ifPresent(builder::endpointOverride);

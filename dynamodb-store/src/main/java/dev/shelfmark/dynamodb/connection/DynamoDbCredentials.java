@@ -12,12 +12,14 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sts.StsClient;
@@ -25,7 +27,14 @@ import software.amazon.awssdk.services.sts.auth.StsAssumeRoleCredentialsProvider
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /** The credentials that the settings choose, and what must be closed with them. Requests them on first use. */
-final class DynamoDbCredentials implements AutoCloseable {
+final class DynamoDbCredentials implements AwsCredentialsProvider, AutoCloseable {
+
+    /** There are no credentials, so nothing was sent. After other client-side failures, that is not certain. */
+    static final class Missing extends SdkClientException {
+        Missing(RuntimeException cause) {
+            super(SdkClientException.builder().message("no credentials").cause(cause));
+        }
+    }
 
     private final Deque<SdkAutoCloseable> opened = new ArrayDeque<>();
     private final AwsCredentialsProvider provider;
@@ -52,15 +61,13 @@ final class DynamoDbCredentials implements AutoCloseable {
                 .build());
     }
 
-    /** Returns a provider whose failures are {@link CredentialsException}s. */
-    AwsCredentialsProvider provider() {
-        return () -> {
-            try {
-                return provider.resolveCredentials();
-            } catch (RuntimeException e) {
-                throw new CredentialsException(e);
-            }
-        };
+    @Override
+    public AwsCredentials resolveCredentials() {
+        try {
+            return provider.resolveCredentials();
+        } catch (RuntimeException e) {
+            throw new Missing(e);
+        }
     }
 
     private AwsCredentialsProvider own(DynamoDbStoreConfig config, String sessionName) {

@@ -1,54 +1,43 @@
 package dev.shelfmark.dynamodb.connection;
 
-import dev.shelfmark.dynamodb.connection.Requests.Answer;
-import dev.shelfmark.dynamodb.items.Item;
-import dev.shelfmark.dynamodb.items.ItemKeys;
-import dev.shelfmark.dynamodb.items.Query;
+import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import dev.shelfmark.store.StoreListener;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.ToLongFunction;
+import software.amazon.awssdk.awscore.AwsRequest;
+import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
-import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
-import software.amazon.awssdk.services.dynamodb.model.BatchGetItemResponse;
-import software.amazon.awssdk.services.dynamodb.model.BatchWriteItemResponse;
-import software.amazon.awssdk.services.dynamodb.model.ConsumedCapacity;
-import software.amazon.awssdk.services.dynamodb.model.GetItemResponse;
-import software.amazon.awssdk.services.dynamodb.model.KeysAndAttributes;
-import software.amazon.awssdk.services.dynamodb.model.QueryResponse;
-import software.amazon.awssdk.services.dynamodb.model.ReturnConsumedCapacity;
-import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.DescribeTableRequest;
+import software.amazon.awssdk.services.dynamodb.model.TransactionCanceledException;
+import software.amazon.awssdk.utils.builder.SdkBuilder;
 
 /**
- * The table: reads its items, and deletes them without conditions; {@link Writes} makes all other changes. Every read
- * is strongly consistent and reports the capacity that it consumed.
+ * The table and the client that reaches it. Sends the requests of {@link Call}s: retries those that may succeed later,
+ * a limited number of times and with growing, jittered pauses, and translates other failures into
+ * {@link StoreException}s.
  */
-public final class DynamoDbTable {
+public final class DynamoDbTable implements AutoCloseable {
 
-    /** DynamoDB's limit on the keys in one BatchGetItem. */
-    private static final int BATCH = 100;
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(40), Duration.ofSeconds(1));
 
-    /** DynamoDB's limit on the writes in one BatchWriteItem. */
-    private static final int WRITE_BATCH = 25;
-
+    final StoreListener listener;
     private final DynamoDbStoreConfig config;
-    private final String name;
-    private final Requests requests;
+    private final DynamoDbClients clients;
+    private final CountDownLatch closed = new CountDownLatch(1);
 
-    /** Creates the client without connecting. Closing {@link #requests} closes it. */
+    /** Creates the client without connecting. */
     public DynamoDbTable(StoreContext context, ExecutionInterceptor... interceptors) {
+        this.listener = context.listener();
         this.config = new DynamoDbStoreConfig(context.config());
-        this.name = config.table();
-        DynamoDbClients clients = DynamoDbClients.of(config, context.applicationName(), interceptors);
-        this.requests = new Requests(clients, config, context.listener());
+        this.clients = DynamoDbClients.of(config, context.applicationName(), interceptors);
     }
 
     public DynamoDbStoreConfig config() {
@@ -56,15 +45,7 @@ public final class DynamoDbTable {
     }
 
     public String name() {
-        return name;
-    }
-
-    public Requests requests() {
-        return requests;
-    }
-
-    public Writes writes() {
-        return new Writes(name, requests);
+        return config.table();
     }
 
     /** Starts the time limit that a setting defines. */
@@ -74,156 +55,130 @@ public final class DynamoDbTable {
 
     /** Describes a read, and starts its time limit. */
     public Call reading(String operation, String about) {
-        return Call.reading(operation, about, deadline(DynamoDbStoreConfig.CALL_TIMEOUT));
+        return reading(operation, about, deadline(DynamoDbStoreConfig.CALL_TIMEOUT));
+    }
+
+    public Call reading(String operation, String about, Deadline deadline) {
+        return new Call(this, operation, about, false, deadline);
     }
 
     /** Describes a change, and starts its time limit. */
     public Call changing(String operation, String about) {
-        return new Call(operation, about, true, deadline(DynamoDbStoreConfig.CALL_TIMEOUT));
-    }
-
-    public Optional<Item> get(Call call, String pk, String sk) {
-        return requests.send(call, (client, limits, unused) -> {
-            GetItemResponse response = client.getItem(request -> request.tableName(name)
-                    .key(ItemKeys.of(pk, sk))
-                    .consistentRead(true)
-                    .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL)
-                    .overrideConfiguration(limits));
-            Optional<Item> item = response.hasItem() ? Optional.of(new Item(response.item())) : Optional.empty();
-            return new Answer<>(item, item.isPresent() ? 1 : 0, units(response.consumedCapacity()), 0);
-        });
-    }
-
-    /** Passes on every item that a query finds, page by page. */
-    public void query(Call call, Query query, Consumer<Item> items) {
-        Map<String, AttributeValue> last = Map.of();
-        do {
-            Part page = part(call, query, last);
-            page.items().forEach(items);
-            last = page.last();
-        } while (!last.isEmpty());
-    }
-
-    public List<Item> list(Call call, Query query) {
-        List<Item> found = new ArrayList<>();
-        query(call, query, found::add);
-        return found;
+        return new Call(this, operation, about, true, deadline(DynamoDbStoreConfig.CALL_TIMEOUT));
     }
 
     /**
-     * One page of a query's result.
+     * Sends a request until it is answered.
      *
-     * @param items may be empty even if more pages follow
-     * @param last the key after which the next page begins; empty if there is none
+     * @param rows counts the items that were read or written, for the listener
+     * @throws Refusal if it is a transaction, and one of its conditions failed
      */
-    public record Part(List<Item> items, Map<String, AttributeValue> last) {
-
-        /** Returns an attribute of the key after which the next page begins, or null if there is none. */
-        @Nullable
-        public String next(String attribute) {
-            AttributeValue value = last.get(attribute);
-            return value == null ? null : value.s();
-        }
-    }
-
-    /** Returns the page of a query's result that begins after a key, or the first one if the key is empty. */
-    public Part part(Call call, Query query, Map<String, AttributeValue> after) {
-        return requests.send(call, (client, limits, unused) -> {
-            QueryResponse response = client.query(query.request()
-                    .tableName(name)
-                    .exclusiveStartKey(after.isEmpty() ? null : after)
-                    .consistentRead(true)
-                    .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL)
-                    .overrideConfiguration(limits)
-                    .build());
-            Part page = new Part(response.items().stream().map(Item::new).toList(), response.lastEvaluatedKey());
-            return new Answer<>(page, response.scannedCount(), units(response.consumedCapacity()), 0);
-        });
-    }
-
-    /** Returns the first items that a query finds, in its order, and at most {@code limit}. */
-    public List<Item> first(Call call, int limit, Query query) {
-        List<Item> found = new ArrayList<>();
-        Map<String, AttributeValue> last = Map.of();
-        do {
-            // The limit applies before the filter, so a page can be empty although more follow.
-            Part page = part(call, query.limit(limit), last);
-            found.addAll(page.items());
-            last = page.last();
-        } while (!last.isEmpty() && found.size() < limit);
-        return found.subList(0, Math.min(limit, found.size()));
-    }
-
-    /** Returns the items that exist for these keys, in no particular order. */
-    public List<Item> batch(Call call, List<Map<String, AttributeValue>> keys) {
-        List<Item> found = new ArrayList<>();
-        inBatches(call, keys, BATCH, batch -> {
-            var wanted =
-                    KeysAndAttributes.builder().keys(batch).consistentRead(true).build();
-            BatchGetItemResponse response = requests.send(call, (client, limits, unused) -> {
-                BatchGetItemResponse part = client.batchGetItem(request -> request.requestItems(Map.of(name, wanted))
-                        .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL)
-                        .overrideConfiguration(limits));
-                return new Answer<>(part, ofOurs(part.responses()).count(), units(part.consumedCapacity()), 0);
-            });
-            ofOurs(response.responses()).forEach(item -> found.add(new Item(item)));
-            return response.unprocessedKeys().values().stream()
-                    .flatMap(rest -> rest.keys().stream())
-                    .toList();
-        });
-        return found;
-    }
-
-    /** Sends batches. {@code send} returns what was not processed for lack of throughput, which is sent again. */
-    private <T> void inBatches(Call call, List<T> all, int size, UnaryOperator<List<T>> send) {
-        for (int from = 0; from < all.size(); from += size) {
-            List<T> open = all.subList(from, Math.min(from + size, all.size()));
-            for (int attempts = 0; !open.isEmpty(); attempts++) {
-                if (attempts > 0 && !requests.pause(call.deadline(), attempts)) {
-                    throw new StoreException.Unavailable(
-                            call.about() + " in DynamoDB table " + name
-                                    + ": some keys were not processed for lack of throughput; check the table's throttling metrics and limits",
-                            null);
+    public <Q, R> R send(
+            Call call, SdkBuilder<?, Q> request, BiFunction<DynamoDbClient, Q, R> api, ToLongFunction<R> rows) {
+        boolean mayBeApplied = false;
+        for (int attempts = 1; ; attempts++) {
+            ensureSendable(call, mayBeApplied);
+            long start = System.nanoTime();
+            try {
+                R response = once(call, request, api);
+                listener.requested(call.operation(), rows.applyAsLong(response), System.nanoTime() - start);
+                return response;
+            } catch (SdkException | IllegalStateException | RejectedExecutionException e) {
+                // The SDK throws the latter two if it is closed during a call.
+                listener.requested(call.operation(), 0, System.nanoTime() - start);
+                if (e instanceof TransactionCanceledException cancelled
+                        && cancelled.cancellationReasons().stream().anyMatch(Refusal::conditionFailed)) {
+                    throw new Refusal(cancelled, mayBeApplied);
                 }
-                open = send.apply(open);
+                Failure failure = Failure.of(e);
+                if (failure.kind() == Failure.Kind.INTERRUPTED) {
+                    Thread.currentThread().interrupt();
+                }
+                mayBeApplied |= call.changes()
+                        && (failure.kind() == Failure.Kind.UNCLEAR || failure.kind() == Failure.Kind.INTERRUPTED);
+                boolean last = attempts >= config.number(DynamoDbStoreConfig.MAX_ATTEMPTS);
+                if (last || !failure.worthRepeating() || !pause(call.deadline(), attempts)) {
+                    throw failure.exception(call, mayBeApplied, attempts, e);
+                }
+                listener.retried(call.operation(), failure.code());
             }
         }
     }
 
+    private <Q, R> R once(Call call, SdkBuilder<?, Q> request, BiFunction<DynamoDbClient, Q, R> api) {
+        Duration limit = call.deadline().left(config.duration(DynamoDbStoreConfig.REQUEST_TIMEOUT));
+        ((AwsRequest.Builder) request).overrideConfiguration(limits -> limits.apiCallTimeout(limit));
+        return clients.call(client -> api.apply(client, request.build()));
+    }
+
+    /** Throws if the store is closed. For calls that send no request. */
+    public void ensureOpen(String about) {
+        if (closed.getCount() == 0) {
+            throw new StoreException.Unavailable(about + ": the store is closed", null);
+        }
+    }
+
+    private void ensureSendable(Call call, boolean mayBeApplied) {
+        if (closed.getCount() == 0) {
+            throw notSent(call, mayBeApplied, "the store is closed");
+        }
+        if (Thread.currentThread().isInterrupted()) {
+            throw notSent(call, mayBeApplied, "the thread is interrupted");
+        }
+        if (call.deadline().passed()) {
+            throw notSent(call, mayBeApplied, "the time for it ran out");
+        }
+    }
+
+    private StoreException notSent(Call call, boolean mayBeApplied, String why) {
+        String message = this + ": " + why + " before the " + call.about();
+        return mayBeApplied
+                ? new StoreException.OutcomeUnknown(
+                        message + "; an earlier attempt may be applied, read the partition to see", null)
+                : new StoreException.Unavailable(message, null);
+    }
+
+    /** A missing table causes the same error as one that is still being created, so this asks for its status. */
+    StoreException notFound(Call call, Throwable cause) {
+        try {
+            var found = once(call, DescribeTableRequest.builder().tableName(name()), DynamoDbClient::describeTable);
+            String status = found.table().tableStatusAsString();
+            return new StoreException.Unavailable(
+                    this + ": the table is " + status + "; wait until it is ACTIVE", cause);
+        } catch (SdkException | IllegalStateException | RejectedExecutionException e) {
+            cause.addSuppressed(e);
+            String next = "run 'shelfmark upgrade-schema', or check dynamodb.table and dynamodb.region";
+            return new StoreException.SchemaMismatch(this + ": there is no such table; " + next, cause);
+        }
+    }
+
     /**
-     * Returns the items of a batch. A batch names one table only; the response may call it by its name or its ARN,
-     * whichever the request used.
+     * Waits before the next attempt. Returns false if there is no time left for one, the store closes, or the thread is
+     * interrupted.
      */
-    private static <T> Stream<T> ofOurs(Map<String, List<T>> byTable) {
-        return byTable.values().stream().flatMap(List::stream);
+    public boolean pause(Deadline deadline, int attempts) {
+        Duration pause = BACKOFF.pause(attempts);
+        return deadline.nanosLeft() >= pause.toNanos() && !waitUnlessClosed(pause);
     }
 
-    /** Deletes the items with these keys, in batches and not atomically. */
-    public void delete(Call call, String pk, Collection<String> sortKeys) {
-        List<WriteRequest> deletions = sortKeys.stream()
-                .map(sk -> WriteRequest.builder()
-                        .deleteRequest(deletion -> deletion.key(ItemKeys.of(pk, sk)))
-                        .build())
-                .toList();
-        inBatches(call, deletions, WRITE_BATCH, batch -> write(call, batch));
+    /** Waits. Returns true if the wait ended early, because the store closed or the thread was interrupted. */
+    public boolean waitUnlessClosed(Duration pause) {
+        try {
+            return closed.await(pause.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
     }
 
-    private List<WriteRequest> write(Call call, List<WriteRequest> writes) {
-        return requests.send(call, (client, limits, unused) -> {
-            BatchWriteItemResponse part = client.batchWriteItem(request -> request.requestItems(Map.of(name, writes))
-                    .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL)
-                    .overrideConfiguration(limits));
-            List<WriteRequest> rest = ofOurs(part.unprocessedItems()).toList();
-            return new Answer<>(rest, writes.size() - rest.size(), 0, units(part.consumedCapacity()));
-        });
+    @Override
+    public String toString() {
+        return "DynamoDB table " + name() + " (" + config.region() + ")";
     }
 
-    private static double units(List<ConsumedCapacity> consumed) {
-        return consumed.stream().mapToDouble(DynamoDbTable::units).sum();
-    }
-
-    /** The capacity units of a request that only reads or only writes. */
-    static double units(ConsumedCapacity consumed) {
-        return consumed == null || consumed.capacityUnits() == null ? 0 : consumed.capacityUnits();
+    @Override
+    public void close() {
+        closed.countDown();
+        clients.close();
     }
 }

@@ -1,6 +1,7 @@
 package dev.shelfmark.dynamodb.connection;
 
 import dev.shelfmark.retry.Causes;
+import dev.shelfmark.store.StoreException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -46,6 +47,8 @@ record Failure(Kind kind, String code) {
         NO_TABLE,
         /** DynamoDB will never accept this request. */
         INVALID,
+        /** The endpoint does not know an operation that DynamoDB has. */
+        NOT_OFFERED,
         /** The thread was interrupted while it waited for the answer. */
         INTERRUPTED
     }
@@ -78,7 +81,7 @@ record Failure(Kind kind, String code) {
     }
 
     static Failure of(Throwable thrown) {
-        CredentialsException credentials = Causes.first(thrown, CredentialsException.class);
+        DynamoDbCredentials.Missing credentials = Causes.first(thrown, DynamoDbCredentials.Missing.class);
         if (credentials != null) {
             return ofCredentials(credentials);
         }
@@ -129,8 +132,8 @@ record Failure(Kind kind, String code) {
         if (refused instanceof ItemCollectionSizeLimitExceededException || code.equals("ValidationException")) {
             return new Failure(Kind.INVALID, code);
         }
-        // Internal errors of DynamoDB.
-        return new Failure(Kind.UNCLEAR, code);
+        // All others are internal errors of DynamoDB.
+        return new Failure(code.equals("UnknownOperationException") ? Kind.NOT_OFFERED : Kind.UNCLEAR, code);
     }
 
     /** A cancelled transaction applied nothing. The caller has already handled failed conditions. */
@@ -150,7 +153,7 @@ record Failure(Kind kind, String code) {
     }
 
     /** Without credentials, nothing was sent. Whether someone must act depends on why there are none. */
-    private static Failure ofCredentials(CredentialsException credentials) {
+    private static Failure ofCredentials(DynamoDbCredentials.Missing credentials) {
         SdkServiceException refused = Causes.first(credentials, SdkServiceException.class);
         if (refused != null) {
             boolean later = refused.isThrottlingException() || refused.statusCode() >= 500;
@@ -165,5 +168,55 @@ record Failure(Kind kind, String code) {
         return refused.awsErrorDetails() == null || refused.awsErrorDetails().errorCode() == null
                 ? "Http" + refused.statusCode()
                 : refused.awsErrorDetails().errorCode();
+    }
+
+    /** Translates the last attempt's failure into an exception whose message says what to do next. */
+    StoreException exception(Call call, boolean mayBeApplied, int attempts, Throwable cause) {
+        String table = call.table() + ": ";
+        String what = " (" + code + " for the " + call.about() + ")";
+        String tried = what + " after " + attempts + " attempts";
+        if (mayBeApplied && kind != Kind.INVALID) {
+            return new StoreException.OutcomeUnknown(
+                    table + "no clear answer" + tried + "; the outcome is unknown", cause);
+        }
+        String message = table
+                + switch (kind) {
+                    case BUSY -> "busy" + tried + "; if it persists, check the table's throttling metrics and limits";
+                    case CLOCK -> "refused" + what + ": this machine's clock is off; set it right";
+                    case DENIED ->
+                        "refused" + what
+                                + "; check the credentials under dynamodb.credentials.* and the IAM policy against docs/dynamodb.md";
+                    case INVALID ->
+                        call.changes()
+                                ? "beyond DynamoDB's limits" + what
+                                        + ": an item may have 400 KB, a commit 4 MB, a partition 10 GB with its indexes"
+                                : "the table is not of Shelfmark's layout" + what
+                                        + "; name another one in dynamodb.table, or run 'shelfmark upgrade-schema'";
+                    case NOT_OFFERED -> "not offered" + what + "; check dynamodb.endpoint";
+                    case INTERRUPTED -> "the thread was interrupted";
+                    default -> "not reached" + tried + unreachable(cause);
+                };
+        return switch (kind) {
+            case NO_TABLE -> call.table().notFound(call, cause);
+            case NOT_OFFERED -> new StoreException.Unsupported(message, cause);
+            case CLOCK, DENIED -> new StoreException.AccessDenied(message, cause);
+            // Reads are always valid for a table with Shelfmark's layout.
+            case INVALID ->
+                call.changes()
+                        ? new StoreException.Unsupported(message, cause)
+                        : new StoreException.SchemaMismatch(message, cause);
+            default -> new StoreException.Unavailable(message, cause);
+        };
+    }
+
+    /** Names the host, which the SDK chooses: with credentials that name an account, it is not the region's usual one. */
+    private static String unreachable(Throwable cause) {
+        IOException network = Causes.first(cause, IOException.class);
+        String detail = network == null ? "" : ": " + network.getMessage();
+        return detail
+                + (detail.contains(".ddb.")
+                        ? "; this is the account's own endpoint: allow it in DNS and firewalls, or set the environment variable"
+                                + " AWS_ACCOUNT_ID_ENDPOINT_MODE=disabled"
+                        : "; check the network and dynamodb.endpoint");
     }
 }

@@ -1,7 +1,9 @@
 package dev.shelfmark.dynamodb.items;
 
+import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.SegmentRecord;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.HashSet;
@@ -29,30 +31,19 @@ import java.util.UUID;
  * lastCommitDeleted  the ids of the segments that it deleted or removed, 16 bytes each; absent if there are none
  * </pre>
  *
- * @param version the partition's version
+ * @param head its highest offsets are not stored here, but in items of their own
  * @param lastCommit the id of the commit that wrote this head
  * @param from the version that the commit was decided on
  * @param live how many live segments it wrote
  * @param highest how many items of highest offsets it wrote, including the mark of removed records
  * @param deleted the segments that it deleted or removed
  */
-public record HeadItem(
-        long version,
-        String topicName,
-        long liveSegments,
-        long maxOffsetSpan,
-        PartitionDeletion deletion,
-        String lastCommit,
-        long from,
-        int live,
-        int highest,
-        Set<UUID> deleted) {
-
-    private static final String CURRENT_VERSION = "currentVersion";
+public record HeadItem(PartitionHead head, String lastCommit, long from, int live, int highest, Set<UUID> deleted) {
 
     /** The head of a partition that was never written. */
-    public static final HeadItem NEW = new HeadItem(0, "", 0, 0, PartitionDeletion.NONE, "", 0, 0, 0, Set.of());
+    public static final HeadItem NEW = new HeadItem(PartitionHead.NEW, "", 0, 0, 0, Set.of());
 
+    private static final String CURRENT_VERSION = "currentVersion";
     private static final String TOPIC_NAME = "topicName";
     private static final String LIVE_SEGMENTS = "liveSegments";
     private static final String MAX_OFFSET_SPAN = "maxOffsetSpan";
@@ -63,28 +54,32 @@ public record HeadItem(
     private static final String HIGHEST = "lastCommitHighest";
     private static final String DELETED = "lastCommitDeleted";
 
-    public static HeadItem after(PartitionChange change, String commitId, int highestItems) {
-        PartitionHead head = change.head();
-        return new HeadItem(
-                head.version(),
-                head.topicName(),
-                head.liveSegments(),
-                head.maxOffsetSpan(),
-                head.deletion(),
-                commitId,
-                change.expectedVersion(),
-                change.visibleLive(),
-                highestItems,
-                change.gone());
+    /** Returns the head that a commit writes, with what a reader will find among the changes that it made. */
+    public static HeadItem after(PartitionCommit commit, Set<UUID> removed, String commitId, int highestItems) {
+        Set<UUID> live = new HashSet<>();
+        Set<UUID> gone = new HashSet<>(removed);
+        for (SegmentRecord segment : commit.segments()) {
+            if (segment.version() > commit.head().version()) {
+                throw new IllegalArgumentException("a segment of version " + segment.version()
+                        + " in a change that makes version " + commit.head().version());
+            } else if (segment.version() > commit.expectedVersion()) {
+                (segment.state().live() ? live : gone).add(segment.segmentId());
+            }
+        }
+        return new HeadItem(commit.head(), commitId, commit.expectedVersion(), live.size(), highestItems, gone);
+    }
+
+    public long version() {
+        return head.version();
     }
 
     public Item toItem(String partition) {
         return Item.of(partition, ItemKeys.HEAD)
-                .with(CURRENT_VERSION, version)
-                .with(TOPIC_NAME, topicName)
-                .with(LIVE_SEGMENTS, liveSegments)
-                .with(MAX_OFFSET_SPAN, maxOffsetSpan)
-                .with(DELETION, deletion)
+                .with(CURRENT_VERSION, head.version())
+                .with(TOPIC_NAME, head.topicName())
+                .with(LIVE_SEGMENTS, head.liveSegments())
+                .with(MAX_OFFSET_SPAN, head.maxOffsetSpan())
+                .with(DELETION, head.deletion())
                 .with(LAST_COMMIT, lastCommit)
                 .with(FROM, from)
                 .with(LIVE, live)
@@ -93,12 +88,15 @@ public record HeadItem(
     }
 
     public static HeadItem parse(Item item) {
-        return new HeadItem(
+        PartitionHead head = item.parse(() -> new PartitionHead(
                 item.number(CURRENT_VERSION),
                 item.text(TOPIC_NAME),
                 item.number(LIVE_SEGMENTS),
                 item.number(MAX_OFFSET_SPAN),
                 item.constant(DELETION, PartitionDeletion.class),
+                Collections.emptyNavigableMap()));
+        return new HeadItem(
+                head,
                 item.text(LAST_COMMIT),
                 item.number(FROM),
                 item.integer(LIVE),
@@ -108,16 +106,17 @@ public record HeadItem(
 
     /** Returns this head as if its commit had written nothing else. */
     public HeadItem withoutExtent() {
-        return new HeadItem(
-                version, topicName, liveSegments, maxOffsetSpan, deletion, lastCommit, version, 0, 0, Set.of());
+        return new HeadItem(head, lastCommit, version(), 0, 0, Set.of());
     }
 
     public PartitionHead toHead(NavigableMap<Integer, Long> highestOffsets) {
-        return new PartitionHead(version, topicName, liveSegments, maxOffsetSpan, deletion, highestOffsets);
-    }
-
-    public PartitionHead toHead() {
-        return toHead(Collections.emptyNavigableMap());
+        return new PartitionHead(
+                version(),
+                head.topicName(),
+                head.liveSegments(),
+                head.maxOffsetSpan(),
+                head.deletion(),
+                highestOffsets);
     }
 
     private static byte[] concatenated(Set<UUID> ids) {

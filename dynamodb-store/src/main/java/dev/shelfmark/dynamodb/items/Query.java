@@ -1,12 +1,19 @@
 package dev.shelfmark.dynamodb.items;
 
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.QueryRequest;
 
-/** Builds a query of one partition key. In conditions, {@code #name} is an attribute and {@code ?} a value. */
+/**
+ * A query of one partition key, and how far it has been read. In conditions, {@code #name} is an attribute and {@code ?}
+ * a value.
+ */
 public final class Query {
 
     private final Placeholders placeholders = new Placeholders();
     private final QueryRequest.Builder request = QueryRequest.builder().keyConditionExpression("pk = :pk");
+    private Map<String, AttributeValue> last = Map.of();
 
     public Query(String pk) {
         placeholders.values.put(":pk", Item.value(pk));
@@ -34,8 +41,25 @@ public final class Query {
         return this;
     }
 
+    /** Sets the key after which the next page begins; empty for none. */
+    public Query after(Map<String, AttributeValue> key) {
+        last = key;
+        return this;
+    }
+
+    /** Whether another page follows the one that was read last. */
+    public boolean hasMore() {
+        return !last.isEmpty();
+    }
+
+    /** Returns an attribute of the key after which the next page begins, or null if none follows. */
+    public @Nullable String next(String attribute) {
+        return hasMore() ? new Item(last).text(attribute) : null;
+    }
+
     public QueryRequest.Builder request() {
-        return request.expressionAttributeNames(Placeholders.orNull(placeholders.names))
+        return request.exclusiveStartKey(hasMore() ? last : null)
+                .expressionAttributeNames(Placeholders.orNull(placeholders.names))
                 .expressionAttributeValues(placeholders.values);
     }
 }

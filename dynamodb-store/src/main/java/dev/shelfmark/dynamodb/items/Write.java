@@ -1,6 +1,5 @@
 package dev.shelfmark.dynamodb.items;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +15,6 @@ public final class Write {
         DELETE,
         CHECK
     }
-
-    /** About how many bytes DynamoDB counts for each attribute, in addition to name and value. */
-    private static final int OVERHEAD = 4;
 
     private final Kind kind;
     private final Item item;
@@ -99,36 +95,5 @@ public final class Write {
                         .expressionAttributeValues(values));
         }
         return action.build();
-    }
-
-    /** Estimates the item's size in bytes, rather too high than too low. */
-    public long bytes() {
-        return bytes(item.attributes());
-    }
-
-    private static long bytes(Map<String, AttributeValue> attributes) {
-        return attributes.entrySet().stream()
-                .mapToLong(each -> OVERHEAD + utf8Bytes(each.getKey()) + bytes(each.getValue()))
-                .sum();
-    }
-
-    private static long bytes(AttributeValue value) {
-        if (value.hasM()) {
-            return OVERHEAD + bytes(value.m());
-        } else if (value.hasL()) {
-            return OVERHEAD
-                    + value.l().stream()
-                            .mapToLong(each -> OVERHEAD + bytes(each))
-                            .sum();
-        } else if (value.b() != null) {
-            return value.b().asByteArrayUnsafe().length;
-        } else if (value.s() != null) {
-            return utf8Bytes(value.s());
-        }
-        return value.n() == null ? 1 : value.n().length() + 1L;
-    }
-
-    private static long utf8Bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8).length;
     }
 }

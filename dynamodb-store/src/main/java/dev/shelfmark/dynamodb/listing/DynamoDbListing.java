@@ -70,58 +70,50 @@ public final class DynamoDbListing implements CatalogueListing {
     public Page<PartitionSummary> partitions(String clusterId, @Nullable String after, int limit) {
         String registry = ItemKeys.registry(ItemKeys.cluster(clusterId));
         Call call = table.reading("list.partitions", "listing of the partitions of cluster " + clusterId);
-        DynamoDbTable.Part part = table.part(call, new Query(registry).limit(size(limit)), start(registry, after));
-        return new Page<>(summaries(call, clusterId, part.items()), part.next(ItemKeys.SK));
-    }
-
-    private List<Listed<PartitionSummary>> summaries(Call call, String clusterId, List<Item> registered) {
+        Query query = page(registry, after, limit);
         List<Listed<PartitionSummary>> summaries = new ArrayList<>();
-        Map<Integer, PartitionKey> keys = new HashMap<>();
-        for (Item item : registered) {
+        List<PartitionKey> keys = new ArrayList<>();
+        for (Item item : call.page(query)) {
             try {
-                keys.put(summaries.size(), ItemKeys.registered(clusterId, item.sortKey()));
-                summaries.add(new Unreadable<>(item.sortKey(), "it is registered, but has no head"));
+                keys.add(ItemKeys.registered(clusterId, item.sortKey()));
             } catch (IllegalArgumentException e) {
                 summaries.add(new Unreadable<>(item.sortKey(), String.valueOf(e.getMessage())));
             }
         }
-        for (int reads = 1; !keys.isEmpty() && reads <= READS_OF_HEADS; reads++) {
-            if (reads > 1 && !table.requests().pause(call.deadline(), reads)) {
-                break;
-            }
-            Map<String, Item> heads = heads(call, keys.values().stream().toList());
-            keys.entrySet().removeIf(entry -> {
-                Item head = heads.get(ItemKeys.partition(entry.getValue()));
-                if (head != null) {
-                    summaries.set(entry.getKey(), summary(entry.getValue(), head));
-                }
-                return head != null;
-            });
-        }
-        return summaries;
+        Map<String, Item> heads = heads(call, keys);
+        keys.forEach(key -> summaries.add(summary(key, heads.get(ItemKeys.partition(key)))));
+        return new Page<>(summaries, query.next(ItemKeys.SK));
     }
 
+    /** Returns the heads that exist, by their partition key. */
     private Map<String, Item> heads(Call call, List<PartitionKey> partitions) {
-        List<Map<String, AttributeValue>> keys = partitions.stream()
-                .map(key -> ItemKeys.of(ItemKeys.partition(key), ItemKeys.HEAD))
-                .toList();
         Map<String, Item> heads = new HashMap<>();
-        table.batch(call, keys).forEach(item -> heads.put(item.text(ItemKeys.PK), item));
+        int reads = 0;
+        do {
+            List<Map<String, AttributeValue>> missing = partitions.stream()
+                    .map(ItemKeys::partition)
+                    .filter(pk -> !heads.containsKey(pk))
+                    .map(pk -> ItemKeys.of(pk, ItemKeys.HEAD))
+                    .toList();
+            call.batch(missing).forEach(item -> heads.put(item.text(ItemKeys.PK), item));
+            reads++;
+        } while (heads.size() < partitions.size() && reads < READS_OF_HEADS && table.pause(call.deadline(), reads + 1));
         return heads;
     }
 
-    private static Listed<PartitionSummary> summary(PartitionKey key, Item head) {
+    private static Listed<PartitionSummary> summary(PartitionKey key, @Nullable Item head) {
+        if (head == null) {
+            return new Unreadable<>(ItemKeys.registered(key), "it is registered, but has no head");
+        }
+        String id = TextualId.of(key.topicId()) + "-" + key.partition();
         return listed(
-                TextualId.of(key.topicId()) + "-" + key.partition(),
-                head,
-                item -> PartitionSummary.of(key, HeadItem.parse(item).toHead()));
+                id, head, item -> PartitionSummary.of(key, HeadItem.parse(item).head()));
     }
 
     @Override
     public Page<SegmentRecord> segments(PartitionKey key, Kept kept, @Nullable String after, int limit) {
-        String partition = ItemKeys.partition(key);
         Call call = table.reading("list.segments", "listing of the segments of " + key);
-        Query query = new Query(partition).limit(size(limit));
+        Query query = page(ItemKeys.partition(key), kept == Kept.LIVE ? null : after, limit);
         if (kept == Kept.LIVE) {
             // A key cannot be empty, and every position begins with a digit, which sorts after a space.
             query.index(Index.LIVE).where("#position > ?", after == null ? " " : after);
@@ -129,14 +121,13 @@ public final class DynamoDbListing implements CatalogueListing {
             // Whatever the index of live segments lacks, so that a segment in any state is in one of the two listings.
             query.where("begins_with(sk, ?)", ItemKeys.SEGMENT_PREFIX).filter("attribute_not_exists(#position)");
         }
-        DynamoDbTable.Part part = table.part(call, query, start(partition, kept == Kept.LIVE ? null : after));
         List<Listed<SegmentRecord>> segments = new ArrayList<>();
-        part.items().forEach(item -> segments.add(listed(SegmentItem.id(item), item, SegmentItem::parse)));
-        return new Page<>(segments, part.next(kept == Kept.LIVE ? ItemKeys.POSITION : ItemKeys.SK));
+        call.page(query).forEach(item -> segments.add(listed(SegmentItem.id(item), item, SegmentItem::parse)));
+        return new Page<>(segments, query.next(kept == Kept.LIVE ? ItemKeys.POSITION : ItemKeys.SK));
     }
 
-    private static Map<String, AttributeValue> start(String pk, @Nullable String after) {
-        return after == null ? Map.of() : ItemKeys.of(pk, after);
+    private static Query page(String pk, @Nullable String after, int limit) {
+        return new Query(pk).limit(size(limit)).after(after == null ? Map.of() : ItemKeys.of(pk, after));
     }
 
     /**
@@ -147,12 +138,11 @@ public final class DynamoDbListing implements CatalogueListing {
     public Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit) {
         long afterVersion = after == null ? 0 : Long.parseLong(after);
         Call call = table.reading("list.history", "listing of the history of " + key);
-        Query query = new Query(ItemKeys.history(key)).where("sk > ?", ItemKeys.changed(afterVersion));
-        DynamoDbTable.Part part = table.part(call, query.limit(size(limit)), Map.of());
+        Query query = page(ItemKeys.history(key), null, limit).where("sk > ?", ItemKeys.changed(afterVersion));
         List<Listed<RecordedChange>> changes = new ArrayList<>();
         long last = afterVersion;
         Instant now = Instant.now();
-        for (Item item : part.items()) {
+        for (Item item : call.page(query)) {
             for (Step step : steps(item, now)) {
                 if (step.version() > afterVersion) {
                     if (changes.size() == size(limit)) {
@@ -163,7 +153,7 @@ public final class DynamoDbListing implements CatalogueListing {
                 }
             }
         }
-        return new Page<>(changes, part.next(ItemKeys.SK));
+        return new Page<>(changes, query.next(ItemKeys.SK));
     }
 
     /** A change, with its position in the listing. */
@@ -201,6 +191,6 @@ public final class DynamoDbListing implements CatalogueListing {
 
     @Override
     public void close() {
-        table.requests().close();
+        table.close();
     }
 }

@@ -3,16 +3,16 @@ package dev.shelfmark.dynamodb.load;
 import dev.shelfmark.dynamodb.cluster.ClusterTable;
 import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
-import dev.shelfmark.dynamodb.connection.Requests;
-import dev.shelfmark.dynamodb.connection.Writes;
+import dev.shelfmark.dynamodb.connection.Refusal;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
-import dev.shelfmark.dynamodb.items.PartitionChange;
 import dev.shelfmark.dynamodb.items.Query;
 import dev.shelfmark.dynamodb.items.Write;
-import dev.shelfmark.dynamodb.partition.CancellationOutcome;
 import dev.shelfmark.dynamodb.partition.PartitionWriter;
+import dev.shelfmark.store.CustomMetadata;
+import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
@@ -22,13 +22,12 @@ import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
-import software.amazon.awssdk.services.dynamodb.model.CancellationReason;
-import software.amazon.awssdk.services.dynamodb.model.TransactionCanceledException;
 
 /**
  * Bulk loading on DynamoDB. Every transaction begins with two actions: one renews the claim if its token is still
@@ -54,8 +53,8 @@ public final class DynamoDbBulkLoader implements BulkLoader {
      */
     private static final int MAX_SEGMENTS = 90;
 
-    /** Leaves room for the other attributes of the segments, and for the partition's own items. */
-    private static final long MAX_BYTES = Writes.FITTING_BYTES - 500_000;
+    /** Of the 4 MB that a transaction may have, this leaves a quarter for the attributes of a fixed size. */
+    private static final long MAX_BYTES = 3_000_000;
 
     private static final int OWN_ACTIONS = 2;
 
@@ -86,12 +85,13 @@ public final class DynamoDbBulkLoader implements BulkLoader {
                         System.currentTimeMillis(),
                         token);
         Call call = table.changing("import.claim", "claim to import cluster " + clusterId);
-        return table.writes().alone(call, take, new LoadClaim.Granted(this), (other, unused) -> {
-            if (other.attributes().isEmpty()) {
-                throw new StoreException.Unavailable(call.about() + ": someone else holds it; try again", null);
-            }
-            return new LoadClaim.Held(other.text("holder"), Instant.ofEpochMilli(other.number("heldUntilMs")));
-        });
+        Optional<Refusal> refusal = call.transaction(take);
+        if (refusal.isEmpty()) {
+            return new LoadClaim.Granted(this);
+        }
+        String held = call.about() + ": someone else holds it; try again";
+        Item other = refusal.get().found(0).orElseThrow(() -> new StoreException.Unavailable(held, null));
+        return new LoadClaim.Held(other.text("holder"), Instant.ofEpochMilli(other.number("heldUntilMs")));
     }
 
     private Item renewedClaim() {
@@ -103,7 +103,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
     @Override
     public boolean empty() {
         Call call = table.reading("import.read", "registry of cluster " + clusterId);
-        return table.first(call, 1, new Query(ItemKeys.registry(clusterId))).isEmpty();
+        return call.first(1, new Query(ItemKeys.registry(clusterId))).isEmpty();
     }
 
     @Override
@@ -151,10 +151,10 @@ public final class DynamoDbBulkLoader implements BulkLoader {
     private final class Batch {
 
         private final String commitId = UUID.randomUUID().toString();
-        private final List<Write> actions = new ArrayList<>(permission());
-        private final Set<PartitionKey> keys = new HashSet<>();
-        private final List<PartitionChange> heads = new ArrayList<>();
-        private final List<Integer> headActions = new ArrayList<>();
+        private final List<Write> actions = permission();
+        /** By the number of the action that puts their head. */
+        private final NavigableMap<Integer, PartitionLoad> loads = new TreeMap<>();
+
         private long bytes;
 
         /**
@@ -162,73 +162,60 @@ public final class DynamoDbBulkLoader implements BulkLoader {
          * first load always fits.
          */
         boolean add(PartitionLoad load) {
-            if (keys.contains(load.key())) {
-                return false;
-            }
-            PartitionChange change = PartitionChange.of(load);
-            int room = Writes.MAX_ACTIONS - OWN_ACTIONS - 1;
-            List<Write> own = writer.writes(change, commitId, room);
+            var commit = new PartitionCommit(load.expectedVersion(), load.head(), load.written(), List.of());
+            int room = Call.MAX_ACTIONS - OWN_ACTIONS - 1;
+            List<Write> own = writer.writes(load.key(), commit, load.removed(), commitId, room);
             own.add(ledger.put(load));
-            if (actions.size() + own.size() > Writes.MAX_ACTIONS) {
-                return false;
-            }
-            long more = own.stream().mapToLong(Write::bytes).sum();
-            if (!heads.isEmpty() && bytes + more > Writes.FITTING_BYTES) {
+            long more = variableBytes(commit);
+            boolean fits = actions.size() + own.size() <= Call.MAX_ACTIONS
+                    && bytes + more <= MAX_BYTES
+                    && loads.values().stream().map(PartitionLoad::key).noneMatch(load.key()::equals);
+            if (!fits && !loads.isEmpty()) {
                 return false;
             }
             bytes += more;
-            keys.add(load.key());
-            heads.add(change);
-            headActions.add(actions.size());
+            loads.put(actions.size(), load);
             actions.addAll(own);
             return true;
         }
 
         LoadResult send() {
-            if (heads.isEmpty()) {
+            if (loads.isEmpty()) {
                 return LoadResult.LOADED;
             }
-            String about =
-                    "load of " + heads.get(0).key() + (heads.size() > 1 ? " and " + (heads.size() - 1) + " more" : "");
-            Call call = table.changing("import.load", about);
-            return table.writes().transaction(call, commitId, actions, LoadResult.LOADED, this::judge);
+            String others = loads.size() > 1 ? " and " + (loads.size() - 1) + " more" : "";
+            PartitionKey first = loads.firstEntry().getValue().key();
+            Call call = table.changing("import.load", "load of " + first + others);
+            return call.transaction(commitId, actions).map(this::judge).orElse(LoadResult.LOADED);
         }
 
-        private LoadResult judge(
-                List<CancellationReason> reasons, TransactionCanceledException cancelled, boolean mayBeApplied) {
-            boolean conflict = false;
-            for (int i = 0; i < heads.size(); i++) {
-                CancellationOutcome verdict = reasons.isEmpty()
-                        ? CancellationOutcome.MET
-                        : CancellationOutcome.of(reasons.get(headActions.get(i)), heads.get(i), commitId, mayBeApplied);
-                if (verdict == CancellationOutcome.APPLIED) {
+        private LoadResult judge(Refusal refusal) {
+            for (Map.Entry<Integer, PartitionLoad> action : loads.entrySet()) {
+                PartitionLoad load = action.getValue();
+                if (PartitionWriter.appliedBefore(refusal, action.getKey(), load.key(), load.head(), commitId)) {
                     return LoadResult.LOADED;
                 }
-                if (verdict == CancellationOutcome.UNKNOWN) {
-                    throw PartitionWriter.movedOn(heads.get(i).key(), cancelled);
-                }
-                conflict |= verdict == CancellationOutcome.CONFLICT;
             }
-            return conflict && permitted(reasons) ? LoadResult.VERSION_CONFLICT : refusal(reasons, cancelled);
+            return reason(refusal);
         }
+    }
+
+    /** Estimates the size of the attributes that have no fixed one, as for {@link #maxBytesPerLoad}. */
+    private static long variableBytes(PartitionCommit commit) {
+        long bytes = (long) EPOCH_BYTES * commit.head().highestOffsets().size();
+        for (SegmentRecord segment : commit.segments()) {
+            CustomMetadata custom = segment.customMetadata();
+            bytes += (long) EPOCH_BYTES * segment.leaderEpochs().size() + (custom == null ? 0 : custom.bytes().length);
+        }
+        return bytes;
     }
 
     @Override
     public LoadResult checkpoint(int source, Checkpoint checkpoint) {
         ledger.sweep(source);
-        List<Write> actions = new ArrayList<>(permission());
+        List<Write> actions = permission();
         actions.add(ledger.put(source, checkpoint));
-        LoadResult result;
-        try {
-            result = send("import.checkpoint", "checkpoint of source " + source, actions);
-        } catch (StoreException.OutcomeUnknown e) {
-            ledger.forgetCheckpoints();
-            throw e;
-        }
-        if (result == LoadResult.LOADED) {
-            ledger.checkpointed(source, checkpoint);
-        }
-        return result;
+        return send("import.checkpoint", "checkpoint of source " + source, actions);
     }
 
     @Override
@@ -238,29 +225,22 @@ public final class DynamoDbBulkLoader implements BulkLoader {
 
     private LoadResult send(String operation, String what, List<Write> actions) {
         Call call = table.changing(operation, what + " to import cluster " + clusterId);
-        Writes.Judge<LoadResult> judge = (reasons, cancelled, unused) -> refusal(reasons, cancelled);
-        return table.writes().transaction(call, UUID.randomUUID().toString(), actions, LoadResult.LOADED, judge);
+        Optional<Refusal> refusal = call.transaction(actions.toArray(Write[]::new));
+        return refusal.map(DynamoDbBulkLoader::reason).orElse(LoadResult.LOADED);
     }
 
     /** The first two actions of each transaction: the claim, then the cluster's state. */
     private List<Write> permission() {
         Write renewal = Write.update(renewedClaim()).onlyIf("#token = ?", token);
-        return List.of(renewal, ClusterTable.inState(clusterId, during));
+        return new ArrayList<>(List.of(renewal, ClusterTable.inState(clusterId, during)));
     }
 
-    private static boolean permitted(List<CancellationReason> reasons) {
-        return reasons.subList(0, OWN_ACTIONS).stream().noneMatch(Writes::conditionFailed);
-    }
-
-    /**
-     * Returns whether the claim or the cluster's state failed the transaction. Rethrows a cancellation for another
-     * reason, which {@link Requests} then handles.
-     */
-    private static LoadResult refusal(List<CancellationReason> reasons, TransactionCanceledException cancelled) {
-        if (reasons.size() < OWN_ACTIONS || permitted(reasons)) {
-            throw cancelled;
+    /** Besides the {@link #permission}, only heads have conditions. */
+    private static LoadResult reason(Refusal refusal) {
+        if (refusal.failed(0)) {
+            return LoadResult.CLAIM_LOST;
         }
-        return Writes.conditionFailed(reasons.get(0)) ? LoadResult.CLAIM_LOST : LoadResult.NOT_IMPORTING;
+        return refusal.failed(1) ? LoadResult.NOT_IMPORTING : LoadResult.VERSION_CONFLICT;
     }
 
     /** Releases the claim unless it has been lost. */
@@ -268,6 +248,6 @@ public final class DynamoDbBulkLoader implements BulkLoader {
     public void close() {
         Call call = table.changing("import.claim", "release of the claim to import cluster " + clusterId);
         Write release = Write.delete(Item.of(ItemKeys.imports(clusterId), ItemKeys.CLAIM));
-        table.writes().transaction(call, release.onlyIf("#token = ?", token));
+        call.transaction(release.onlyIf("#token = ?", token));
     }
 }

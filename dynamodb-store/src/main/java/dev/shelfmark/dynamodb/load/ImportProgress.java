@@ -78,21 +78,11 @@ public final class ImportProgress {
                 .with(NEXT_OFFSET, load.nextOffset()));
     }
 
+    /** Returns the write of a checkpoint. Whatever its outcome, the checkpoint is read again when it is next needed. */
     Write put(int source, Checkpoint checkpoint) {
-        Item item = item(ItemKeys.checkpoint(source))
-                .with(SOURCE_ID, checkpoint.sourceId())
-                .with(NEXT_OFFSET, checkpoint.nextOffset());
-        return Write.put(item);
-    }
-
-    /** Called after a checkpoint was written. */
-    void checkpointed(int source, Checkpoint checkpoint) {
-        checkpointOffsets.put(source, checkpoint.nextOffset());
-    }
-
-    /** Called if the outcome of a checkpoint is unknown: it must be read again. */
-    void forgetCheckpoints() {
-        checkpointOffsets.clear();
+        checkpointOffsets.remove(source);
+        Item item = item(ItemKeys.checkpoint(source)).with(SOURCE_ID, checkpoint.sourceId());
+        return Write.put(item.with(NEXT_OFFSET, checkpoint.nextOffset()));
     }
 
     /**
@@ -108,20 +98,21 @@ public final class ImportProgress {
             }
         });
         Call call = table.changing("import.sweep", "sweep of old progress of cluster " + clusterId);
-        table.delete(call, ItemKeys.imports(clusterId), forgotten);
+        call.delete(ItemKeys.imports(clusterId), forgotten);
     }
 
     private long checkpointOffset(int source) {
         return checkpointOffsets.computeIfAbsent(
                 source,
-                unused -> table.get(reading(), ItemKeys.imports(clusterId), ItemKeys.checkpoint(source))
+                unused -> reading()
+                        .get(ItemKeys.imports(clusterId), ItemKeys.checkpoint(source))
                         .map(item -> item.number(NEXT_OFFSET))
                         .orElse(0L));
     }
 
     /** Passes on the items whose sort keys are in a range, in their order. */
     private void query(String from, String to, Consumer<Item> items) {
-        table.query(reading(), new Query(ItemKeys.imports(clusterId)).where("sk BETWEEN ? AND ?", from, to), items);
+        reading().query(new Query(ItemKeys.imports(clusterId)).where("sk BETWEEN ? AND ?", from, to), items);
     }
 
     private Call reading() {

@@ -87,7 +87,7 @@ public final class PartitionReader {
     private PartitionHead changedSince(long version, Consumer<SegmentRecord> segments) {
         HeadItem head = head();
         if (head.version() <= version) {
-            return head.toHead();
+            return head.head();
         }
         long since = Math.min(version, head.from());
         Set<UUID> out = new HashSet<>();
@@ -113,7 +113,7 @@ public final class PartitionReader {
         Set<UUID> out = new HashSet<>();
         Consumer<SegmentRecord> noted = noting(start.head().deleted(), out, segments);
         Query live = new Query(partition).index(Index.LIVE);
-        table.query(call("read.all"), live, item -> noted.accept(SegmentItem.parse(item)));
+        call("read.all").query(live, item -> noted.accept(SegmentItem.parse(item)));
         return follow(start.head(), start.head().from(), start.highest(), noted, out);
     }
 
@@ -229,9 +229,8 @@ public final class PartitionReader {
     }
 
     private List<Item> byId(Set<UUID> ids) {
-        return table.batch(
-                call("read.ids"),
-                ids.stream()
+        return call("read.ids")
+                .batch(ids.stream()
                         .map(id -> ItemKeys.of(partition, ItemKeys.segment(id)))
                         .toList());
     }
@@ -241,16 +240,16 @@ public final class PartitionReader {
             return List.of();
         }
         Index index = finishedOnly ? Index.FINISHED : Index.LIVE;
-        String first = ItemKeys.before(offset - head.maxOffsetSpan());
+        String first = ItemKeys.before(offset - head.head().maxOffsetSpan());
         Query query = new Query(partition)
                 .index(index)
                 .where("#" + index.sortKey + " BETWEEN ? AND ?", first, ItemKeys.after(offset))
                 .filter("#endOffset >= ?", offset);
-        return table.list(call("read.holding"), query);
+        return call("read.holding").list(query);
     }
 
     private List<Item> withTxnIndex(HeadItem head, Selection.WithTxnIndex page) {
-        String first = ItemKeys.before(page.offset() - head.maxOffsetSpan());
+        String first = ItemKeys.before(page.offset() - head.head().maxOffsetSpan());
         String after = page.after() == null
                 ? first
                 : ItemKeys.position(page.after().startOffset(), page.after().segmentId());
@@ -258,11 +257,12 @@ public final class PartitionReader {
                 .index(Index.TXN)
                 .where("#txnPosition > ?", first.compareTo(after) > 0 ? first : after)
                 .filter("#endOffset >= ?", page.offset());
-        return table.first(call("read.txn-index"), page.limit(), query);
+        return call("read.txn-index").first(page.limit(), query);
     }
 
     private HeadItem head() {
-        return table.get(call("read.head"), partition, ItemKeys.HEAD)
+        return call("read.head")
+                .get(partition, ItemKeys.HEAD)
                 .map(item -> known.known(key, HeadItem.parse(item)))
                 .orElse(HeadItem.NEW);
     }
@@ -282,7 +282,7 @@ public final class PartitionReader {
         int ofLastCommit = 0;
         boolean later = false;
         // The head sorts first.
-        for (Item item : table.list(call("read.head"), new Query(partition).where("sk < ?", ItemKeys.SEGMENT_PREFIX))) {
+        for (Item item : call("read.head").list(new Query(partition).where("sk < ?", ItemKeys.SEGMENT_PREFIX))) {
             if (HighestItem.is(item)) {
                 long version = item.number(ItemKeys.VERSION);
                 later |= version > head.version();
@@ -300,7 +300,7 @@ public final class PartitionReader {
     private CommitVisibility changes(HeadItem head, long since, Consumer<SegmentRecord> segments) {
         CommitVisibility changes = new CommitVisibility(head, segments);
         Query query = new Query(partition).index(Index.CHANGES).where("#version > ?", since);
-        table.query(call("read.changes"), query, changes::add);
+        call("read.changes").query(query, changes::add);
         return changes;
     }
 
@@ -319,7 +319,7 @@ public final class PartitionReader {
     }
 
     private void pauseBeforeNext(int reads) {
-        if (reads > 0 && !table.requests().pause(deadline, reads)) {
+        if (reads > 0 && !table.pause(deadline, reads)) {
             throw stillBeingApplied();
         }
     }
@@ -340,6 +340,6 @@ public final class PartitionReader {
     }
 
     private Call call(String operation) {
-        return Call.reading(operation, "read of " + key, deadline);
+        return table.reading(operation, "read of " + key, deadline);
     }
 }

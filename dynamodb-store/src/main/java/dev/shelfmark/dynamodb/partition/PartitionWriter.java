@@ -2,17 +2,17 @@ package dev.shelfmark.dynamodb.partition;
 
 import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
-import dev.shelfmark.dynamodb.connection.Writes;
+import dev.shelfmark.dynamodb.connection.Refusal;
 import dev.shelfmark.dynamodb.items.HeadItem;
 import dev.shelfmark.dynamodb.items.HighestItem;
 import dev.shelfmark.dynamodb.items.HistoryItem;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
-import dev.shelfmark.dynamodb.items.PartitionChange;
 import dev.shelfmark.dynamodb.items.SegmentItem;
 import dev.shelfmark.dynamodb.items.Write;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
+import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
@@ -23,8 +23,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
-import software.amazon.awssdk.services.dynamodb.model.TransactionCanceledException;
 
 /**
  * Changes partitions, each commit in one transaction. Its first action puts the head, on the condition that the
@@ -51,75 +52,91 @@ public final class PartitionWriter {
                             + MAX_SEGMENTS,
                     null);
         }
-        PartitionChange change = PartitionChange.of(key, commit);
         String commitId = UUID.randomUUID().toString();
-        Call call = table.changing("commit", "commit to " + key);
-        List<Write> writes = writes(change, commitId, Writes.MAX_ACTIONS);
-        CommitResult committed = new CommitResult.Committed();
-        return table.writes().transaction(call, commitId, writes, committed, (reasons, cancelled, mayBeApplied) -> {
-            if (reasons.isEmpty()) {
-                throw cancelled;
-            }
-            CancellationOutcome verdict = CancellationOutcome.of(reasons.get(0), change, commitId, mayBeApplied);
-            if (verdict == CancellationOutcome.MET && reasons.stream().anyMatch(Writes::conditionFailed)) {
-                // A segment that was declared new has a record.
-                verdict = mayBeApplied ? CancellationOutcome.UNKNOWN : CancellationOutcome.CONFLICT;
-            }
-            return switch (verdict) {
-                case MET -> throw cancelled;
-                case CONFLICT -> new CommitResult.VersionConflict();
-                case APPLIED -> committed;
-                case UNKNOWN -> throw movedOn(key, cancelled);
-            };
-        });
+        List<Write> writes = writes(key, commit, Set.of(), commitId, Call.MAX_ACTIONS);
+        Optional<Refusal> refusal = table.changing("commit", "commit to " + key).transaction(commitId, writes);
+        if (refusal.isEmpty() || appliedBefore(refusal.get(), 0, key, commit.head(), commitId)) {
+            return new CommitResult.Committed();
+        }
+        if (!refusal.get().failed(0) && refusal.get().mayBeApplied()) {
+            // A segment that was declared new has a record, perhaps from the earlier attempt.
+            throw movedOn(key, refusal.get());
+        }
+        return new CommitResult.VersionConflict();
     }
 
-    public static StoreException.OutcomeUnknown movedOn(PartitionKey key, TransactionCanceledException cancelled) {
+    /**
+     * Whether an earlier attempt at a refused commit was applied. That happens if it got no answer, and the client token
+     * was not honoured. The head for which the condition failed decides:
+     *
+     * <ul>
+     *   <li>It names this commit: the commit was applied.
+     *   <li>It is below this commit's version: no attempt was applied, and none will be, because the condition fails
+     *       from now on.
+     *   <li>It is at this commit's version or above it, and names another commit: this may have replaced our commit or
+     *       followed it, so this throws {@link StoreException.OutcomeUnknown}.
+     * </ul>
+     *
+     * @param action the action that was to put the head {@code next}
+     */
+    public static boolean appliedBefore(
+            Refusal refusal, int action, PartitionKey key, PartitionHead next, String commitId) {
+        HeadItem found = refusal.found(action).map(HeadItem::parse).orElse(HeadItem.NEW);
+        boolean ours = found.lastCommit().equals(commitId);
+        if (!ours && refusal.mayBeApplied() && found.version() >= next.version()) {
+            throw movedOn(key, refusal);
+        }
+        return ours;
+    }
+
+    private static StoreException movedOn(PartitionKey key, Refusal refusal) {
         return new StoreException.OutcomeUnknown(
-                "commit to " + key
-                        + ": an earlier attempt got no answer, and the partition has moved on; read it to see"
-                        + " whether this commit is part of it",
-                cancelled);
+                "commit to " + key + ": an earlier attempt got no answer, and the partition has moved on;"
+                        + " read it to see whether this commit is part of it",
+                refusal);
     }
 
     /**
      * Returns the actions for one change.
      *
+     * @param removed segments whose records are deleted at once; only an import has any
      * @param commitId the id of the transaction
      * @param maxActions how many actions are possible. There must be room for the segments, the head, the registry, the
      *     history and one item of highest offsets
      */
-    public List<Write> writes(PartitionChange change, String commitId, int maxActions) {
-        PartitionKey key = change.key();
+    public List<Write> writes(
+            PartitionKey key, PartitionCommit commit, Set<UUID> removed, String commitId, int maxActions) {
+        boolean first = commit.expectedVersion() == 0;
+        Set<UUID> unseen = commit.newSegments();
         String partition = ItemKeys.partition(key);
-        long version = change.head().version();
+        long version = commit.head().version();
         List<Write> writes = new ArrayList<>();
-        if (change.first()) {
+        if (first) {
             Item registered = Item.of(ItemKeys.registry(key.clusterId()), ItemKeys.registered(key));
             writes.add(
-                    Write.put(registered.with("topicNameAtFirst", change.head().topicName())));
+                    Write.put(registered.with("topicNameAtFirst", commit.head().topicName())));
         }
-        if (retention.keepsHistory() && !change.steps().isEmpty()) {
+        if (retention.keepsHistory() && !commit.changes().isEmpty()) {
             long expiresAt = expiry(retention.history());
-            writes.add(Write.put(HistoryItem.of(ItemKeys.history(key), version, change.steps(), expiresAt)));
+            writes.add(Write.put(HistoryItem.of(ItemKeys.history(key), version, commit.changes(), expiresAt)));
         }
-        for (SegmentRecord segment : change.segments()) {
+        for (SegmentRecord segment : commit.segments()) {
             Write put = Write.put(SegmentItem.of(partition, segment, expiry(retention.deletedSegments())));
-            writes.add(change.unseen().contains(segment.segmentId()) ? put.ifAbsent() : put);
+            writes.add(unseen.contains(segment.segmentId()) ? put.ifAbsent() : put);
         }
-        change.removed().forEach(id -> writes.add(Write.delete(Item.of(partition, ItemKeys.segment(id)))));
-        int marks = change.removed().isEmpty() ? 0 : 1;
+        removed.forEach(id -> writes.add(Write.delete(Item.of(partition, ItemKeys.segment(id)))));
+        int marks = removed.isEmpty() ? 0 : 1;
         if (marks > 0) {
             // A reader cannot see that a record disappeared between two of its requests, so this item says so.
             writes.add(Write.put(Item.of(partition, ItemKeys.REMOVED).with(ItemKeys.VERSION, version)));
         }
         Map<String, NavigableMap<Integer, Long>> highest =
-                HighestItem.group(change.head().highestOffsets(), version, maxActions - writes.size() - 1);
+                HighestItem.group(commit.head().highestOffsets(), version, maxActions - writes.size() - 1);
         highest.forEach((sortKey, raised) -> writes.add(HighestItem.write(partition, sortKey, version, raised)));
 
-        HeadItem next = HeadItem.after(change, commitId, highest.size() + marks);
+        HeadItem next = HeadItem.after(commit, removed, commitId, highest.size() + marks);
         Write head = Write.put(next.toItem(partition));
-        writes.add(0, change.first() ? head.ifAbsent() : head.onlyIf("#currentVersion = ?", change.expectedVersion()));
+        writes.add(0, first ? head.ifAbsent() : head.onlyIf("#currentVersion = ?", commit.expectedVersion()));
         return writes;
     }
 

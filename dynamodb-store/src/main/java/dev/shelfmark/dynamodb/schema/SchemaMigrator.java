@@ -3,7 +3,6 @@ package dev.shelfmark.dynamodb.schema;
 import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
-import dev.shelfmark.dynamodb.connection.Requests.Answer;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.Write;
 import dev.shelfmark.retry.Deadline;
@@ -14,13 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
-import software.amazon.awssdk.services.dynamodb.model.ContinuousBackupsDescription;
-import software.amazon.awssdk.services.dynamodb.model.CreateTableRequest;
-import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
+import software.amazon.awssdk.services.dynamodb.model.DescribeContinuousBackupsRequest;
+import software.amazon.awssdk.services.dynamodb.model.DescribeTableRequest;
+import software.amazon.awssdk.services.dynamodb.model.DescribeTimeToLiveRequest;
 import software.amazon.awssdk.services.dynamodb.model.PointInTimeRecoveryStatus;
 import software.amazon.awssdk.services.dynamodb.model.ResourceInUseException;
 import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
@@ -28,6 +26,10 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 import software.amazon.awssdk.services.dynamodb.model.TimeToLiveDescription;
 import software.amazon.awssdk.services.dynamodb.model.TimeToLiveStatus;
+import software.amazon.awssdk.services.dynamodb.model.UpdateContinuousBackupsRequest;
+import software.amazon.awssdk.services.dynamodb.model.UpdateTableRequest;
+import software.amazon.awssdk.services.dynamodb.model.UpdateTimeToLiveRequest;
+import software.amazon.awssdk.utils.builder.SdkBuilder;
 
 /**
  * Creates and upgrades the table, as its owner. Each step is checked before it is made, so that the next run can finish
@@ -53,15 +55,6 @@ public final class SchemaMigrator {
         this.limit = limit;
     }
 
-    /** The endpoint does not know an operation that DynamoDB has. */
-    private static final class NotOffered extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        private NotOffered(DynamoDbException cause) {
-            super(cause);
-        }
-    }
-
     /** A setting that every table gets, with its name for people to read. */
     private record Setting(String name, BooleanSupplier done, Runnable apply) {}
 
@@ -82,8 +75,8 @@ public final class SchemaMigrator {
         ensureFits(awaitActive());
         if (version() == 0) {
             // If the condition fails, someone else was faster, or our own first attempt was.
-            Write put = Write.put(TableSchema.CURRENT.toItem()).ifAbsent();
-            items.writes().alone(call("put-schema"), put, true, (found, unused) -> false);
+            call("put-schema")
+                    .transaction(Write.put(TableSchema.CURRENT.toItem()).ifAbsent());
             done.add("wrote schema version " + TableSchema.SUPPORTED);
         }
         int version = version();
@@ -102,20 +95,20 @@ public final class SchemaMigrator {
      * else was done; otherwise every run would repeat them.
      */
     private void applySettings(List<String> done) {
-        List<String> notOffered = new ArrayList<>();
+        List<String> missing = new ArrayList<>();
         for (Setting step : settings()) {
             try {
                 if (!step.done().getAsBoolean()) {
                     step.apply().run();
                     done.add("enabled " + step.name());
                 }
-            } catch (NotOffered e) {
-                notOffered.add(
+            } catch (StoreException.Unsupported notOffered) {
+                missing.add(
                         "NOT enabled: " + step.name() + ". This endpoint does not offer it; an emulator may lack it");
             }
         }
         if (!done.isEmpty()) {
-            done.addAll(notOffered);
+            done.addAll(missing);
         }
     }
 
@@ -140,13 +133,13 @@ public final class SchemaMigrator {
     private static boolean due(Setting step) {
         try {
             return !step.done().getAsBoolean();
-        } catch (NotOffered e) {
+        } catch (StoreException.Unsupported notOffered) {
             return false;
         }
     }
 
     private int version() {
-        return TableSchema.read(items, call("schema")).map(TableSchema::version).orElse(0);
+        return TableSchema.read(call("schema")).map(TableSchema::version).orElse(0);
     }
 
     private void ensureFits(TableDescription description) {
@@ -159,11 +152,9 @@ public final class SchemaMigrator {
     }
 
     private Optional<TableDescription> describe() {
-        return ask("describe-table", (client, limits) -> {
+        return ask("describe-table", DescribeTableRequest.builder().tableName(table), (client, request) -> {
             try {
-                return Optional.of(
-                        client.describeTable(request -> request.tableName(table).overrideConfiguration(limits))
-                                .table());
+                return Optional.of(client.describeTable(request).table());
             } catch (ResourceNotFoundException e) {
                 return Optional.empty();
             }
@@ -171,10 +162,9 @@ public final class SchemaMigrator {
     }
 
     private void create() {
-        CreateTableRequest.Builder request = TableLayout.create(table).toBuilder();
-        ask("create-table", (client, limits) -> {
+        ask("create-table", TableLayout.create(table).toBuilder(), (client, request) -> {
             try {
-                return client.createTable(request.overrideConfiguration(limits).build());
+                return client.createTable(request);
             } catch (ResourceInUseException alreadyCreated) {
                 // Someone else is creating the table, or our own first attempt did. The caller waits for it.
                 return alreadyCreated;
@@ -188,25 +178,21 @@ public final class SchemaMigrator {
             if (description.isPresent() && description.get().tableStatus() == TableStatus.ACTIVE) {
                 return description.get();
             }
-            if (deadline.left(ANOTHER_POLL).compareTo(ANOTHER_POLL) < 0
-                    || items.requests().waitUnlessClosed(POLL)) {
+            if (deadline.nanosLeft() < ANOTHER_POLL.toNanos() || items.waitUnlessClosed(POLL)) {
+                String status =
+                        description.map(TableDescription::tableStatusAsString).orElse("not there yet");
                 throw new StoreException.Unavailable(
-                        "DynamoDB table " + table + " is "
-                                + description
-                                        .map(TableDescription::tableStatusAsString)
-                                        .orElse("not there yet")
-                                + "; waited as long as " + limit + " allows; run the command again to go on",
+                        "DynamoDB table " + table + " is " + status + "; waited as long as " + limit
+                                + " allows; run the command again to go on",
                         null);
             }
         }
     }
 
     private boolean expires() {
-        TimeToLiveDescription ttl = ask(
-                "describe-time-to-live",
-                (client, limits) -> client.describeTimeToLive(
-                                request -> request.tableName(table).overrideConfiguration(limits))
-                        .timeToLiveDescription());
+        var request = DescribeTimeToLiveRequest.builder().tableName(table);
+        TimeToLiveDescription ttl = ask("describe-time-to-live", request, DynamoDbClient::describeTimeToLive)
+                .timeToLiveDescription();
         if (ttl == null
                 || !Set.of(TimeToLiveStatus.ENABLED, TimeToLiveStatus.ENABLING).contains(ttl.timeToLiveStatus())) {
             return false;
@@ -224,31 +210,23 @@ public final class SchemaMigrator {
     }
 
     private void letExpire() {
-        ask(
-                "update-time-to-live",
-                (client, limits) -> client.updateTimeToLive(request -> request.tableName(table)
-                        .timeToLiveSpecification(ttl -> ttl.enabled(true).attributeName(ItemKeys.EXPIRES_AT))
-                        .overrideConfiguration(limits)));
+        var request = UpdateTimeToLiveRequest.builder().tableName(table);
+        request.timeToLiveSpecification(ttl -> ttl.enabled(true).attributeName(ItemKeys.EXPIRES_AT));
+        ask("update-time-to-live", request, DynamoDbClient::updateTimeToLive);
     }
 
     private boolean recoversToPointInTime() {
-        ContinuousBackupsDescription backups = ask(
-                "describe-continuous-backups",
-                (client, limits) -> client.describeContinuousBackups(
-                                request -> request.tableName(table).overrideConfiguration(limits))
-                        .continuousBackupsDescription());
-        return backups != null
-                && backups.pointInTimeRecoveryDescription() != null
-                && backups.pointInTimeRecoveryDescription().pointInTimeRecoveryStatus()
-                        == PointInTimeRecoveryStatus.ENABLED;
+        var request = DescribeContinuousBackupsRequest.builder().tableName(table);
+        var backups = ask("describe-continuous-backups", request, DynamoDbClient::describeContinuousBackups)
+                .continuousBackupsDescription();
+        var recovery = backups == null ? null : backups.pointInTimeRecoveryDescription();
+        return recovery != null && recovery.pointInTimeRecoveryStatus() == PointInTimeRecoveryStatus.ENABLED;
     }
 
     private void recoverToPointInTime() {
-        ask(
-                "update-continuous-backups",
-                (client, limits) -> client.updateContinuousBackups(request -> request.tableName(table)
-                        .pointInTimeRecoverySpecification(recovery -> recovery.pointInTimeRecoveryEnabled(true))
-                        .overrideConfiguration(limits)));
+        var request = UpdateContinuousBackupsRequest.builder().tableName(table);
+        request.pointInTimeRecoverySpecification(recovery -> recovery.pointInTimeRecoveryEnabled(true));
+        ask("update-continuous-backups", request, DynamoDbClient::updateContinuousBackups);
     }
 
     private boolean isProtected() {
@@ -256,33 +234,17 @@ public final class SchemaMigrator {
     }
 
     private void protect() {
-        ask(
-                "update-table",
-                (client, limits) -> client.updateTable(request ->
-                        request.tableName(table).deletionProtectionEnabled(true).overrideConfiguration(limits)));
+        var request = UpdateTableRequest.builder().tableName(table).deletionProtectionEnabled(true);
+        ask("update-table", request, DynamoDbClient::updateTable);
         awaitActive();
     }
 
-    @FunctionalInterface
-    private interface Question<R> {
-        R ask(DynamoDbClient client, Consumer<AwsRequestOverrideConfiguration.Builder> limits);
-    }
-
     private Call call(String operation) {
-        return Call.reading(operation, operation, deadline);
+        return items.reading(operation, operation, deadline);
     }
 
     /** All changes made here can be repeated, so a change whose answer was lost is sent again. */
-    private <R> R ask(String operation, Question<R> question) {
-        return items.requests().send(call(operation), (client, limits, unused) -> {
-            try {
-                return new Answer<>(question.ask(client, limits));
-            } catch (DynamoDbException e) {
-                boolean unknown = e.awsErrorDetails() != null
-                        && "UnknownOperationException"
-                                .equals(e.awsErrorDetails().errorCode());
-                throw unknown ? new NotOffered(e) : e;
-            }
-        });
+    private <Q, R> R ask(String operation, SdkBuilder<?, Q> request, BiFunction<DynamoDbClient, Q, R> api) {
+        return items.send(call(operation), request, api, response -> 0);
     }
 }

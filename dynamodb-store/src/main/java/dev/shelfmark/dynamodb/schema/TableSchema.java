@@ -35,55 +35,48 @@ public record TableSchema(int version, int oldestBuild) {
     private static final String SCHEMA_VERSION = "schemaVersion";
     private static final String OLDEST_BUILD = "oldestBuild";
 
-    static Optional<TableSchema> read(DynamoDbTable table, Call call) {
-        return table.get(call, ItemKeys.SHELFMARK, ItemKeys.SCHEMA)
+    static Optional<TableSchema> read(Call call) {
+        return call.get(ItemKeys.SHELFMARK, ItemKeys.SCHEMA)
                 .map(item -> new TableSchema(item.integer(SCHEMA_VERSION), item.integer(OLDEST_BUILD)));
     }
 
     /** Throws if the table is missing or empty, or has a layout that this build cannot use. */
     public static void require(DynamoDbTable table) {
-        require(table, table.reading("schema", "schema version"));
+        require(table.reading("schema", "schema version"));
     }
 
     /** Also throws unless the caller has a broker's rights. Changes nothing. */
     public static void requireWritable(DynamoDbTable table) {
         Call call = table.reading("verify", "check of rights");
-        require(table, Call.reading("schema", "schema version", call.deadline()));
-        table.batch(call, List.of(ItemKeys.of(ItemKeys.SHELFMARK, ItemKeys.SCHEMA)));
-        table.first(call, 1, new Query(ItemKeys.SHELFMARK).index(Index.LIVE));
+        require(table.reading("schema", "schema version", call.deadline()));
+        call.batch(List.of(ItemKeys.of(ItemKeys.SHELFMARK, ItemKeys.SCHEMA)));
+        call.first(1, new Query(ItemKeys.SHELFMARK).index(Index.LIVE));
         // Both kinds of action that commits use, on a condition that is never met: DynamoDB checks rights first.
         Write put = Write.put(Item.of(ItemKeys.SHELFMARK, "probe-put"));
         Write update = Write.update(Item.of(ItemKeys.SHELFMARK, "probe-update").with("probe", true));
-        table.writes().transaction(call, put.onlyIf("attribute_exists(pk)"), update.onlyIf("attribute_exists(pk)"));
+        call.transaction(put.onlyIf("attribute_exists(pk)"), update.onlyIf("attribute_exists(pk)"));
     }
 
-    private static void require(DynamoDbTable table, Call call) {
-        read(table, call)
-                .orElseThrow(() -> new StoreException.SchemaMismatch(
-                        "DynamoDB table " + table.name()
-                                + " holds no Shelfmark catalogue; run 'shelfmark upgrade-schema', or check"
-                                + " dynamodb.table and dynamodb.region",
-                        null))
-                .ensureUsable(table.name());
+    private static void require(Call call) {
+        TableSchema found = read(call).orElse(null);
+        String why;
+        if (found == null) {
+            why =
+                    "holds no Shelfmark catalogue; run 'shelfmark upgrade-schema', or check dynamodb.table and dynamodb.region";
+        } else if (found.oldestBuild > SUPPORTED) {
+            why = "is of schema version " + found.version + ", which this build (version " + SUPPORTED
+                    + ") cannot work with; upgrade Shelfmark";
+        } else if (found.version < OLDEST_SUPPORTED) {
+            why = "is of schema version " + found.version + "; run 'shelfmark upgrade-schema'";
+        } else {
+            return;
+        }
+        throw new StoreException.SchemaMismatch("DynamoDB table " + call.table().name() + " " + why, null);
     }
 
     public Item toItem() {
         return Item.of(ItemKeys.SHELFMARK, ItemKeys.SCHEMA)
                 .with(SCHEMA_VERSION, version)
                 .with(OLDEST_BUILD, oldestBuild);
-    }
-
-    private void ensureUsable(String table) {
-        if (oldestBuild > SUPPORTED) {
-            throw new StoreException.SchemaMismatch(
-                    "DynamoDB table " + table + " is of schema version " + version + ", which this build (version "
-                            + SUPPORTED + ") cannot work with; upgrade Shelfmark",
-                    null);
-        }
-        if (version < OLDEST_SUPPORTED) {
-            throw new StoreException.SchemaMismatch(
-                    "DynamoDB table " + table + " is of schema version " + version + "; run 'shelfmark upgrade-schema'",
-                    null);
-        }
     }
 }
