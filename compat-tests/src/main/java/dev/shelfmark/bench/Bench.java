@@ -91,7 +91,7 @@ public final class Bench implements Callable<Integer> {
             FileTrees.delete(directory);
         }
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
-        output.print(results.table(), out);
+        results.print(output, out);
         out.flush();
         return 0;
     }

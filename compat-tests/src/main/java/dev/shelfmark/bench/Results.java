@@ -1,14 +1,14 @@
 package dev.shelfmark.bench;
 
 import dev.shelfmark.tool.cli.console.Column;
-import dev.shelfmark.tool.cli.console.Table;
+import dev.shelfmark.tool.cli.console.OutputOption;
+import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** The measurements, by row. Repeated measurements are reported as their median. */
 final class Results {
@@ -26,23 +26,19 @@ final class Results {
         shelfmark.computeIfAbsent(row, unused -> new ArrayList<>()).add(value);
     }
 
-    Table table() {
-        Table table =
-                new Table(List.of(Column.of("name"), Column.of("kafka"), Column.of("shelfmark"), Column.of("ratio")));
-        shelfmark.forEach((row, values) -> {
-            double ours = median(values);
-            List<Double> theirs = kafka.get(row);
-            table.row(new @Nullable Object[] {
-                row,
-                theirs == null ? null : rounded(median(theirs)),
-                rounded(ours),
-                theirs == null ? null : rounded(ours / median(theirs))
-            });
-        });
-        return table;
+    void print(OutputOption output, PrintWriter out) {
+        List<Column<String>> columns = List.of(
+                Column.of("name", row -> row),
+                Column.of("kafka", row -> kafka.containsKey(row) ? rounded(median(kafka, row)) : null),
+                Column.of("shelfmark", row -> rounded(median(shelfmark, row))),
+                Column.of(
+                        "ratio",
+                        row -> kafka.containsKey(row) ? rounded(median(shelfmark, row) / median(kafka, row)) : null));
+        output.print(columns, List.copyOf(shelfmark.keySet()), out);
     }
 
-    private static double median(List<Double> values) {
+    private static double median(Map<String, List<Double>> side, String row) {
+        List<Double> values = side.getOrDefault(row, List.of());
         return values.stream().sorted().toList().get(values.size() / 2);
     }
 

@@ -3,9 +3,13 @@ package dev.shelfmark.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.tool.cli.console.OutputOption;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 /** The short form of {@code bin/bench} measures every row. The bench itself checks every answer; no time is judged. */
 @Tag("long")
@@ -22,9 +26,11 @@ final class BenchTest {
 
         assertThat(bench.run("--quick")).isZero();
 
-        assertThat(bench.results().table().rows())
-                .hasSize(17)
-                .allSatisfy(
-                        row -> assertThat(row.get(2)).as("Shelfmark's result").isNotNull());
+        StringWriter csv = new StringWriter();
+        bench.results()
+                .print(
+                        CommandLine.populateCommand(new OutputOption(), "--output=CSV", "--columns=shelfmark"),
+                        new PrintWriter(csv));
+        assertThat(csv.toString().lines().skip(1)).hasSize(17).doesNotContain("");
     }
 }

@@ -1,14 +1,12 @@
 package dev.shelfmark.tool;
 
 import dev.shelfmark.store.StoreProvider;
-import dev.shelfmark.tool.cli.ToolCommand;
+import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Durations;
 import dev.shelfmark.tool.cli.console.EscapingWriter;
-import dev.shelfmark.tool.cli.console.FailureHandler;
 import dev.shelfmark.tool.cli.console.StopSignal;
 import dev.shelfmark.tool.cli.failure.ExitCode;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.inspect.ExplainCommand;
 import dev.shelfmark.tool.inspect.HistoryCommand;
 import dev.shelfmark.tool.inspect.SegmentsCommand;
@@ -21,14 +19,9 @@ import dev.shelfmark.tool.repair.CleanCommand;
 import dev.shelfmark.tool.repair.RepairCommand;
 import dev.shelfmark.tool.report.ReportCommand;
 import dev.shelfmark.tool.restore.BackupCommand;
-import dev.shelfmark.tool.restore.RestoreClusterCommand;
 import dev.shelfmark.tool.restore.RestoreCommand;
-import dev.shelfmark.tool.restore.RestoreFinishCommand;
-import dev.shelfmark.tool.setup.DeleteClusterCommand;
-import dev.shelfmark.tool.setup.ForgetBrokerCommand;
 import dev.shelfmark.tool.setup.InitCommand;
 import dev.shelfmark.tool.setup.StateCommand;
-import dev.shelfmark.tool.setup.StateSetCommand;
 import dev.shelfmark.tool.setup.UpgradeSchemaCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -43,24 +36,96 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
-import java.util.function.Supplier;
+import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.logging.LogManager;
 import picocli.CommandLine;
-import picocli.CommandLine.ExecutionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.RunLast;
+import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
 
-/** The entry point of the {@code shelfmark} command. */
-public final class Shelfmark {
+/** The entry point of the {@code shelfmark} command. Without a subcommand it prints the usage. */
+@Command(
+        name = "shelfmark",
+        synopsisSubcommandLabel = "COMMAND",
+        description = "Manages the database that records where Kafka's tiered segments are.",
+        footer = {
+            "",
+            "Example: a new cluster on an empty database",
+            "  shelfmark init --config server.properties --bootstrap-server broker:9092",
+            "",
+            "Run 'shelfmark COMMAND --help' for a command's options."
+        },
+        mixinStandardHelpOptions = true)
+public final class Shelfmark implements Callable<Integer>, ToolContext.Root {
+
+    private static final List<Class<?>> COMMANDS = List.of(
+            InitCommand.class,
+            UpgradeSchemaCommand.class,
+            MigrateCommand.class,
+            RollbackCommand.class,
+            StateCommand.class,
+            ExplainCommand.class,
+            TopicsCommand.class,
+            SegmentsCommand.class,
+            HistoryCommand.class,
+            CheckCommand.class,
+            CleanCommand.class,
+            ReportCommand.class,
+            RepairCommand.class,
+            BackupCommand.class,
+            RestoreCommand.class);
+
+    private static final String OVERVIEW = """
+
+            Set up:
+              init            Prepare the store and register a new cluster.
+              upgrade-schema  Bring the schema up to this version.
+              state           Show clusters and brokers, or change a cluster's state.
+
+            Migrate:
+              migrate         Move a cluster from Kafka's metadata topic to the catalogue.
+              rollback        Move it back to Kafka's metadata topic.
+
+            Audit:
+              explain         Tell why a topic is not tiered, and what retention deletes.
+              topics          List topics or partitions with their sizes and costs.
+              segments        List the segments and their objects, or look up an offset.
+              history         Show who changed which segment, when, and why.
+              report          Write one HTML page about everything.
+
+            Mend:
+              check           Find what is wrong, and name what mends it.
+              repair          Mend rows, or recover a lost catalogue from the bucket.
+              clean           Delete objects that nothing needs.
+
+            Recover a lost cluster:
+              backup          Save topic settings, ACLs, quotas and group offsets.
+              restore         Bring a cluster back from the remote storage, without its disks.
+            """;
 
     private static final String KAFKA_CACHE_LOG_LEVEL =
             "org.slf4j.simpleLogger.log.org.apache.kafka.server.log.remote.metadata.storage";
-    private static final String OUT_OF_MEMORY =
-            "the command ran out of memory: give Java more, for example with SHELFMARK_JAVA_OPTS=-Xmx1g";
     private static final String LOG_LEVEL = "org.slf4j.simpleLogger.defaultLogLevel";
 
-    private Shelfmark() {}
+    @Option(
+            names = "--debug",
+            scope = ScopeType.INHERIT,
+            description = "Show the stack trace of an error, and the libraries' logs.")
+    boolean debug;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    private final ToolContext context;
+
+    private Shelfmark(ToolContext context) {
+        this.context = context;
+    }
 
     /** Runs one command and exits the process with its exit code. */
     public static void main(String[] args) {
@@ -77,7 +142,7 @@ public final class Shelfmark {
         List<StoreProvider> providers = ServiceLoader.load(StoreProvider.class).stream()
                 .map(ServiceLoader.Provider::get)
                 .toList();
-        StopSignal stop = new StopSignal();
+        StopSignal stop = new StopSignal(Duration.ofSeconds(30));
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
         PrintWriter err = new PrintWriter(System.err, true, Charset.defaultCharset());
         ToolContext context = new ToolContext(
@@ -91,12 +156,12 @@ public final class Shelfmark {
         int exit;
         try {
             exit = commandLine(context, out, err, args.length == 0 ? "" : args[0])
-                    .setExecutionExceptionHandler(new FailureHandler(outputIsPipe()))
+                    .setExecutionStrategy(parsed -> Execution.run(parsed, outputIsPipe()))
                     .execute(args);
         } catch (OutOfMemoryError e) {
             // Even reporting the failure the usual way ran out of memory. The message is a constant, so it needs no
             // allocation.
-            System.err.println("shelfmark: error: " + OUT_OF_MEMORY);
+            System.err.println("shelfmark: error: " + Execution.OUT_OF_MEMORY);
             stop.ended();
             Runtime.getRuntime().halt(ExitCode.INTERNAL.code());
             return;
@@ -124,117 +189,57 @@ public final class Shelfmark {
 
     /** @param wanted if it names a subcommand, the others are left out: reading all their options takes long */
     private static CommandLine commandLine(ToolContext context, PrintWriter out, PrintWriter err, String wanted) {
-        CommandLine root = withExitCodes(new CommandLine(new RootCommand()));
-        Map<String, Supplier<CommandLine>> subcommands = subcommands(context);
-        if (subcommands.containsKey(wanted)) {
-            subcommands.keySet().retainAll(List.of(wanted));
-        }
-        subcommands.values().forEach(subcommand -> root.addSubcommand(subcommand.get()));
-        root.registerConverter(Duration.class, new Durations.AgeConverter())
-                .registerConverter(Instant.class, new Durations.MomentConverter(context.clock()));
-        RootCommand.groupCommands(root);
+        CommandLine root = new CommandLine(new Shelfmark(context));
+        List<Class<?>> named = COMMANDS.stream()
+                .filter(type -> type.getAnnotation(Command.class).name().equals(wanted))
+                .toList();
+        (named.isEmpty() ? COMMANDS : named).forEach(root::addSubcommand);
+        completeHelp(root.getCommandSpec().version("shelfmark " + ToolContext.version()));
+        root.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+        root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> OVERVIEW);
         return root.setOut(out)
                 .setErr(err)
+                .registerConverter(Duration.class, Durations::age)
+                .registerConverter(Instant.class, text -> Durations.moment(text, context.now()))
+                .registerConverter(UUID.class, Shelfmark::id)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpAutoWidth(true)
-                .setExecutionStrategy(parsed -> execute(parsed, out))
-                .setParameterExceptionHandler(new FailureHandler(false))
-                .setExecutionExceptionHandler(new FailureHandler(false));
+                .setExecutionStrategy(parsed -> Execution.run(parsed, false))
+                .setParameterExceptionHandler((failure, args) -> Execution.refuse(failure));
     }
 
-    private static Map<String, Supplier<CommandLine>> subcommands(ToolContext context) {
-        Map<String, Supplier<CommandLine>> all = new LinkedHashMap<>();
-        all.put("init", () -> command(new InitCommand(context)));
-        all.put("upgrade-schema", () -> command(new UpgradeSchemaCommand(context)));
-        all.put("migrate", () -> command(new MigrateCommand(context)));
-        all.put("rollback", () -> command(new RollbackCommand(context)));
-        all.put(
-                "state",
-                () -> command(new StateCommand(context))
-                        .addSubcommand(command(new StateSetCommand(context)))
-                        .addSubcommand(command(new ForgetBrokerCommand(context)))
-                        .addSubcommand(command(new DeleteClusterCommand(context))));
-        all.put("explain", () -> command(new ExplainCommand(context)));
-        all.put("topics", () -> command(new TopicsCommand(context)));
-        all.put("segments", () -> command(new SegmentsCommand(context)));
-        all.put("history", () -> command(new HistoryCommand(context)));
-        all.put("check", () -> command(new CheckCommand(context)));
-        all.put("clean", () -> command(new CleanCommand(context)));
-        all.put("report", () -> command(new ReportCommand(context)));
-        all.put("repair", () -> command(new RepairCommand(context)));
-        all.put("backup", () -> command(new BackupCommand(context)));
-        all.put(
-                "restore",
-                () -> command(new RestoreCommand())
-                        .addSubcommand(command(new RestoreClusterCommand(context)))
-                        .addSubcommand(command(new RestoreFinishCommand(context))));
-        return all;
-    }
-
-    private static int execute(ParseResult parsed, PrintWriter out) {
-        refuseMisplacedOptions(parsed);
-        int exit;
+    private static UUID id(String text) {
         try {
-            exit = new RunLast().execute(parsed);
-        } catch (OutOfMemoryError e) {
-            throw failed(parsed, ToolFailure.internal(OUT_OF_MEMORY, e));
-        } catch (StackOverflowError | LinkageError e) {
-            String message = "internal error: " + e + "; --debug shows where";
-            throw failed(parsed, ToolFailure.internal(message, e));
-        } finally {
-            for (CommandLine each : parsed.asCommandLineList()) {
-                if (each.getCommandSpec().userObject() instanceof ToolCommand command) {
-                    command.closeTarget();
-                }
-            }
-        }
-        // PrintWriter swallows write errors, such as a full disk.
-        if (out.checkError()) {
-            throw failed(parsed, ToolFailure.outputLost());
-        }
-        return exit;
-    }
-
-    /** In {@code state --config FILE set}, the option belongs to {@code state}, and {@code set} would run without it. */
-    private static void refuseMisplacedOptions(ParseResult parsed) {
-        ParseResult parent = parsed.subcommand();
-        if (parent == null || !parent.hasSubcommand()) {
-            return;
-        }
-        for (OptionSpec option : parent.matchedOptions()) {
-            if (!option.inherited() && !option.usageHelp()) {
-                String command = parent.subcommand().commandSpec().qualifiedName();
-                throw failed(
-                        parsed,
-                        ToolFailure.usage("options come after the command: write '" + command + " ... "
-                                + option.longestName() + " ...'"));
-            }
+            return TextualId.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.TypeConversionException(e.getMessage());
         }
     }
 
-    /** Wraps a failure so that picocli passes it to {@link FailureHandler}. */
-    private static ExecutionException failed(ParseResult parsed, ToolFailure failure) {
-        return new ExecutionException(
-                parsed.commandSpec().commandLine(), String.valueOf(failure.getMessage()), failure);
+    /** Adds the exit codes to the help of a command and of all below it. */
+    private static void completeHelp(CommandSpec command) {
+        Map<String, String> codes = new LinkedHashMap<>();
+        for (ExitCode exitCode : ExitCode.values()) {
+            codes.put(" " + exitCode.code(), exitCode.meaning());
+        }
+        command.usageMessage().exitCodeListHeading("%nExit codes:%n").exitCodeList(codes);
+        for (CommandLine subcommand : command.subcommands().values()) {
+            OptionSpec help = OptionSpec.builder("-h", "--help")
+                    .usageHelp(true)
+                    .description("Explain the command and exit.")
+                    .build();
+            completeHelp(subcommand.getCommandSpec().addOption(help));
+        }
     }
 
-    private static CommandLine command(Object command) {
-        CommandLine commandLine = withExitCodes(new CommandLine(command));
-        commandLine
-                .getCommandSpec()
-                .addOption(OptionSpec.builder("-h", "--help")
-                        .usageHelp(true)
-                        .description("Explain the command and exit.")
-                        .build());
-        return commandLine;
+    @Override
+    public ToolContext context() {
+        return context;
     }
 
-    private static CommandLine withExitCodes(CommandLine commandLine) {
-        commandLine
-                .getCommandSpec()
-                .usageMessage()
-                .exitCodeListHeading("%nExit codes:%n")
-                .exitCodeList(RootCommand.exitCodes());
-        return commandLine;
+    @Override
+    public Integer call() {
+        spec.commandLine().usage(spec.commandLine().getErr());
+        return ExitCode.USAGE.code();
     }
 }

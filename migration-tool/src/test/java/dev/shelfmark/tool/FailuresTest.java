@@ -6,9 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.cli.console.Column;
-import dev.shelfmark.tool.cli.console.OutputFormat;
 import dev.shelfmark.tool.cli.console.OutputOption;
-import dev.shelfmark.tool.cli.console.RowWriter;
+import dev.shelfmark.tool.cli.console.Table;
 import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
@@ -127,11 +126,11 @@ class FailuresTest {
 
     @Test
     void aTableEndsWhenNobodyReadsItAnyMore() {
-        for (OutputFormat format : OutputFormat.values()) {
-            RowWriter rows = CommandLine.populateCommand(new OutputOption(), "--output", format.name())
-                    .rows(new PrintWriter(new FullDisk()), List.of(Column.of("number")));
-            assertThatThrownBy(() -> IntStream.range(0, 10_000).forEach(rows::row))
-                    .as(format.name())
+        for (String format : List.of("TABLE", "JSON", "CSV")) {
+            Table<Integer> rows = CommandLine.populateCommand(new OutputOption(), "--output", format)
+                    .table(List.of(Column.of("number", number -> number)), new PrintWriter(new FullDisk()));
+            assertThatThrownBy(() -> IntStream.range(0, 10_000).forEach(rows::add))
+                    .as(format)
                     .isInstanceOf(ToolFailure.class)
                     .hasMessageContaining("written in full");
         }

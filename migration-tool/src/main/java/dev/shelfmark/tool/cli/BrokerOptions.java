@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.cli;
 
 import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.KafkaConnection;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -33,6 +34,27 @@ public final class BrokerOptions {
         }
         Properties properties = commandConfig == null ? new Properties() : ConfigFile.properties(commandConfig);
         return Optional.of(new KafkaConnection(bootstrapServer, properties));
+    }
+
+    /**
+     * Connects; returns null if no brokers are named.
+     *
+     * @param clusterId the cluster that they must form, or null for any
+     */
+    public @Nullable Brokers connect(ToolContext context, @Nullable String clusterId) {
+        Brokers brokers = connection().map(context.brokers()::connect).orElse(null);
+        if (brokers != null && clusterId != null) {
+            try {
+                if (!brokers.clusterId().equals(clusterId)) {
+                    throw ToolFailure.refused("the brokers at " + bootstrapServer + " form the cluster "
+                            + brokers.clusterId() + ", not " + clusterId + "; check both");
+                }
+            } catch (RuntimeException e) {
+                brokers.close();
+                throw e;
+            }
+        }
+        return brokers;
     }
 
     /** The connection, for commands that need brokers. */

@@ -1,19 +1,32 @@
 package dev.shelfmark.tool.cli;
 
+import dev.shelfmark.kafka.NearestName;
+import dev.shelfmark.kafka.Placeholders;
+import dev.shelfmark.plugin.config.RlmmConfig;
+import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that name a store. None takes the password itself, because other users can read command lines. */
-public final class TargetOptions {
+final class TargetOptions {
 
     private static final String PASSWORD_VARIABLE = "SHELFMARK_PASSWORD";
+    private static final String STORE = "store";
+    private static final Duration BROKERS_RETENTION = Duration.ofDays(7);
 
     @Option(
             names = "--config",
@@ -37,25 +50,81 @@ public final class TargetOptions {
 
     /** Returns the store that the options name, without connecting. */
     // --config is checked here: as a required option, picocli would demand it twice for a command with subcommands.
-    public Target target(ToolContext context) {
+    Target target(ToolContext context, PrintWriter err) {
         if (config == null) {
             throw ToolFailure.usage("--config FILE is missing: it names the store's settings, such as a broker's "
                     + "server.properties");
         }
+        Map<String, Object> file = ConfigFile.pluginSettings(config);
+        StoreProvider provider = provider(file, context.providers());
+        Map<String, Object> settings = storeSettings(file, provider);
+        if (user != null) {
+            settings.put(loginKey(provider, "user"), user);
+        }
+        String password = passwordFile == null ? context.environment().get(PASSWORD_VARIABLE) : firstLine(passwordFile);
         // Shells often pass an unset variable as an empty one.
-        Optional<String> password = passwordFile == null
-                ? Optional.ofNullable(context.environment().get(PASSWORD_VARIABLE))
-                        .filter(text -> !text.isEmpty())
-                : Optional.of(firstLine(passwordFile));
-        return Target.of(ConfigFile.read(config), Optional.ofNullable(user), password, context.providers());
+        if (password != null && !password.isEmpty()) {
+            settings.put(loginKey(provider, "password"), password);
+        }
+        try {
+            Placeholders.refuseUnresolved(settings, "");
+            Retention retention = new Retention(
+                    retention(file, RlmmConfig.DELETED_RETENTION_MS), retention(file, RlmmConfig.HISTORY_RETENTION_MS));
+            return new Target(provider, provider.configDef().parse(settings), retention, context, err);
+        } catch (ConfigException e) {
+            throw ToolFailure.usage(config + ": " + e.getMessage(), e);
+        }
+    }
+
+    private StoreProvider provider(Map<String, Object> file, List<StoreProvider> providers) {
+        List<String> names =
+                providers.stream().map(StoreProvider::name).sorted().toList();
+        Object chosen = file.get(STORE);
+        if (chosen == null) {
+            String meant = NearestName.of(STORE, file.keySet())
+                    .map(key -> " (it has '" + key + "')")
+                    .orElse("");
+            throw ToolFailure.usage(config + " does not say which store: set '" + STORE + "' (with the prefix "
+                    + "'rlmm.config.' in a broker's file) to one of " + names + meant);
+        }
+        return providers.stream()
+                .filter(provider -> provider.name().equals(chosen))
+                .findFirst()
+                .orElseThrow(() ->
+                        ToolFailure.usage(config + " chooses the store '" + chosen + "'; this command knows " + names));
+    }
+
+    /** Returns the settings with the store's prefix, and refuses those that it does not know. */
+    private Map<String, Object> storeSettings(Map<String, Object> file, StoreProvider provider) {
+        Map<String, Object> own = new TreeMap<>(file);
+        own.keySet().removeIf(key -> !key.startsWith(provider.name() + "."));
+        Set<String> known = provider.configDef().names();
+        for (String key : own.keySet()) {
+            if (!known.contains(key)) {
+                throw ToolFailure.usage(config + ": unknown key '" + key + "'"
+                        + ToolFailure.didYouMean(key, known, "; the " + provider.name() + " store has " + known));
+            }
+        }
+        return own;
+    }
+
+    private static String loginKey(StoreProvider provider, String what) {
+        String key = provider.name() + "." + what;
+        if (!provider.configDef().names().contains(key)) {
+            throw ToolFailure.usage("the " + provider.name() + " store takes no " + what
+                    + ": leave out the option or the environment variable that gives one");
+        }
+        return key;
+    }
+
+    private static Duration retention(Map<String, Object> file, String key) {
+        Object value = file.getOrDefault(key, BROKERS_RETENTION.toMillis());
+        return Duration.ofMillis((Long) ConfigDef.parseType(key, value, ConfigDef.Type.LONG));
     }
 
     private static String firstLine(Path file) {
         try {
-            String password = Files.readString(file, StandardCharsets.UTF_8)
-                    .lines()
-                    .findFirst()
-                    .orElse("");
+            String password = Files.readString(file).lines().findFirst().orElse("");
             if (password.isBlank()) {
                 throw ToolFailure.usage("there is no password in " + file + ": its first line is empty");
             }

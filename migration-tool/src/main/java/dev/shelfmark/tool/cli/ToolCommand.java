@@ -18,28 +18,41 @@ public abstract class ToolCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    protected final ToolContext context;
+    private int exitCode;
     private @Nullable Target target;
     private @Nullable ProgressDisplay progress;
 
-    protected ToolCommand(ToolContext context) {
-        this.context = context;
+    /** Does the work. The store is closed afterwards. */
+    protected abstract void run();
+
+    @Override
+    public final Integer call() {
+        try {
+            run();
+            return exitCode;
+        } finally {
+            progress().end();
+            if (target != null) {
+                target.close();
+            }
+        }
+    }
+
+    /** Sets the exit code of a command that ends without a failure. */
+    protected final void exitWith(int code) {
+        exitCode = code;
+    }
+
+    protected final ToolContext context() {
+        return ToolContext.of(spec);
     }
 
     /** Returns the store that the options name, without connecting. */
     protected final Target target() {
         if (target == null) {
-            target = targetOptions.target(context);
+            target = targetOptions.target(context(), err());
         }
         return target;
-    }
-
-    /** Closes what the command has opened of the store. */
-    public final void closeTarget() {
-        if (target != null) {
-            target.close();
-            target = null;
-        }
     }
 
     protected final PrintWriter out() {
@@ -52,7 +65,8 @@ public abstract class ToolCommand implements Callable<Integer> {
 
     protected final ProgressDisplay progress() {
         if (progress == null) {
-            progress = new ProgressDisplay(spec.commandLine().getErr(), context.terminal(), System::nanoTime);
+            progress =
+                    new ProgressDisplay(spec.commandLine().getErr(), context().terminal(), System::nanoTime);
         }
         return progress;
     }

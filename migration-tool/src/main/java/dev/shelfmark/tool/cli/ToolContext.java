@@ -1,11 +1,14 @@
 package dev.shelfmark.tool.cli;
 
 import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.Brokers;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * What commands need from their environment.
@@ -26,6 +29,33 @@ public record ToolContext(
         String user,
         boolean terminal,
         BooleanSupplier stopped) {
+
+    /** The top command, from which all others take their context. */
+    public interface Root {
+        ToolContext context();
+    }
+
+    /** The context of a running command. */
+    public static ToolContext of(CommandSpec command) {
+        return ((Root) command.root().userObject()).context();
+    }
+
+    /** The version in the jar's manifest. */
+    public static String version() {
+        String version = ToolContext.class.getPackage().getImplementationVersion();
+        return version == null ? "(unpackaged build)" : version;
+    }
+
+    public Instant now() {
+        return clock.instant();
+    }
+
+    /** Fails once the command was asked to stop. */
+    public void requireRunning() {
+        if (stopped.getAsBoolean()) {
+            throw ToolFailure.refused("stopped before the end");
+        }
+    }
 
     /** Leaves out the environment, which may contain a password. */
     @Override

@@ -57,6 +57,19 @@ public final class ClusterRecords {
         return administration.cluster(clusterId);
     }
 
+    /** Returns a cluster's record, and fails if there is none. */
+    public ClusterRecord get(String clusterId) {
+        return find(clusterId).orElseThrow(() -> notRegistered(clusterId, administration.clusters()));
+    }
+
+    /** Writes the record that follows one that was read, and fails if somebody else was faster. */
+    public ClusterRecord move(ClusterRecord from, ClusterState to, String note) {
+        return put(from.clusterId(), to, from.revision() + 1, note)
+                .orElseThrow(() -> ToolFailure.refused(
+                        "someone else changed cluster " + from.clusterId() + " meanwhile, so it was not set to "
+                                + StateMeaning.name(to) + "; check 'shelfmark state' and decide again"));
+    }
+
     /**
      * Registers a cluster unless the store has a record of it, in whatever state.
      *
@@ -88,27 +101,19 @@ public final class ClusterRecords {
         for (int attempt = 1; ; attempt++) {
             try {
                 // False may also mean that an earlier attempt was applied and its answer was lost.
-                boolean written = administration.putCluster(next)
-                        || administration
-                                .cluster(clusterId)
-                                .filter(next::equals)
-                                .isPresent();
+                boolean written =
+                        administration.putCluster(next) || find(clusterId).equals(Optional.of(next));
                 return written ? Optional.of(next) : Optional.empty();
             } catch (StoreException.OutcomeUnknown | StoreException.Unavailable e) {
                 if (attempt == ATTEMPTS) {
-                    throw unknown(next, e);
+                    String what =
+                            "whether cluster " + clusterId + " is " + StateMeaning.name(state) + " now is not known: ";
+                    throw ToolFailure.store(what + e.getMessage() + "; check 'shelfmark state'", e);
                 }
             }
             if (!Backoff.sleep(PAUSE)) {
                 throw ToolFailure.refused("interrupted");
             }
         }
-    }
-
-    private static ToolFailure unknown(ClusterRecord next, StoreException failure) {
-        return ToolFailure.store(
-                "whether cluster " + next.clusterId() + " is " + StateMeaning.name(next.state()) + " now is not known: "
-                        + failure.getMessage() + "; check 'shelfmark state'",
-                failure);
     }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.cluster;
 
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
@@ -55,12 +56,17 @@ public final class Refusals {
                 .toList();
     }
 
-    /** Prints a warning for each refusal of a whole catalogue, of these clusters. */
-    public static void warn(StoreAdministration administration, List<ClusterRecord> clusters, PrintWriter err) {
-        for (ClusterRecord cluster : clusters) {
-            for (String refusal : ofCatalogue(administration, cluster.clusterId())) {
-                err.println("warning  " + cluster.clusterId() + ": " + refusal + ". Follow docs/restore.md");
+    /** Prints a warning for each refusal of a whole catalogue. */
+    public static void warn(StoreAdministration administration, PrintWriter err) {
+        try {
+            for (ClusterRecord cluster : administration.clusters()) {
+                for (String refusal : ofCatalogue(administration, cluster.clusterId())) {
+                    err.println("warning  " + cluster.clusterId() + ": " + refusal + ". Follow docs/restore.md");
+                }
             }
+        } catch (StoreException.Corrupt e) {
+            // A damaged row of one cluster must not keep an operator from closing another.
+            err.println("warning  whether brokers refuse the catalogue is not known: " + e.getMessage());
         }
     }
 }

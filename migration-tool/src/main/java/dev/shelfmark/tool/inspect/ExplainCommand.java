@@ -1,9 +1,7 @@
 package dev.shelfmark.tool.inspect;
 
 import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.kafka.NearestName;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PacedListing;
@@ -14,15 +12,11 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.console.Cell;
 import dev.shelfmark.tool.cli.console.Column;
+import dev.shelfmark.tool.cli.console.Column.Form;
 import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cli.console.OutputOption;
-import dev.shelfmark.tool.cli.console.Table;
-import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
-import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.inspect.PartitionFacts.RetentionPass;
 import dev.shelfmark.tool.inspect.TopicStory.Statement;
@@ -38,7 +32,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -74,12 +67,19 @@ public final class ExplainCommand extends ToolCommand {
     /** As many words as fit beside a label in 120 columns. */
     private static final Pattern LINE = Pattern.compile(".{1,109}( |$)|\\S+");
 
-    private static final List<Column> PREVIEW = List.of(
-            Column.of("partition"),
-            Column.count("deletedSegments"),
-            Column.bytes("deletedBytes").titled("SAVED"),
-            Column.bytes("keptBytes").titled("KEPT"),
-            Column.of("firstKeptOffset"));
+    private static final List<Column<Statement>> STORY = List.of(
+            Column.of("subject", Statement::subject),
+            Column.of("text", Statement::text),
+            Column.of("next", Statement::next),
+            Column.of("partitions", Statement::partitions));
+    private static final List<Column<RetentionPass>> PREVIEW = List.of(
+            Column.of("partition", RetentionPass::partition),
+            Column.of("deletedSegments", RetentionPass::segments, Form.COUNT),
+            Column.titled("deletedBytes", "SAVED", RetentionPass::bytes, Form.BYTES),
+            Column.titled("keptBytes", "KEPT", RetentionPass::keptBytes, Form.BYTES),
+            Column.of(
+                    "firstKeptOffset",
+                    pass -> pass.oldestKept() == null ? null : pass.oldestKept().startOffset()));
 
     @Parameters(paramLabel = "TOPIC", description = "The topic's name, or its id if the name was used again.")
     private String topic = "";
@@ -111,28 +111,20 @@ public final class ExplainCommand extends ToolCommand {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    public ExplainCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         CatalogueListing listing = PacedListing.of(target().listing(), InspectCommand.ROWS_PER_SECOND);
-        try (Brokers brokers =
-                brokerOptions.connection().map(context.brokers()::connect).orElse(null)) {
-            listing.verify();
-            Refusals.warn(target().administration(), listing.clusters(), err());
+        listing.verify();
+        target().warnOfRefusals();
+        try (Brokers brokers = brokerOptions.connect(context(), cluster)) {
             explain(listing, brokers);
-            return ExitCode.OK.code();
-        } finally {
-            progress().end();
         }
     }
 
     private void explain(CatalogueListing listing, @Nullable Brokers brokers) {
         Map<PartitionKey, PartitionLog> logs = new HashMap<>();
         List<PartitionKey> keys = find(listing, brokers, logs);
-        Instant now = context.clock().instant();
+        Instant now = context().now();
         TopicInfo info =
                 logs.values().stream().map(PartitionLog::topic).findAny().orElse(null);
         TopicStory story = new TopicStory(info, now, patience);
@@ -156,29 +148,20 @@ public final class ExplainCommand extends ToolCommand {
         }
         Predicate<@Nullable PartitionLog> open = catalogue(listing, first.clusterId(), logs.values(), story);
 
-        Table preview = new Table(PREVIEW);
-        long saved = 0;
+        List<RetentionPass> preview = new ArrayList<>();
         for (PartitionKey key : keys) {
-            if (context.stopped().getAsBoolean()) {
-                throw ToolFailure.refused("stopped before the end");
-            }
+            context().requireRunning();
             progress().soFar(() -> "reading partition " + key.partition() + " of " + keys.size());
             PartitionFacts partition = PartitionFacts.read(listing, key, logs.get(key));
             story.storage(partition);
             if (!deleted && !partition.damaged() && open.test(partition.log())) {
                 story.uploads(partition, brokers);
             }
-            RetentionPass pass = partition.retention(retention, retentionBytes, now);
-            SegmentRecord kept = pass.oldestKept();
-            preview.row(
-                    key.partition(),
-                    pass.segments(),
-                    pass.bytes(),
-                    pass.keptBytes(),
-                    kept == null ? null : kept.startOffset());
-            saved += pass.bytes();
+            preview.add(partition.retention(retention, retentionBytes, now));
         }
-        if (previews()) {
+        boolean previews = retention != null || retentionBytes != null;
+        if (previews) {
+            long saved = preview.stream().mapToLong(RetentionPass::bytes).sum();
             story.say(
                     Subject.PREVIEW,
                     "That retention would delete " + Human.bytes(saved)
@@ -186,11 +169,15 @@ public final class ExplainCommand extends ToolCommand {
                     "Set it with kafka-configs.sh. The local retention must not be greater.");
         }
         progress().end();
-        print(story.end(), preview);
-    }
-
-    private boolean previews() {
-        return retention != null || retentionBytes != null;
+        List<Statement> statements = story.end();
+        if (output.isTable()) {
+            print(statements);
+        }
+        if (previews) {
+            output.print(PREVIEW, preview, out());
+        } else if (!output.isTable()) {
+            output.print(STORY, statements, out());
+        }
     }
 
     /** Returns the topic's partitions in order: the brokers', whose logs it adds, or else the catalogue's. */
@@ -198,9 +185,6 @@ public final class ExplainCommand extends ToolCommand {
             CatalogueListing listing, @Nullable Brokers brokers, Map<PartitionKey, PartitionLog> logs) {
         if (brokers != null) {
             String clusterId = brokers.clusterId();
-            if (cluster != null && !cluster.equals(clusterId)) {
-                throw ToolFailure.usage("the brokers belong to cluster " + clusterId + ", not to " + cluster);
-            }
             cluster = clusterId;
             brokers.logs(List.of(topic)).forEach((id, log) -> logs.put(KafkaMapping.key(clusterId, id), log));
         }
@@ -240,9 +224,7 @@ public final class ExplainCommand extends ToolCommand {
         } else if (ids.isEmpty()) {
             throw ToolFailure.refused("nothing of topic '" + topic + "' was ever uploaded"
                     + (brokersAsked ? ", and the brokers have no such topic" : "; add --bootstrap-server to learn why")
-                    + NearestName.of(topic, names)
-                            .map(name -> ". Did you mean '" + name + "'?")
-                            .orElse(""));
+                    + ToolFailure.didYouMean(topic, names, ""));
         }
         return found;
     }
@@ -271,7 +253,7 @@ public final class ExplainCommand extends ToolCommand {
                 .forEach(log -> closed.put(log.leader(), "has not reported to it yet"));
         StoreAdministration administration = target().administration();
         for (BrokerHeartbeat beat : administration.heartbeats(clusterId)) {
-            if (beat.at().isBefore(context.clock().instant().minus(SILENT))) {
+            if (beat.at().isBefore(context().now().minus(SILENT))) {
                 closed.replace(beat.brokerId(), "has not reported to it since " + Human.time(beat.at()));
             } else if (!beat.waitingFor().isEmpty()) {
                 closed.replace(beat.brokerId(), "waits for " + beat.waitingFor());
@@ -287,24 +269,12 @@ public final class ExplainCommand extends ToolCommand {
         return log -> log == null || !closed.containsKey(log.leader());
     }
 
-    private void print(List<Statement> statements, Table preview) {
-        Table table = new Table("subject", "text", "next", "partitions");
+    private void print(List<Statement> statements) {
         Subject last = null;
         for (Statement statement : statements) {
-            String subject = statement.subject().name().toLowerCase(Locale.ROOT);
-            table.row(
-                    subject,
-                    statement.text(),
-                    statement.next(),
-                    new Cell(statement.partitions(), statement.partitions().toString()));
-            if (output.isTable()) {
-                print(statement.subject() == last ? "" : subject, statement.text());
-                print("", statement.next().isEmpty() ? "" : "Next: " + statement.next());
-            }
+            print(statement.subject() == last ? "" : statement.subject().toString(), statement.text());
+            print("", statement.next().isEmpty() ? "" : "Next: " + statement.next());
             last = statement.subject();
-        }
-        if (previews() || !output.isTable()) {
-            output.print(previews() ? preview : table, out());
         }
     }
 

@@ -3,7 +3,6 @@ package dev.shelfmark.tool.inspect;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.DeletionReason;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -15,15 +14,13 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.tool.cli.BrokerOptions;
-import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Column;
+import dev.shelfmark.tool.cli.console.Column.Form;
 import dev.shelfmark.tool.cli.console.OutputOption;
-import dev.shelfmark.tool.cli.console.RowWriter;
-import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.console.Table;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.Actor;
 import dev.shelfmark.tool.kafka.Brokers;
-import dev.shelfmark.tool.kafka.KafkaConnection;
 import dev.shelfmark.tool.kafka.TopicInfo;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,6 +28,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -59,21 +57,28 @@ import picocli.CommandLine.Option;
         })
 public final class HistoryCommand extends InspectCommand {
 
-    private static final List<Column> COLUMNS = List.of(
-            Column.group("cluster"),
-            Column.group("topic"),
-            Column.group("topicId").onlyWide(),
-            Column.group("partition"),
-            Column.of("version"),
-            Column.time("recordedAt"),
-            Column.time("changedAt").onlyWide(),
-            Column.of("brokerId"),
-            Column.of("segmentId"),
-            Column.of("startOffset").onlyWide(),
-            Column.of("endOffset").onlyWide(),
-            Column.of("from").onlyWide(),
-            Column.of("to"),
-            Column.of("why"));
+    private static final List<Column<Row>> COLUMNS = List.of(
+            Column.of("cluster", row -> row.partition.key().clusterId(), Form.GROUP),
+            Column.of("topic", row -> row.partition.topicName(), Form.GROUP),
+            Column.of("topicId", row -> TextualId.of(row.partition.key().topicId()), Form.GROUP, Form.WIDE),
+            Column.of("partition", row -> row.partition.key().partition(), Form.GROUP),
+            Column.of("version", row -> row.change.version()),
+            Column.of("recordedAt", Row::recordedAt, Form.TIME),
+            Column.of("changedAt", row -> instant(row.change.eventTimestampMs()), Form.TIME, Form.WIDE),
+            Column.of("brokerId", row -> broker(row.change.brokerId())),
+            Column.of("segmentId", row -> row.change instanceof OfSegment of ? TextualId.of(of.segmentId()) : null),
+            Column.of("startOffset", row -> row.segment == null ? null : row.segment.startOffset(), Form.WIDE),
+            Column.of("endOffset", row -> row.segment == null ? null : row.segment.endOffset(), Form.WIDE),
+            Column.of("from", row -> from(row.change), Form.WIDE),
+            Column.of("to", row -> to(row.change)),
+            Column.of("why", row -> row.change instanceof OfSegment of ? why(of, row.segment, row.topic) : null));
+
+    private record Row(
+            PartitionSummary partition,
+            Instant recordedAt,
+            StateChange change,
+            @Nullable SegmentRecord segment,
+            @Nullable TopicInfo topic) {}
 
     /** The number of changes whose segments are read in one request. */
     private static final int TOGETHER = 500;
@@ -82,7 +87,7 @@ public final class HistoryCommand extends InspectCommand {
             names = "--segment",
             paramLabel = "ID",
             description = "Only changes of this segment: its id as Kafka's tools and 'shelfmark segments' print it.")
-    private @Nullable String segment;
+    private @Nullable UUID segmentId;
 
     @Option(
             names = "--since",
@@ -110,23 +115,19 @@ public final class HistoryCommand extends InspectCommand {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    public HistoryCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
-    protected int run(CatalogueListing listing) {
-        UUID segmentId = segmentId();
+    protected void run(CatalogueListing listing) {
         if (broker != null && !broker.matches("[0-9]+|repair")) {
             throw ToolFailure.usage("--broker must be a broker's id, or 'repair'");
         }
-        Map<Uuid, TopicInfo> topics = brokers.connection().map(this::topics).orElse(Map.of());
-        try (RowWriter rows = output.rows(out(), COLUMNS)) {
+        try (Brokers cluster = brokers.connect(context(), null);
+                Table<Row> rows = output.table(COLUMNS, out())) {
+            Map<Uuid, TopicInfo> topics = cluster == null ? Map.of() : cluster.topics();
             for (PartitionSummary partition : partitions(listing)) {
                 TopicInfo topic = topics.get(KafkaMapping.uuid(partition.key().topicId()));
                 List<RecordedChange> passed = new ArrayList<>();
                 for (RecordedChange change : watched(listing.history(partition.key()), partition.key())) {
-                    if (selected(change, segmentId)) {
+                    if (selected(change)) {
                         passed.add(change);
                     }
                     if (passed.size() == TOGETHER) {
@@ -143,60 +144,38 @@ public final class HistoryCommand extends InspectCommand {
             }
             rows.complete();
         }
-        return ExitCode.OK.code();
     }
 
-    private Map<Uuid, TopicInfo> topics(KafkaConnection connection) {
-        try (Brokers cluster = context.brokers().connect(connection)) {
-            return cluster.topics();
-        }
-    }
-
-    private boolean selected(RecordedChange recorded, @Nullable UUID segmentId) {
+    private boolean selected(RecordedChange recorded) {
         StateChange change = recorded.change();
-        return (segmentId == null
-                        || (change instanceof OfSegment of && of.segmentId().equals(segmentId)))
+        return (segmentId == null || segmentId.equals(segmentId(recorded)))
                 && (states.isEmpty() || states.contains(to(change)))
                 && (broker == null || broker.equals(String.valueOf(broker(change.brokerId()))))
                 && (since == null || !recorded.recordedAt().isBefore(since))
                 && (until == null || recorded.recordedAt().isBefore(until));
     }
 
-    private @Nullable UUID segmentId() {
-        try {
-            return segment == null ? null : TextualId.parse(segment);
-        } catch (IllegalArgumentException e) {
-            throw ToolFailure.usage("--segment: " + e.getMessage(), e);
-        }
-    }
-
     private static void print(
-            RowWriter rows,
+            Table<Row> rows,
             PartitionSummary partition,
             List<RecordedChange> changes,
             CatalogueListing listing,
             @Nullable TopicInfo topic) {
-        Map<UUID, SegmentRecord> segments = segments(listing, partition.key(), changes);
-        for (RecordedChange recorded : changes) {
-            StateChange change = recorded.change();
-            UUID segmentId = change instanceof OfSegment ofSegment ? ofSegment.segmentId() : null;
-            SegmentRecord segment = segmentId == null ? null : segments.get(segmentId);
-            rows.row(
-                    partition.key().clusterId(),
-                    partition.topicName(),
-                    TextualId.of(partition.key().topicId()),
-                    partition.key().partition(),
-                    change.version(),
-                    recorded.recordedAt(),
-                    change.eventTimestampMs() < 0 ? null : Instant.ofEpochMilli(change.eventTimestampMs()),
-                    broker(change.brokerId()),
-                    segmentId == null ? null : TextualId.of(segmentId),
-                    segment == null ? null : segment.startOffset(),
-                    segment == null ? null : segment.endOffset(),
-                    from(change),
-                    to(change),
-                    change instanceof OfSegment ofSegment ? why(ofSegment, segment, topic) : null);
+        Set<UUID> ids = changes.stream()
+                .map(HistoryCommand::segmentId)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+        Map<UUID, SegmentRecord> segments = new HashMap<>();
+        if (!ids.isEmpty()) {
+            listing.read(partition.key(), new Selection.ById(ids), record -> segments.put(record.segmentId(), record));
         }
+        for (RecordedChange each : changes) {
+            rows.add(new Row(partition, each.recordedAt(), each.change(), segments.get(segmentId(each)), topic));
+        }
+    }
+
+    private static @Nullable UUID segmentId(RecordedChange recorded) {
+        return recorded.change() instanceof OfSegment change ? change.segmentId() : null;
     }
 
     /** Returns null for an ordinary upload, and if the reason is not known. */
@@ -229,20 +208,6 @@ public final class HistoryCommand extends InspectCommand {
             return "repair";
         }
         return id < 0 ? null : id;
-    }
-
-    private static Map<UUID, SegmentRecord> segments(
-            CatalogueListing listing, PartitionKey key, List<RecordedChange> changes) {
-        Set<UUID> ids = changes.stream()
-                .map(RecordedChange::change)
-                .filter(OfSegment.class::isInstance)
-                .map(change -> ((OfSegment) change).segmentId())
-                .collect(Collectors.toSet());
-        Map<UUID, SegmentRecord> segments = new HashMap<>();
-        if (!ids.isEmpty()) {
-            listing.read(key, new Selection.ById(ids), record -> segments.put(record.segmentId(), record));
-        }
-        return segments;
     }
 
     private static @Nullable Object from(StateChange change) {

@@ -1,17 +1,14 @@
 package dev.shelfmark.tool.inspect;
 
-import dev.shelfmark.kafka.NearestName;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PacedListing;
 import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.PartitionSummary;
-import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
-import dev.shelfmark.tool.cluster.Refusals;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -58,12 +55,8 @@ public abstract class InspectCommand extends ToolCommand {
 
     private long requests;
 
-    protected InspectCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
-    public final Integer call() {
+    protected final void run() {
         if (!(rowsPerSecond > 0)) {
             throw ToolFailure.usage("--rows-per-second must be above 0");
         }
@@ -71,16 +64,11 @@ public abstract class InspectCommand extends ToolCommand {
             throw ToolFailure.usage("--partition must be 0 or more");
         }
         CatalogueListing listing = openListing();
-        try {
-            listing.verify();
-            List<ClusterRecord> clusters = listing.clusters();
-            Refusals.warn(target().administration(), clusters, err());
-            // No broker needs the capacity of a closed catalogue, and all wait for its recovery.
-            boolean closed = clusters.stream().allMatch(cluster -> cluster.state() == ClusterState.RESTORING);
-            return run(closed && rowsPerSecond == ROWS_PER_SECOND ? listing : PacedListing.of(listing, rowsPerSecond));
-        } finally {
-            progress().end();
-        }
+        listing.verify();
+        target().warnOfRefusals();
+        // No broker needs the capacity of a closed catalogue, and all wait for its recovery.
+        boolean closed = listing.clusters().stream().allMatch(cluster -> cluster.state() == ClusterState.RESTORING);
+        run(closed && rowsPerSecond == ROWS_PER_SECOND ? listing : PacedListing.of(listing, rowsPerSecond));
     }
 
     /** A command that also writes overrides this, so that both share their connections. */
@@ -88,8 +76,8 @@ public abstract class InspectCommand extends ToolCommand {
         return target().listing();
     }
 
-    /** Does the work and returns the exit code. */
-    protected abstract int run(CatalogueListing listing);
+    /** Does the work. */
+    protected abstract void run(CatalogueListing listing);
 
     protected final PartitionFilter filter() {
         return new PartitionFilter(cluster, topic, partitions);
@@ -114,11 +102,9 @@ public abstract class InspectCommand extends ToolCommand {
         }
         if (selected.isEmpty() && !names.isEmpty()) {
             String hint = topic == null || names.contains(topic)
-                    ? "'shelfmark topics --by-partition' lists them"
-                    : NearestName.of(topic, names)
-                            .map(nearest -> "did you mean '" + nearest + "'?")
-                            .orElse("'shelfmark explain' tells why a topic is not tiered");
-            throw ToolFailure.refused("no partition in the catalogue matches " + filter + "; " + hint);
+                    ? "; 'shelfmark topics --by-partition' lists them"
+                    : ToolFailure.didYouMean(topic, names, "; 'shelfmark explain' tells why a topic is not tiered");
+            throw ToolFailure.refused("no partition in the catalogue matches " + filter + hint);
         }
         selected.sort(Comparator.comparing(PartitionSummary::topicName)
                 .thenComparing(partition ->
@@ -129,16 +115,17 @@ public abstract class InspectCommand extends ToolCommand {
 
     /** Returns the readable rows. Warns about the others, shows progress, and fails when the command is stopped. */
     protected final <T> Pages<T> watched(Pages<T> pages, Object place) {
-        Pages<T> readable = pages.onUnreadable(row -> {
-            progress().end();
-            err().println("warning: row " + row.id() + " of " + place + " can't be read: " + row.reason());
-        });
+        Pages<T> readable = pages.onUnreadable(row ->
+                progress().line("warning: row " + row.id() + " of " + place + " can't be read: " + row.reason()));
         return readable.beforeEachPage(() -> {
-            if (context.stopped().getAsBoolean()) {
-                throw ToolFailure.refused("stopped before the end");
-            }
+            context().requireRunning();
             requests++;
             progress().soFar(() -> "read " + Human.count(requests) + " pages, now of " + place);
         });
+    }
+
+    /** Converts a timestamp of Kafka, which is negative if it is not known. */
+    static @Nullable Instant instant(long ms) {
+        return ms < 0 ? null : Instant.ofEpochMilli(ms);
     }
 }

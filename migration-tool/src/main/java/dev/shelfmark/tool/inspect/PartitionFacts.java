@@ -42,6 +42,7 @@ record PartitionFacts(
      * @param bytesToGrow by how much the log must grow until {@code retention.bytes} deletes that one; -1 without a limit
      */
     record RetentionPass(
+            int partition,
             int segments,
             long bytes,
             long keptBytes,
@@ -68,10 +69,10 @@ record PartitionFacts(
             boolean tooBig = limitBytes >= 0 && toGrow <= 0;
             boolean tooOld = limitMs >= 0 && segment.maxTimestampMs() <= now.toEpochMilli() - limitMs;
             if (!tooBig && !tooOld && (log == null || segment.endOffset() >= log.start())) {
-                return new RetentionPass(deleted, total - kept, kept, segment, limitBytes < 0 ? -1 : toGrow);
+                return new RetentionPass(number, deleted, total - kept, kept, segment, limitBytes < 0 ? -1 : toGrow);
             }
             kept -= segment.sizeInBytes();
         }
-        return new RetentionPass(finished.size(), total, 0, null, -1);
+        return new RetentionPass(number, finished.size(), total, 0, null, -1);
     }
 }

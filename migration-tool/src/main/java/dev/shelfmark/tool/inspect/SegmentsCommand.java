@@ -10,20 +10,17 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.bucket.SegmentLayout;
-import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.console.Cell;
 import dev.shelfmark.tool.cli.console.Column;
+import dev.shelfmark.tool.cli.console.Column.Form;
 import dev.shelfmark.tool.cli.console.OutputOption;
-import dev.shelfmark.tool.cli.console.RowWriter;
-import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.console.Table;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.inspect.OffsetLookup.Candidate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,29 +45,6 @@ import picocli.CommandLine.Option;
             "  shelfmark segments --config auditor.properties --older-than 90d --output csv"
         })
 public final class SegmentsCommand extends InspectCommand {
-
-    private static final List<Column> COLUMNS = List.of(
-            Column.group("cluster"),
-            Column.group("topic"),
-            Column.group("topicId").onlyWide(),
-            Column.of("partition"),
-            Column.of("segmentId"),
-            Column.of("startOffset"),
-            Column.of("endOffset"),
-            Column.of("state"),
-            Column.bytes("sizeInBytes").titled("SIZE"),
-            Column.time("maxTimestamp").onlyWide(),
-            Column.of("leaderEpochs").onlyWide(),
-            Column.of("txnIndexEmpty").onlyWide(),
-            Column.bytes("customMetadataSize").onlyWide(),
-            Column.of("customMetadata").onlyWide(),
-            Column.of("brokerId").onlyWide(),
-            Column.time("changedAt"),
-            Column.of("version").onlyWide(),
-            Column.of("finishedVersion").onlyWide(),
-            Column.of("answer").onlyWide(),
-            Column.note("why"),
-            Column.note("objectKeys"));
 
     @Option(names = "--offset", paramLabel = "OFFSET", description = "Look up this offset, as a broker does.")
     private @Nullable Long offset;
@@ -111,12 +85,8 @@ public final class SegmentsCommand extends InspectCommand {
                             + " or hold encryption keys.")
     private boolean showCustomMetadata;
 
-    public SegmentsCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
-    protected int run(CatalogueListing listing) {
+    protected void run(CatalogueListing listing) {
         boolean lookup = offset != null || timestamp != null;
         if ((offset != null && offset < 0) || (epoch != null && epoch < 0)) {
             throw ToolFailure.usage("--offset and --epoch must be 0 or more");
@@ -126,18 +96,19 @@ public final class SegmentsCommand extends InspectCommand {
             throw ToolFailure.usage("--offset and --timestamp exclude --state, --since, --until and --older-than");
         }
         boolean answered = false;
-        try (RowWriter rows = output.rows(out(), COLUMNS)) {
+        try (Table<Row> rows = output.table(columns(), out())) {
             for (PartitionSummary partition : partitions(listing)) {
                 PartitionKey key = partition.key();
+                String topic = partition.topicName();
                 if (lookup) {
-                    for (Candidate candidate : lookUp(listing, partition)) {
-                        print(rows, partition, candidate.segment(), candidate);
-                        answered |= candidate.answer();
+                    for (Candidate found : lookUp(listing, partition)) {
+                        rows.add(new Row(key, topic, found.segment(), found));
+                        answered |= found.answer();
                     }
                 } else {
                     segments.read(
                             kept -> watched(listing.segments(key, kept), key),
-                            segment -> print(rows, partition, segment, null));
+                            segment -> rows.add(new Row(key, topic, segment, null)));
                 }
             }
             progress().end();
@@ -146,7 +117,6 @@ public final class SegmentsCommand extends InspectCommand {
         if (lookup && !answered) {
             throw ToolFailure.refused("no segment answers; 'shelfmark explain' tells what is tiered");
         }
-        return ExitCode.OK.code();
     }
 
     /** As for a broker, a deleted partition has no answer, and an unreadable row is an error. */
@@ -160,62 +130,64 @@ public final class SegmentsCommand extends InspectCommand {
                 : OffsetLookup.ofTimestamp(listing.segments(partition.key(), Kept.LIVE), timestamp, from);
     }
 
-    private void print(
-            RowWriter rows, PartitionSummary partition, SegmentRecord segment, @Nullable Candidate candidate) {
-        CustomMetadata metadata = segment.customMetadata();
-        rows.row(
-                partition.key().clusterId(),
-                partition.topicName(),
-                TextualId.of(partition.key().topicId()),
-                partition.key().partition(),
-                TextualId.of(segment.segmentId()),
-                segment.startOffset(),
-                segment.endOffset(),
-                segment.state(),
-                segment.sizeInBytes(),
-                segment.maxTimestampMs() < 0 ? null : Instant.ofEpochMilli(segment.maxTimestampMs()),
-                epochs(segment),
-                segment.txnIndexEmpty(),
-                metadata == null ? null : metadata.size(),
-                metadata == null || !showCustomMetadata
-                        ? null
-                        : Base64.getEncoder().encodeToString(metadata.bytes()),
-                segment.brokerId(),
-                Instant.ofEpochMilli(segment.eventTimestampMs()),
-                segment.version(),
-                segment.finishedVersion(),
-                candidate == null ? null : candidate.answer(),
-                candidate == null ? null : candidate.why(),
-                keys(partition, segment));
-    }
-
-    /** The keys of a segment's objects; null if no layout is named. */
-    private @Nullable Cell keys(PartitionSummary partition, SegmentRecord segment) {
-        PartitionKey key = partition.key();
-        return layout == null
-                ? null
-                : Cell.list(layout.keys(
-                        prefix,
-                        partition.topicName(),
-                        key.topicId(),
-                        key.partition(),
-                        segment.startOffset(),
-                        segment.segmentId()));
-    }
-
-    /** The leader epochs: {@code 3:1000-1499 4:1500-1999} as text, an array of objects in JSON. */
-    private static Cell epochs(SegmentRecord segment) {
-        LeaderEpochs epochs = segment.leaderEpochs();
-        List<Cell> ranges = new ArrayList<>();
-        for (int i = 0; i < epochs.size(); i++) {
-            long start = epochs.startOffset(i);
-            long end = epochs.endOffset(i, segment.endOffset());
-            Map<String, @Nullable Object> range = new LinkedHashMap<>();
-            range.put("epoch", epochs.epoch(i));
-            range.put("startOffset", start);
-            range.put("endOffset", end < start ? null : end);
-            ranges.add(new Cell(range, epochs.epoch(i) + ":" + start + (end < start ? " (empty)" : "-" + end)));
+    private record Row(
+            PartitionKey key,
+            String topic,
+            SegmentRecord segment,
+            @Nullable Candidate candidate) {
+        @Nullable
+        Object metadata(Function<CustomMetadata, Object> part) {
+            return segment.customMetadata() == null ? null : part.apply(segment.customMetadata());
         }
-        return Cell.cells(ranges);
+    }
+
+    private List<Column<Row>> columns() {
+        Function<CustomMetadata, Object> base64 = bytes -> Base64.getEncoder().encodeToString(bytes.bytes());
+        return List.of(
+                Column.of("cluster", row -> row.key.clusterId(), Form.GROUP),
+                Column.of("topic", Row::topic, Form.GROUP),
+                Column.of("topicId", row -> TextualId.of(row.key.topicId()), Form.GROUP, Form.WIDE),
+                Column.of("partition", row -> row.key.partition()),
+                Column.of("segmentId", row -> TextualId.of(row.segment.segmentId())),
+                Column.of("startOffset", row -> row.segment.startOffset()),
+                Column.of("endOffset", row -> row.segment.endOffset()),
+                Column.of("state", row -> row.segment.state()),
+                Column.titled("sizeInBytes", "SIZE", row -> row.segment.sizeInBytes(), Form.BYTES),
+                Column.of("maxTimestamp", row -> instant(row.segment.maxTimestampMs()), Form.TIME, Form.WIDE),
+                Column.of("leaderEpochs", row -> epochs(row.segment), Form.WIDE),
+                Column.of("txnIndexEmpty", row -> row.segment.txnIndexEmpty(), Form.WIDE),
+                Column.of("customMetadataSize", row -> row.metadata(CustomMetadata::size), Form.BYTES, Form.WIDE),
+                Column.of("customMetadata", row -> showCustomMetadata ? row.metadata(base64) : null, Form.WIDE),
+                Column.of("brokerId", row -> row.segment.brokerId(), Form.WIDE),
+                Column.of("changedAt", row -> Instant.ofEpochMilli(row.segment.eventTimestampMs()), Form.TIME),
+                Column.of("version", row -> row.segment.version(), Form.WIDE),
+                Column.of("finishedVersion", row -> row.segment.finishedVersion(), Form.WIDE),
+                Column.of("answer", row -> row.candidate == null ? null : row.candidate.answer(), Form.WIDE),
+                Column.of("why", row -> row.candidate == null ? null : row.candidate.why(), Form.NOTE),
+                Column.of("objectKeys", row -> layout == null ? null : keys(layout, row), Form.NOTE));
+    }
+
+    private List<String> keys(SegmentLayout names, Row row) {
+        SegmentRecord segment = row.segment;
+        return names.keys(
+                prefix, row.topic, row.key.topicId(), row.key.partition(), segment.startOffset(), segment.segmentId());
+    }
+
+    /** A leader epoch: {@code 3:1000-1499} as text, an object in JSON. */
+    record Epoch(int epoch, long startOffset, @Nullable Long endOffset) {
+        @Override
+        public String toString() {
+            return epoch + ":" + startOffset + (endOffset == null ? " (empty)" : "-" + endOffset);
+        }
+    }
+
+    private static List<Epoch> epochs(SegmentRecord segment) {
+        LeaderEpochs epochs = segment.leaderEpochs();
+        List<Epoch> ranges = new ArrayList<>();
+        for (int i = 0; i < epochs.size(); i++) {
+            long end = epochs.endOffset(i, segment.endOffset());
+            ranges.add(new Epoch(epochs.epoch(i), epochs.startOffset(i), end < epochs.startOffset(i) ? null : end));
+        }
+        return ranges;
     }
 }

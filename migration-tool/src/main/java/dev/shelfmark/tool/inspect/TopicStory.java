@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,12 @@ final class TopicStory {
         LOCAL,
         RETENTION,
         PREVIEW,
-        UNKNOWN
+        UNKNOWN;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     /**
@@ -127,7 +133,7 @@ final class TopicStory {
                     new Case(
                             number,
                             0,
-                            Human.bytes(pass.bytes()) + " in " + segments(pass.segments())
+                            Human.bytes(pass.bytes()) + " in " + Human.count(pass.segments(), "segment")
                                     + " are due for deletion. The leader deletes every 30 s by default.",
                             "If they stay, search the leader's log for 'RLMExpirationTask' and failed deletions."));
         } else if (oldest != null && (limitMs >= 0 || pass.bytesToGrow() >= 0)) {
@@ -226,7 +232,7 @@ final class TopicStory {
                 Subject.REMOTE,
                 remote.segments() == 0
                         ? "Nothing."
-                        : Human.bytes(remote.bytes()) + " in " + segments(remote.segments())
+                        : Human.bytes(remote.bytes()) + " in " + Human.count(remote.segments(), "segment")
                                 + (oldest == null ? "" : ", back to " + Human.time(oldest) + " at least")
                                 + ". The last upload finished " + when(lastUploadMs) + ".",
                 "");
@@ -305,10 +311,6 @@ final class TopicStory {
             return bytes < 0 ? "unlimited" : size;
         }
         return Human.duration(ms) + (bytes < 0 ? "" : " or " + size);
-    }
-
-    static String segments(long count) {
-        return Human.count(count) + (count == 1 ? " segment" : " segments");
     }
 
     private static String offsets(SegmentRecord segment) {

@@ -12,17 +12,14 @@ import dev.shelfmark.tool.bucket.AivenCustomMetadata;
 import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.bucket.BucketOptions;
 import dev.shelfmark.tool.cli.BrokerOptions;
-import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Column;
+import dev.shelfmark.tool.cli.console.Column.Form;
 import dev.shelfmark.tool.cli.console.OutputOption;
-import dev.shelfmark.tool.cli.console.Table;
-import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.Brokers;
-import dev.shelfmark.tool.kafka.KafkaConnection;
+import dev.shelfmark.tool.kafka.TopicStatus;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -30,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -56,22 +52,6 @@ import picocli.CommandLine.Option;
 public final class TopicsCommand extends InspectCommand {
 
     private static final double GIB = 1024.0 * 1024 * 1024;
-    private static final List<Column> COLUMNS = List.of(
-            Column.of("cluster"),
-            Column.of("topic"),
-            Column.of("topicId").onlyWide(),
-            Column.count("partitions").onlyWide(),
-            Column.of("partition"),
-            Column.count("segments"),
-            Column.bytes("bytes").titled("SIZE"),
-            Column.bytes("storedBytes").titled("STORED"),
-            Column.of("costPerMonth").titled("COST"),
-            Column.of("startOffset").onlyWide(),
-            Column.of("endOffset").onlyWide(),
-            Column.date("oldest"),
-            Column.date("newest").onlyWide(),
-            Column.bytes("grownBytes").titled("GROWN IN 24H"),
-            Column.of("status"));
 
     @Option(names = "--by-partition", description = "Show a row for each partition.")
     private boolean byPartition;
@@ -100,58 +80,65 @@ public final class TopicsCommand extends InspectCommand {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    public TopicsCommand(ToolContext context) {
-        super(context);
-    }
-
-    private record Group(UUID topicId, @Nullable Integer partition) {}
-
-    private static final class Row {
-        final PartitionSummary first;
-        final SegmentTotals totals;
+    private final class Row {
+        final PartitionKey key;
+        final String topic;
+        final SegmentTotals totals = new SegmentTotals(context().now());
         long partitions;
-        long remoteSize;
+        long storedBytes;
         boolean lacksRemoteSize;
 
         @Nullable
         String status = "empty or deleted";
 
-        Row(PartitionSummary first, Instant now) {
-            this.first = first;
-            this.totals = new SegmentTotals(now);
+        Row(PartitionKey key, String topic) {
+            this.key = key;
+            this.topic = topic;
         }
 
-        void add(SegmentRecord segment, boolean withRemoteSize) {
+        void add(SegmentRecord segment) {
             totals.add(segment);
             // An upload gets its custom metadata only when it finishes.
-            if (withRemoteSize && segment.state() == SegmentState.COPY_SEGMENT_FINISHED) {
+            if (aivenRemoteSize && segment.state() == SegmentState.COPY_SEGMENT_FINISHED) {
                 CustomMetadata metadata = segment.customMetadata();
                 OptionalLong size = metadata == null ? OptionalLong.empty() : AivenCustomMetadata.remoteSize(metadata);
-                remoteSize += size.orElse(0);
+                storedBytes += size.orElse(0);
                 lacksRemoteSize |= size.isEmpty();
             }
+        }
+
+        boolean storedKnown() {
+            return bucket.given() || (aivenRemoteSize && !lacksRemoteSize);
+        }
+
+        BigDecimal cost(double perGib) {
+            double billedGib = (storedKnown() ? storedBytes : totals.bytes()) / GIB;
+            return BigDecimal.valueOf(billedGib * perGib).setScale(2, RoundingMode.HALF_UP);
         }
     }
 
     @Override
-    protected int run(CatalogueListing listing) {
+    protected void run(CatalogueListing listing) {
         if (price != null && !(price >= 0 && Double.isFinite(price))) {
             throw ToolFailure.usage("--price must be 0 or more");
         } else if (bucket.given() && aivenRemoteSize) {
             throw ToolFailure.usage("--bucket and --aiven-remote-size exclude each other");
         }
         List<Row> rows = read(listing);
-        Map<Group, Long> objects = bucket.given() ? objectSizes() : Map.of();
+        if (bucket.given()) {
+            measureObjects(rows);
+        }
         progress().end();
-        brokers.connection().ifPresent(connection -> markDeleted(rows, connection));
-        Table table = new Table(COLUMNS);
-        rows.forEach(row -> add(table, row, objects));
-        output.print(table, out());
+        try (Brokers cluster = brokers.connect(context(), null)) {
+            if (cluster != null) {
+                markDeleted(rows, cluster);
+            }
+        }
+        output.print(columns(), rows, out());
         long unknown = rows.stream().filter(row -> row.lacksRemoteSize).count();
         if (unknown > 0) {
             err().println("note: " + unknown + " rows have segments without REMOTE_SIZE; --bucket finds their size");
         }
-        return ExitCode.OK.code();
     }
 
     /** Returns the rows, the biggest first. */
@@ -161,19 +148,18 @@ public final class TopicsCommand extends InspectCommand {
             PartitionKey key = partition.key();
             Row row = rows.computeIfAbsent(
                     byPartition ? key : new PartitionKey(key.clusterId(), key.topicId(), 0),
-                    unused -> new Row(partition, context.clock().instant()));
+                    unused -> new Row(key, partition.topicName()));
             row.partitions++;
             row.status = partition.liveSegments() > 0 ? null : row.status;
-            segments.read(
-                    kept -> watched(listing.segments(key, kept), key), segment -> row.add(segment, aivenRemoteSize));
+            segments.read(kept -> watched(listing.segments(key, kept), key), row::add);
         }
         return rows.values().stream()
                 .sorted(Comparator.comparingLong((Row row) -> -row.totals.bytes()))
                 .toList();
     }
 
-    private Map<Group, Long> objectSizes() {
-        Map<Group, Long> sizes = new HashMap<>();
+    private void measureObjects(List<Row> rows) {
+        Map<String, Long> sizes = new HashMap<>();
         try (Bucket opened = bucket.open()) {
             opened.list(segment -> {
                 progress().soFar(() -> "listing " + opened + ": " + segment.name());
@@ -183,58 +169,51 @@ public final class TopicsCommand extends InspectCommand {
                 throw ToolFailure.usage(opened + " has no segment; correct --bucket, --prefix or --layout");
             }
         }
-        return sizes;
+        rows.forEach(row -> row.storedBytes = sizes.getOrDefault(group(row.key.topicId(), row.key.partition()), 0L));
     }
 
-    private Group group(UUID topicId, int partition) {
-        return new Group(topicId, byPartition ? partition : null);
+    private String group(UUID topicId, int partition) {
+        return topicId + (byPartition ? "-" + partition : "");
     }
 
     /** Kafka does not report a topic's deletion to the catalogue, so only the brokers know. */
-    private void markDeleted(List<Row> rows, KafkaConnection connection) {
-        try (Brokers cluster = context.brokers().connect(connection)) {
-            String clusterId = cluster.clusterId();
-            Map<Uuid, List<Row>> topics = rows.stream()
-                    .filter(row -> row.first.key().clusterId().equals(clusterId))
-                    .collect(Collectors.groupingBy(
-                            row -> KafkaMapping.uuid(row.first.key().topicId())));
-            Map<Uuid, String> names = new HashMap<>();
-            topics.forEach((id, ofTopic) -> names.put(id, ofTopic.get(0).first.topicName()));
-            cluster.topicStatuses(names).forEach((id, status) -> {
-                for (Row row : topics.getOrDefault(id, List.of())) {
-                    row.status = switch (status.presence()) {
-                        case GONE -> "deleted";
-                        case HIDDEN -> "hidden from this login";
-                        case PRESENT -> null;
-                    };
-                }
-            });
+    private static void markDeleted(List<Row> rows, Brokers cluster) {
+        String clusterId = cluster.clusterId();
+        List<Row> own = rows.stream()
+                .filter(row -> row.key.clusterId().equals(clusterId))
+                .toList();
+        Map<Uuid, String> names = new HashMap<>();
+        own.forEach(row -> names.put(KafkaMapping.uuid(row.key.topicId()), row.topic));
+        Map<Uuid, TopicStatus> statuses = cluster.topicStatuses(names);
+        for (Row row : own) {
+            TopicStatus status = statuses.get(KafkaMapping.uuid(row.key.topicId()));
+            if (status != null) {
+                row.status = switch (status.presence()) {
+                    case GONE -> "deleted";
+                    case HIDDEN -> "hidden from this login";
+                    case PRESENT -> null;
+                };
+            }
         }
     }
 
-    private void add(Table table, Row row, Map<Group, Long> objects) {
-        PartitionKey key = row.first.key();
-        Group group = group(key.topicId(), key.partition());
-        long stored = objects.getOrDefault(group, row.remoteSize);
-        boolean storedKnown = bucket.given() || (aivenRemoteSize && !row.lacksRemoteSize);
-        double billedGib = (storedKnown ? stored : row.totals.bytes()) / GIB;
-        table.row(
-                key.clusterId(),
-                row.first.topicName(),
-                TextualId.of(key.topicId()),
-                row.partitions,
-                group.partition(),
-                row.totals.segments(),
-                row.totals.bytes(),
-                storedKnown ? stored : null,
-                price == null || row.lacksRemoteSize
-                        ? null
-                        : BigDecimal.valueOf(billedGib * price).setScale(2, RoundingMode.HALF_UP),
-                byPartition ? row.totals.startOffset() : null,
-                byPartition ? row.totals.endOffset() : null,
-                row.totals.oldest(),
-                row.totals.newest(),
-                row.totals.grownBytes(),
-                row.status);
+    private List<Column<Row>> columns() {
+        return List.of(
+                Column.of("cluster", row -> row.key.clusterId()),
+                Column.of("topic", row -> row.topic),
+                Column.of("topicId", row -> TextualId.of(row.key.topicId()), Form.WIDE),
+                Column.of("partitions", row -> row.partitions, Form.COUNT, Form.WIDE),
+                Column.of("partition", row -> byPartition ? row.key.partition() : null),
+                Column.of("segments", row -> row.totals.segments(), Form.COUNT),
+                Column.titled("bytes", "SIZE", row -> row.totals.bytes(), Form.BYTES),
+                Column.titled("storedBytes", "STORED", row -> row.storedKnown() ? row.storedBytes : null, Form.BYTES),
+                Column.titled(
+                        "costPerMonth", "COST", row -> price == null || row.lacksRemoteSize ? null : row.cost(price)),
+                Column.of("startOffset", row -> byPartition ? row.totals.startOffset() : null, Form.WIDE),
+                Column.of("endOffset", row -> byPartition ? row.totals.endOffset() : null, Form.WIDE),
+                Column.of("oldest", row -> row.totals.oldest(), Form.DATE),
+                Column.of("newest", row -> row.totals.newest(), Form.DATE, Form.WIDE),
+                Column.titled("grownBytes", "GROWN IN 24H", row -> row.totals.grownBytes(), Form.BYTES),
+                Column.of("status", row -> row.status));
     }
 }

@@ -3,11 +3,9 @@ package dev.shelfmark.tool.migrate;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.cli.ResultFile;
 import dev.shelfmark.tool.cli.Target;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.failure.ExitCode;
-import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.migrate.importing.SkippedEvents;
@@ -51,32 +49,25 @@ public final class MigrateCommand extends ToolCommand {
                     + " shelfmark-skipped-CLUSTER.jsonl in the working directory.")
     private @Nullable Path skippedEvents;
 
-    public MigrateCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         if (!garbage.stream().allMatch(record -> record.matches("\\d+:\\d+"))) {
             throw ToolFailure.usage("--skip-record takes PARTITION:OFFSET, such as 7:1042");
         }
         if (skippedEvents != null) {
-            FileErrors.ensureWritable("--skipped-events", skippedEvents);
+            new ResultFile("--skipped-events", skippedEvents);
         }
         options.validate();
         Target target = target();
         StoreAdministration administration = target.administration();
         CatalogueStore store = target.store();
-        try (Brokers kafka = context.brokers().connect(options.brokers.required())) {
-            Migration run = new Migration(kafka, store, administration, options, progress(), context);
+        try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
+            Migration run = new Migration(kafka, store, administration, options, progress(), context());
             try (SkippedEvents skipped = new SkippedEvents(
                     skippedEvents != null ? skippedEvents : SkippedEvents.defaultFile(run.clusterId))) {
                 migrate(run, new ToCatalogue(run, skipped, garbage));
             }
-        } finally {
-            progress().end();
         }
-        return ExitCode.OK.code();
     }
 
     private void migrate(Migration run, ToCatalogue work) {

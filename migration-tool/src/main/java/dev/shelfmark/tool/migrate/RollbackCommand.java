@@ -5,8 +5,6 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.Target;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.MetadataTopic;
@@ -28,18 +26,14 @@ public final class RollbackCommand extends ToolCommand {
     @Mixin
     private final MigrationOptions options = new MigrationOptions();
 
-    public RollbackCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         options.validate();
         Target target = target();
         StoreAdministration administration = target.administration();
         CatalogueStore store = target.store();
-        try (Brokers kafka = context.brokers().connect(options.brokers.required())) {
-            Migration run = new Migration(kafka, store, administration, options, progress(), context);
+        try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
+            Migration run = new Migration(kafka, store, administration, options, progress(), context());
             run.requireUsableStore();
             switch (run.record().state()) {
                 case READY -> rollBack(run);
@@ -52,10 +46,7 @@ public final class RollbackCommand extends ToolCommand {
             }
             progress()
                     .line("next     remove the plugin's settings from the brokers' files, and restart them one by one");
-        } finally {
-            progress().end();
         }
-        return ExitCode.OK.code();
     }
 
     private void rollBack(Migration run) {

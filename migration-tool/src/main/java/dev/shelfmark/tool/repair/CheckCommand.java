@@ -2,7 +2,6 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.bucket.Bucket;
-import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.failure.ExitCode;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -47,10 +46,6 @@ public final class CheckCommand extends SurveyCommand {
 
     private @Nullable CheckMetrics metrics;
 
-    public CheckCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
     void validate() {
         metrics = metricsFile == null ? null : new CheckMetrics(metricsFile);
@@ -68,7 +63,7 @@ public final class CheckCommand extends SurveyCommand {
         }
         surveys.forEach(this::warnOfDoubts);
         if (metrics != null) {
-            metrics.write(context.clock().instant());
+            metrics.write(context().now());
         }
         boolean well = table.counts().isEmpty();
         err().println((well ? "no anomalies found: " : "checked ")

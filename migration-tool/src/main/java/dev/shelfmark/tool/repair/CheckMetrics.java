@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.repair;
 
+import dev.shelfmark.tool.cli.ResultFile;
 import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
@@ -29,7 +30,7 @@ final class CheckMetrics {
             throw ToolFailure.usage("--metrics: the name of " + file + " must end in " + SUFFIX
                     + ", or node exporter would ignore the file");
         }
-        FileErrors.ensureWritable("--metrics", file);
+        new ResultFile("--metrics", file);
         this.file = file;
     }
 

@@ -1,9 +1,8 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.tool.bucket.Bucket;
-import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.ResultFile;
 import dev.shelfmark.tool.cli.failure.ExitCode;
-import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.repair.Kind.Remedy;
 import java.nio.file.Path;
@@ -62,10 +61,6 @@ public final class CleanCommand extends SurveyCommand {
     private Predicate<Finding> wanted =
             finding -> finding.kind().remedy() == Remedy.CLEAN || include.contains(finding.kind());
 
-    public CleanCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
     void validate() {
         if (!bucketOptions.given() || brokerOptions.connection().isEmpty()) {
@@ -80,14 +75,14 @@ public final class CleanCommand extends SurveyCommand {
         if (yes) {
             wanted = CleanPlan.approvedBy(planFile);
         } else {
-            FileErrors.ensureWritable("--plan", planFile);
+            new ResultFile("--plan", planFile);
         }
     }
 
     @Override
     int run(List<Survey> surveys, @Nullable Bucket bucket) {
         Survey survey = single(surveys);
-        try (Requests pool = new Requests(requests, context.stopped());
+        try (Requests pool = new Requests(requests, context().stopped());
                 CleanPlan plan = new CleanPlan(bucketOptions.workDirectory())) {
             Cleaner cleaner = new Cleaner(survey.sources(), Objects.requireNonNull(bucket), pool);
             survey.ofCluster().forEach(CleanCommand::requireTrust);

@@ -1,10 +1,11 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.tool.cli.console.Column;
+import dev.shelfmark.tool.cli.console.Column.Form;
 import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
-import dev.shelfmark.tool.cli.console.RowWriter;
+import dev.shelfmark.tool.cli.console.Table;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,30 +17,45 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Prints findings, one row for each cause in a partition, and then for each kind what it means and what mends it. */
 final class FindingsTable implements AutoCloseable {
 
-    static final List<Column> COLUMNS = List.of(
-            Column.of("kind"),
-            Column.of("cluster"),
-            Column.of("topic"),
-            Column.of("topicId").onlyWide(),
-            Column.of("partition"),
-            Column.note("segmentId"),
-            Column.of("startOffset").titled("FROM"),
-            Column.of("endOffset").titled("TO"),
-            Column.of("epoch").onlyWide(),
-            Column.count("count"),
-            Column.of("severity"),
-            Column.of("result"),
-            Column.note("since"),
-            Column.note("detail"),
-            Column.of("command").onlyWide());
+    static final List<Column<Row>> COLUMNS = List.of(
+            Column.of("kind", row -> row.first.kind()),
+            Column.of("cluster", row -> row.first.place().clusterId()),
+            Column.of("topic", row -> row.first.place().topic()),
+            Column.of("topicId", row -> row.first.place().topicId(), Form.WIDE),
+            Column.of("partition", row -> row.first.place().partition()),
+            Column.of("segmentId", row -> row.count == 1 ? row.first.segmentId() : null, Form.NOTE),
+            Column.titled("startOffset", "FROM", Row::start),
+            Column.titled("endOffset", "TO", Row::end),
+            Column.of("epoch", row -> row.first.epoch(), Form.WIDE),
+            Column.of("count", Row::count, Form.COUNT),
+            Column.of("severity", row -> row.first.kind().severity().name().toLowerCase(Locale.ROOT)),
+            Column.of("result", Row::result),
+            Column.of("since", Row::since, Form.NOTE),
+            Column.of("detail", Row::detail, Form.NOTE),
+            Column.of("command", row -> command(row.first), Form.WIDE));
+
+    /** The findings of one cause. It keeps only the first, because the table buffers its rows. */
+    record Row(
+            Finding first,
+            int count,
+            @Nullable Long start,
+            @Nullable Long end,
+            @Nullable Instant since,
+            String result) {
+        String detail() {
+            return (count == 1 ? "" : "for example " + first.segmentId() + ": ") + first.detail();
+        }
+    }
 
     private static final int MAX_RESETS = 20;
 
-    private final RowWriter rows;
+    private final Table<Row> rows;
     private final boolean text;
     private final boolean each;
     private final ProgressDisplay messages;
@@ -48,8 +64,7 @@ final class FindingsTable implements AutoCloseable {
 
     /** @param each whether every segment gets a row of its own */
     FindingsTable(OutputOption output, PrintWriter out, boolean each, ProgressDisplay messages) {
-        this.rows = output.rows(out, COLUMNS)
-                .sortedBy(Comparator.comparing(row -> (Kind) Objects.requireNonNull(row.get(0))));
+        this.rows = output.table(COLUMNS, out).sortedBy(Comparator.comparing(row -> row.first.kind()));
         this.text = output.isTable();
         this.each = each;
         this.messages = messages;
@@ -72,36 +87,18 @@ final class FindingsTable implements AutoCloseable {
     }
 
     private void print(List<Finding> same, String result) {
-        Finding first = same.get(0);
         messages.end();
-        rows.row(
-                first.kind(),
-                first.place().clusterId(),
-                first.place().topic(),
-                first.place().topicId(),
-                first.place().partition(),
-                same.size() == 1 ? first.segmentId() : null,
-                same.stream()
-                        .map(Finding::startOffset)
-                        .filter(Objects::nonNull)
-                        .min(Long::compare)
-                        .orElse(null),
-                same.stream()
-                        .map(Finding::endOffset)
-                        .filter(Objects::nonNull)
-                        .max(Long::compare)
-                        .orElse(null),
-                first.epoch(),
+        rows.add(new Row(
+                same.get(0),
                 same.size(),
-                first.kind().severity().name().toLowerCase(Locale.ROOT),
-                result,
-                same.stream()
-                        .map(Finding::since)
-                        .filter(Objects::nonNull)
-                        .min(Instant::compareTo)
-                        .orElse(null),
-                same.size() == 1 ? first.detail() : "for example " + first.segmentId() + ": " + first.detail(),
-                command(first));
+                known(same, Finding::startOffset).min(Long::compare).orElse(null),
+                known(same, Finding::endOffset).max(Long::compare).orElse(null),
+                known(same, Finding::since).min(Instant::compareTo).orElse(null),
+                result));
+    }
+
+    private static <T> Stream<T> known(List<Finding> findings, Function<Finding, @Nullable T> value) {
+        return findings.stream().map(value).filter(Objects::nonNull);
     }
 
     private static boolean isGap(Finding finding) {
@@ -127,10 +124,9 @@ final class FindingsTable implements AutoCloseable {
 
     /** Says that every finding was added. */
     void complete() {
-        if (text && rows.rows() == 0) {
-            rows.abandon();
+        if (!text || rows.rows() > 0) {
+            rows.complete();
         }
-        rows.complete();
     }
 
     @Override

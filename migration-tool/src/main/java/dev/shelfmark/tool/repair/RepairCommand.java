@@ -5,7 +5,6 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.bucket.Bucket;
-import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
@@ -100,10 +99,6 @@ public final class RepairCommand extends SurveyCommand {
     private final Set<String> toRetire = new TreeSet<>();
     private final Set<Kind> losses = EnumSet.noneOf(Kind.class);
     private boolean lostRowsStay;
-
-    public RepairCommand(ToolContext context) {
-        super(context);
-    }
 
     @Override
     protected CatalogueListing openListing() {
@@ -237,8 +232,8 @@ public final class RepairCommand extends SurveyCommand {
         try (Recovery recovery = Recovery.begin(
                 survey.sources().administration(),
                 survey.sources().clusterId(),
-                context.clock(),
-                context.user(),
+                context().clock(),
+                context().user(),
                 Recovery.RENEWAL)) {
             progress().line("the catalogue of cluster " + survey.sources().clusterId() + " is closed");
             if (brokers != null && !recovery.awaitBrokers(brokers, wait)) {

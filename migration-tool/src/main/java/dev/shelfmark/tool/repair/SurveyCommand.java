@@ -6,7 +6,6 @@ import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.bucket.BucketOptions;
 import dev.shelfmark.tool.bucket.S3Bucket;
 import dev.shelfmark.tool.cli.BrokerOptions;
-import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.inspect.InspectCommand;
@@ -53,10 +52,6 @@ abstract class SurveyCommand extends InspectCommand {
             description = "Send up to N requests to the bucket at once. The default is ${DEFAULT-VALUE}.")
     int requests = 32;
 
-    SurveyCommand(ToolContext context) {
-        super(context);
-    }
-
     /** Rejects options that make no sense, before any work. */
     abstract void validate();
 
@@ -68,7 +63,7 @@ abstract class SurveyCommand extends InspectCommand {
     abstract int run(List<Survey> surveys, @Nullable Bucket bucket);
 
     @Override
-    protected final int run(CatalogueListing listing) {
+    protected final void run(CatalogueListing listing) {
         if (requests < 1 || requests > S3Bucket.MOST_CONNECTIONS) {
             throw ToolFailure.usage("--requests must be from 1 to " + S3Bucket.MOST_CONNECTIONS);
         }
@@ -76,17 +71,17 @@ abstract class SurveyCommand extends InspectCommand {
         validate();
         StoreAdministration administration = target().administration();
         try (Brokers brokers =
-                brokerOptions.connection().map(context.brokers()::connect).orElse(null)) {
+                brokerOptions.connection().map(context().brokers()::connect).orElse(null)) {
             List<Survey> surveys = clusters(listing, brokers).stream()
                     .map(id -> new Survey.Sources(id, filter(), listing, administration, brokers))
-                    .map(sources -> new Survey(sources, options, context, progress()))
+                    .map(sources -> new Survey(sources, options, context(), progress()))
                     .toList();
             if (narrowed() && surveys.stream().noneMatch(Survey::selectsSomething)) {
                 // The walk fails with the topics that there are, if there are any.
                 partitions(listing);
                 throw ToolFailure.refused("no partition matches " + filter());
             }
-            return bucketOptions.given() ? runWithBucket(single(surveys)) : run(surveys, null);
+            exitWith(bucketOptions.given() ? runWithBucket(single(surveys)) : run(surveys, null));
         }
     }
 
@@ -102,7 +97,7 @@ abstract class SurveyCommand extends InspectCommand {
 
     private int runWithBucket(Survey survey) {
         try (Bucket bucket = bucketOptions.open();
-                Requests pool = new Requests(requests, context.stopped());
+                Requests pool = new Requests(requests, context().stopped());
                 BucketIndex index = new BucketIndex(
                         bucket, survey.sources().clusterId(), pool, compare, bucketOptions.workDirectory())) {
             survey.list(index, allTopicsAreOurs());

@@ -5,10 +5,7 @@ import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.cli.BrokerOptions;
-import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.failure.ExitCode;
-import dev.shelfmark.tool.cli.failure.FileErrors;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.ResultFile;
 import dev.shelfmark.tool.inspect.InspectCommand;
 import dev.shelfmark.tool.inspect.PartitionFilter;
 import dev.shelfmark.tool.kafka.Brokers;
@@ -16,8 +13,7 @@ import dev.shelfmark.tool.repair.Finding;
 import dev.shelfmark.tool.repair.Kind;
 import dev.shelfmark.tool.repair.Survey;
 import dev.shelfmark.tool.repair.SurveyOptions;
-import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -50,39 +46,29 @@ public final class ReportCommand extends InspectCommand {
     @Mixin
     private final SurveyOptions options = new SurveyOptions();
 
-    public ReportCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
-    protected int run(CatalogueListing listing) {
-        FileErrors.ensureWritable("--file", file);
-        ReportPage page = new ReportPage(context.clock().instant());
+    protected void run(CatalogueListing listing) {
+        ResultFile result = new ResultFile("--file", file);
+        ReportPage page = new ReportPage(context().now());
         findings(listing, page);
         List<PartitionSummary> all = partitions(listing);
         for (PartitionSummary partition : all) {
             page.partition(partition, watched(listing.segments(partition.key(), Kept.LIVE), partition.key()));
         }
         progress().end();
-        try {
-            Files.writeString(file, page.html(scope(), version()));
-        } catch (IOException e) {
-            throw ToolFailure.usage("can't write " + file + ": " + FileErrors.reason(e), e);
-        }
+        result.write(out -> out.write(page.html(scope()).getBytes(StandardCharsets.UTF_8)));
         err().printf(Locale.ROOT, "wrote %s: %,d partitions, %,d anomalies%n", file, all.size(), page.anomalyCount());
-        return ExitCode.OK.code();
     }
 
     private void findings(CatalogueListing listing, ReportPage page) {
         StoreAdministration administration = target().administration();
-        try (Brokers brokers =
-                brokerOptions.connection().map(context.brokers()::connect).orElse(null)) {
+        try (Brokers brokers = brokerOptions.connect(context(), null)) {
             for (String cluster : filter().clusters(listing)) {
                 Brokers own = brokers != null && brokers.clusterId().equals(cluster) ? brokers : null;
                 Survey survey = new Survey(
                         new Survey.Sources(cluster, filter(), listing, administration, own),
                         options,
-                        context,
+                        context(),
                         progress());
                 survey.check(findings -> findings.forEach(finding -> add(finding, page)));
                 survey.doubts().forEach(doubt -> err().println("warning: " + doubt));
@@ -106,10 +92,5 @@ public final class ReportCommand extends InspectCommand {
         PartitionFilter filter = filter();
         String everything = filter.equals(PartitionFilter.ALL) ? "Every cluster" : filter.toString();
         return everything.substring(0, 1).toUpperCase(Locale.ROOT) + everything.substring(1);
-    }
-
-    private static String version() {
-        String version = ReportCommand.class.getPackage().getImplementationVersion();
-        return "Shelfmark " + (version == null ? "(unpackaged build)" : version);
     }
 }

@@ -5,6 +5,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cli.console.Json;
 import dev.shelfmark.tool.inspect.SegmentTotals;
@@ -13,7 +14,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -55,7 +55,7 @@ final class ReportPage {
         this.now = now;
         this.totals = new SegmentTotals(now);
         for (int i = 0; i < DAYS; i++) {
-            bytesByDay.put(LocalDate.ofInstant(now, ZoneOffset.UTC).minusDays(i), 0L);
+            bytesByDay.put(Human.day(now).minusDays(i), 0L);
         }
     }
 
@@ -95,7 +95,7 @@ final class ReportPage {
             map.add(segment);
             List.of(own, topic.totals(), totals).forEach(sum -> sum.add(segment));
             if (segment.state() == SegmentState.COPY_SEGMENT_FINISHED) {
-                LocalDate day = LocalDate.ofInstant(Instant.ofEpochMilli(segment.eventTimestampMs()), ZoneOffset.UTC);
+                LocalDate day = Human.day(Instant.ofEpochMilli(segment.eventTimestampMs()));
                 bytesByDay.computeIfPresent(day, (unused, bytes) -> bytes + segment.sizeInBytes());
             }
         }
@@ -118,13 +118,13 @@ final class ReportPage {
     }
 
     /** Renders the page in one pass over the template, so that a name is never taken for a placeholder. */
-    String html(String scope, String version) throws IOException {
+    String html(String scope) throws IOException {
         Map<String, String> parts = Map.of(
                 "style", resource("report.css"),
                 "script", resource("report.js"),
                 "when", Human.time(now),
                 "scope", text(scope),
-                "version", text(version),
+                "version", text("Shelfmark " + ToolContext.version()),
                 "totals", totals(),
                 "growth", growth(),
                 "topics", topics(),

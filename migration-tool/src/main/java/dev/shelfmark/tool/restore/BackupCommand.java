@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.tool.cli.BrokerOptions;
+import dev.shelfmark.tool.cli.ResultFile;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.failure.ExitCode;
-import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.KafkaClients;
 import dev.shelfmark.tool.kafka.KafkaConnection;
@@ -69,15 +69,10 @@ public final class BackupCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    private final ToolContext context;
-
-    public BackupCommand(ToolContext context) {
-        this.context = context;
-    }
-
     @Override
     public Integer call() {
-        FileErrors.ensureWritable("--file", file);
+        ToolContext context = ToolContext.of(spec);
+        new ResultFile("--file", file);
         KafkaConnection connection = brokers.required();
         try (KafkaClients kafka =
                 new KafkaClients(connection, spec.commandLine().getErr()::println)) {

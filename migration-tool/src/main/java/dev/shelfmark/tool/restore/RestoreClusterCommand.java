@@ -5,12 +5,10 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Column;
+import dev.shelfmark.tool.cli.console.Column.Form;
 import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cli.console.OutputOption;
-import dev.shelfmark.tool.cli.console.Table;
-import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.Brokers;
@@ -50,16 +48,21 @@ import picocli.CommandLine.Option;
         })
 public final class RestoreClusterCommand extends ToolCommand {
     private static final Duration PROBE = Duration.ofSeconds(3);
-    private static final List<Column> COLUMNS = List.of(
-            Column.of("topic"),
-            Column.of("topicId").onlyWide(),
-            Column.of("partition"),
-            Column.of("replicas"),
-            Column.of("startOffset"),
-            Column.of("nextOffset"),
-            Column.count("segments"),
-            Column.bytes("bytes"),
-            Column.count("lostAtLeast"));
+    private static final List<Column<Plan.Partition>> COLUMNS = List.of(
+            Column.of("topic", Plan.Partition::topic),
+            Column.of("topicId", Plan.Partition::topicId, Form.WIDE),
+            Column.of("partition", Plan.Partition::number),
+            Column.of("replicas", row -> Planner.some(row.replicas())),
+            Column.of("startOffset", row -> row.log().start()),
+            Column.of("nextOffset", row -> row.log().end()),
+            Column.of("segments", row -> row.log().segments(), Form.COUNT),
+            Column.of("bytes", row -> row.log().bytes(), Form.BYTES),
+            Column.of(
+                    "lostAtLeast",
+                    row -> row.savedEnd() < 0
+                            ? null
+                            : Math.max(0, row.savedEnd() - row.log().end()),
+                    Form.COUNT));
 
     @Option(
             names = "--cluster",
@@ -130,18 +133,14 @@ public final class RestoreClusterCommand extends ToolCommand {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    public RestoreClusterCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         output.require(COLUMNS);
         KafkaHome kafka = new KafkaHome(kafkaHome);
         List<Node> nodes = Node.read(nodeFiles);
         Backup backup = backup();
         requireEmptyDirectory();
-        Handover catalogue = new Handover(target(), context, progress());
+        Handover catalogue = new Handover(target(), context(), progress());
         try {
             ClusterRecord lost = catalogue.cluster(clusterId);
             catalogue.requireComplete(lost);
@@ -151,7 +150,7 @@ public final class RestoreClusterCommand extends ToolCommand {
             }
             Planner planner = new Planner(backup, nodes);
             catalogue.read(clusterId, planner);
-            Plan plan = planner.plan(clusterId, excluded, context.clock().instant());
+            Plan plan = planner.plan(clusterId, excluded, context().now());
             catalogue.requireSoleOwner(plan, clusterId);
             show(plan, planner, backup);
             if (lost.state() == ClusterState.READY) {
@@ -168,7 +167,6 @@ public final class RestoreClusterCommand extends ToolCommand {
         } catch (IOException e) {
             throw ToolFailure.usage("cannot write the directories into " + to + ": " + FileErrors.reason(e), e);
         }
-        return ExitCode.OK.code();
     }
 
     private Backup backup() {
@@ -198,7 +196,7 @@ public final class RestoreClusterCommand extends ToolCommand {
             return;
         }
         String answer;
-        try (Brokers brokers = context.brokers().connect(connection)) {
+        try (Brokers brokers = context().brokers().connect(connection)) {
             brokers.endBy(Deadline.in(PROBE));
             answer = brokers.clusterId();
         } catch (ToolFailure e) {
@@ -224,23 +222,7 @@ public final class RestoreClusterCommand extends ToolCommand {
             throw ToolFailure.refused("the catalogue has no segment of cluster " + clusterId
                     + " to restore; bring them in with 'shelfmark repair --bucket'");
         }
-        Table table = new Table(COLUMNS);
-        for (Plan.Partition partition : plan.partitions()) {
-            Plan.Log log = partition.log();
-            Long lost = partition.savedEnd() < 0 ? null : Math.max(0, partition.savedEnd() - log.end());
-            table.row(
-                    partition.topic(),
-                    partition.topicId(),
-                    partition.number(),
-                    Planner.some(partition.replicas()),
-                    log.start(),
-                    log.end(),
-                    log.segments(),
-                    log.bytes(),
-                    lost);
-        }
-        output.print(table, out());
-        out().flush();
+        output.print(COLUMNS, plan.partitions(), out());
         long bytes = plan.tiered().stream()
                 .mapToLong(partition -> partition.log().bytes())
                 .sum();
@@ -279,7 +261,9 @@ public final class RestoreClusterCommand extends ToolCommand {
                 .toAbsolutePath();
         try {
             progress().line("writing the nodes' directories");
-            kafka.write(new NodeWriter.Job(unfinished.toString(), plan, nodes, lastSegments, scram), context.stopped());
+            kafka.write(
+                    new NodeWriter.Job(unfinished.toString(), plan, nodes, lastSegments, scram),
+                    context().stopped());
             JsonFile.write(unfinished.resolve(Plan.FILE), plan);
             handOver.run();
             try (Stream<Path> written = Files.list(unfinished)) {

@@ -7,6 +7,7 @@ import picocli.CommandLine.Command;
 /** {@code shelfmark restore}: holds the two steps of a restore. */
 @Command(
         name = "restore",
+        subcommands = {RestoreClusterCommand.class, RestoreFinishCommand.class},
         synopsisSubcommandLabel = "COMMAND",
         description =
                 "Brings a Kafka cluster back from the remote storage after all its disks were lost. docs/restore.md has the steps.",

@@ -3,9 +3,7 @@ package dev.shelfmark.tool.restore;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Human;
-import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.kafka.KafkaClients;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,20 +52,17 @@ public final class RestoreFinishCommand extends ToolCommand {
     @Mixin
     private final BrokerOptions brokers = new BrokerOptions();
 
-    public RestoreFinishCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         Plan plan = JsonFile.read(from.resolve(Plan.FILE), Plan.class, "restore cluster");
-        Handover catalogue = new Handover(target(), context, progress());
+        Handover catalogue = new Handover(target(), context(), progress());
         boolean open = catalogue.cluster(plan.clusterId()).state() == ClusterState.READY;
         if (!open) {
             catalogue.requireCopied(plan);
         }
         try (KafkaClients kafka = new KafkaClients(brokers.required(), progress()::line)) {
-            RestoredCluster cluster = new RestoredCluster(kafka, plan, timeout, progress(), context.stopped());
+            RestoredCluster cluster = new RestoredCluster(
+                    kafka, plan, timeout, progress(), context().stopped());
             cluster.awaitLeaders();
             catalogue.requireSoleOwner(plan, plan.clusterId());
             if (!open) {
@@ -82,7 +77,6 @@ public final class RestoreFinishCommand extends ToolCommand {
             report("partitions whose first and last tiered record were read: " + Human.count(cluster.readEnds()));
             retention(plan, cluster);
         }
-        return ExitCode.OK.code();
     }
 
     private void retention(Plan plan, RestoredCluster cluster) {

@@ -1,16 +1,12 @@
 package dev.shelfmark.tool.setup;
 
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
-import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import java.time.temporal.ChronoUnit;
@@ -44,12 +40,8 @@ public final class DeleteClusterCommand extends ToolCommand {
             description = "Confirm that brokers which have refused the catalogue no longer run.")
     private boolean brokersAreGone;
 
-    public DeleteClusterCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         StoreAdministration administration = target().administration();
         ClusterRecord cluster = administration
                 .cluster(clusterId)
@@ -66,25 +58,32 @@ public final class DeleteClusterCommand extends ToolCommand {
         administration.heartbeats(clusterId).stream()
                 .max(Comparator.comparing(BrokerHeartbeat::at))
                 .ifPresent(last -> {
-                    silence.require(last, context.clock());
+                    silence.require(last, context().clock());
                     out().println("its last heartbeat was at " + last.at().truncatedTo(ChronoUnit.SECONDS));
                 });
-        if (yes) {
-            delete(administration, cluster);
+        if (!yes) {
+            out().println("nothing was changed; --yes deletes all of it");
+            return;
         }
-        out().println(
-                        yes
-                                ? "deleted; its objects are still in the remote storage"
-                                : "nothing was changed; --yes deletes all of it");
-        return ExitCode.OK.code();
+        // Closed first: a broker that does come back must not be answered from half a catalogue.
+        target().clusters()
+                .move(cluster, ClusterState.RESTORING, "deleted in part; 'shelfmark state delete' finishes it");
+        administration.deleteCluster(clusterId, partitions -> {
+            progress().soFar(() -> "deleted " + partitions + " partitions");
+            if (context().stopped().getAsBoolean()) {
+                throw ToolFailure.refused(
+                        "stopped after " + partitions + " partitions; run this again to delete the rest");
+            }
+        });
+        progress().end();
+        out().println("deleted; its objects are still in the remote storage");
     }
 
     private void showContents() {
         Set<String> topics = new TreeSet<>();
         long segments = 0;
-        CatalogueListing listing = target().listing();
         for (PartitionSummary partition :
-                listing.partitions(clusterId).onUnreadable(row -> topics.add("(unreadable)"))) {
+                target().listing().partitions(clusterId).onUnreadable(row -> topics.add("(unreadable)"))) {
             topics.add(partition.topicName());
             segments += partition.liveSegments();
         }
@@ -93,27 +92,5 @@ public final class DeleteClusterCommand extends ToolCommand {
         if (topics.size() > TOPICS_SHOWN) {
             out().println("  and " + (topics.size() - TOPICS_SHOWN) + " more");
         }
-    }
-
-    private void delete(StoreAdministration administration, ClusterRecord cluster) {
-        // Closed first: a broker that does come back must not be answered from half a catalogue.
-        if (new ClusterRecords(administration, context.clock(), context.user())
-                .put(
-                        clusterId,
-                        ClusterState.RESTORING,
-                        cluster.revision() + 1,
-                        "deleted in part; 'shelfmark state delete' finishes it")
-                .isEmpty()) {
-            throw ToolFailure.refused(
-                    "someone else changed cluster " + clusterId + " meanwhile; see 'shelfmark state'");
-        }
-        administration.deleteCluster(clusterId, partitions -> {
-            progress().soFar(() -> "deleted " + partitions + " partitions");
-            if (context.stopped().getAsBoolean()) {
-                throw ToolFailure.refused(
-                        "stopped after " + partitions + " partitions; run this again to delete the rest");
-            }
-        });
-        progress().end();
     }
 }

@@ -4,8 +4,6 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.Brokers;
 import java.util.Optional;
@@ -41,12 +39,8 @@ public final class ForgetBrokerCommand extends ToolCommand {
     @Option(names = "--yes", description = "Forget it. Without this, nothing is changed.")
     private boolean yes;
 
-    public ForgetBrokerCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         String broker = "broker " + brokerId + " of cluster " + clusterId;
         StoreAdministration administration = target().administration();
         requireUnregistered();
@@ -56,22 +50,19 @@ public final class ForgetBrokerCommand extends ToolCommand {
         if (last.isEmpty() && !hasProgress(administration)) {
             throw ToolFailure.refused("the catalogue knows no " + broker + "; see 'shelfmark state --brokers'");
         }
-        last.ifPresent(beat -> Silence.SHORT.require(beat, context.clock()));
+        last.ifPresent(beat -> Silence.SHORT.require(beat, context().clock()));
         if (yes) {
             administration.forgetBroker(clusterId, brokerId);
         }
         out().println(broker + (yes ? " is forgotten" : " is gone. Nothing was changed; --yes forgets it"));
-        return ExitCode.OK.code();
     }
 
     /** Silence in this database is no proof: the broker may be using a copy of it. */
     private void requireUnregistered() {
-        try (Brokers cluster = context.brokers().connect(brokers.required())) {
-            if (!cluster.clusterId().equals(clusterId)) {
-                throw ToolFailure.refused(
-                        "--bootstrap-server leads to cluster " + cluster.clusterId() + ", not " + clusterId);
-            }
-            if (cluster.registeredBrokers().containsKey(brokerId)) {
+        try (Brokers cluster = brokers.connect(context(), clusterId)) {
+            if (cluster == null) {
+                throw ToolFailure.usage("--bootstrap-server HOST:PORT is missing");
+            } else if (cluster.registeredBrokers().containsKey(brokerId)) {
                 throw ToolFailure.refused(
                         "broker " + brokerId + " is registered with Kafka; once it has stopped for good,"
                                 + " run 'kafka-cluster.sh unregister --id " + brokerId + "'");

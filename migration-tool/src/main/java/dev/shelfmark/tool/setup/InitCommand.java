@@ -6,19 +6,13 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.bucket.BucketOptions;
 import dev.shelfmark.tool.cli.BrokerOptions;
-import dev.shelfmark.tool.cli.Target;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
-import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.kafka.Brokers;
-import dev.shelfmark.tool.kafka.KafkaConnection;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -71,79 +65,79 @@ public final class InitCommand extends ToolCommand {
     private boolean noBrokerCheck;
 
     @Option(
-            names = "--new-although-metadata-exists",
-            description =
-                    "Register the cluster as new although its topic __remote_log_metadata holds or held records. What"
-                            + " they describe is lost to the brokers: they move their log start offsets and may delete it.")
-    private boolean newAlthoughMetadataExists;
-
-    @Option(
             names = "--yes-lose-history-of",
             paramLabel = "CLUSTER",
-            description =
-                    "With --new-although-metadata-exists: confirm by the cluster's id that what it has tiered is lost.")
+            description = "Register the cluster although it has tiered before, and confirm by its id that this data"
+                    + " is lost: brokers move their log start offsets and may delete it.")
     private @Nullable String loseHistoryOf;
 
-    public InitCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
-    public Integer call() {
-        Target store = target();
-        NewCluster cluster = newCluster();
-        StoreAdministration administration = store.administration();
-        if (!registered(administration, cluster)) {
-            requireNoSegments(cluster);
-            requireConfirmed(cluster);
+    protected void run() {
+        StoreAdministration administration = target().schemaAdministration();
+        NewCluster cluster;
+        try (Brokers kafka = brokers.connect(context(), clusterId)) {
+            cluster = kafka == null ? vouchedFor() : checked(kafka);
+        }
+        String id = cluster.id();
+        boolean known = administration.schema().current() > 0
+                && target().clusters().find(id).isPresent();
+        if (!known) {
+            requireNew(cluster);
         }
         administration.migrate().forEach(step -> out().println("done: " + step));
         out().println("the schema is at version " + administration.schema().current());
         administration.rights().forEach(out()::println);
-        register(new ClusterRecords(administration, context.clock(), context.user()), cluster);
-        return ExitCode.OK.code();
-    }
 
-    private static boolean registered(StoreAdministration administration, NewCluster cluster) {
-        return administration.schema().current() > 0
-                && administration.cluster(cluster.clusterId()).isPresent();
-    }
-
-    private void requireNoSegments(NewCluster cluster) {
-        if (!storage.given()) {
+        String note = "registered as new; " + cluster.howChecked()
+                + (cluster.objection() == null ? "" : "; given up: " + cluster.objection());
+        if (!known && target().clusters().put(id, ClusterState.READY, 1, note).isPresent()) {
+            out().println(cluster.howChecked());
+            out().println("cluster " + id + " is registered as ready");
             return;
         }
-        Optional<String> found;
-        try (Bucket bucket = storage.open()) {
-            found = bucket.anySegment().map(key -> bucket + " holds segments, such as " + key);
+        ClusterRecord record = target().clusters().get(id);
+        String state = "cluster " + id + " is already registered as " + StateMeaning.name(record.state()) + " ("
+                + record.changedAt() + " by " + record.changedBy() + ")";
+        if (record.state() != ClusterState.READY) {
+            throw ToolFailure.refused(state + ", so it is not new; 'shelfmark state' shows the next step");
         }
-        found.ifPresent(segments -> {
-            throw ToolFailure.refused("cluster " + cluster.clusterId() + " is not new: " + segments
-                    + ", which it would lose. Import them with 'shelfmark migrate' or 'shelfmark repair', or "
-                    + "empty the storage first. Nothing was changed");
-        });
+        out().println(state + "; nothing was changed");
     }
 
-    /** Names what would be lost, and requires the operator to repeat the cluster's id. Nothing was changed yet. */
-    private void requireConfirmed(NewCluster cluster) {
-        if (!newAlthoughMetadataExists || cluster.objection().isEmpty()) {
-            return;
+    /** Refuses a cluster that has tiered before, unless the operator gives its history up. */
+    private void requireNew(NewCluster cluster) {
+        String notNew = "cluster " + cluster.id() + " is not new: ";
+        if (storage.given()) {
+            try (Bucket bucket = storage.open()) {
+                bucket.anySegment().ifPresent(key -> {
+                    throw ToolFailure.refused(notNew + bucket + " holds segments, such as " + key
+                            + ", which it would lose. Import them with 'shelfmark migrate' or 'shelfmark repair', or "
+                            + "empty the storage first. Nothing was changed");
+                });
+            }
         }
-        out().println("lost to cluster " + cluster.clusterId() + ": whatever it has tiered; "
-                + cluster.objection().get());
-        if (!cluster.clusterId().equals(loseHistoryOf)) {
-            throw ToolFailure.refused(
-                    "within seconds brokers would raise log start offsets permanently and delete segments. Import the "
-                            + "history with 'shelfmark migrate' or 'shelfmark repair' instead, or give it up with --yes-lose-history-of "
-                            + cluster.clusterId() + ". Nothing was changed");
+        if (cluster.objection() != null) {
+            if (!cluster.id().equals(loseHistoryOf)) {
+                throw ToolFailure.refused(notNew + cluster.objection()
+                        + ". Within seconds brokers would raise log start offsets permanently and delete segments."
+                        + " Import the history with 'shelfmark migrate', bring a lost catalogue back with 'shelfmark"
+                        + " repair', or give it up with --yes-lose-history-of " + cluster.id()
+                        + ". Nothing was changed");
+            }
+            out().println("lost to cluster " + cluster.id() + ": whatever it has tiered; " + cluster.objection());
         }
     }
 
-    private NewCluster newCluster() {
-        Optional<KafkaConnection> connection = brokers.connection();
-        if (connection.isPresent()) {
-            return asked(connection.get());
-        }
+    /**
+     * A cluster to be registered as new.
+     *
+     * @param howChecked what was checked, for the operator and the cluster's record
+     * @param objection why it is not new; null if nothing was found
+     */
+    private record NewCluster(
+            String id, String howChecked, @Nullable String objection) {}
+
+    private NewCluster vouchedFor() {
         if (clusterId == null) {
             throw ToolFailure.usage(
                     "which cluster? Give --bootstrap-server, which also checks that it is new, or --cluster-id");
@@ -156,74 +150,18 @@ public final class InitCommand extends ToolCommand {
         return new NewCluster(
                 clusterId,
                 "not checked: no broker was asked whether " + MetadataTopic.NAME + " holds records (--no-broker-check)",
-                Optional.empty());
+                null);
     }
 
-    private NewCluster asked(KafkaConnection connection) {
-        try (Brokers cluster = context.brokers().connect(connection)) {
-            String actual = cluster.clusterId();
-            if (clusterId != null && !clusterId.equals(actual)) {
-                throw ToolFailure.refused("the brokers at " + connection + " form the cluster " + actual + ", not "
-                        + clusterId + " as --cluster-id says; check both");
-            }
-            return checked(actual, cluster.metadataTopic(), Coverage.remoteOnly(cluster));
-        }
-    }
-
-    /** Registers a cluster as ready, unless it is already. Fails if the cluster is not new. */
-    private void register(ClusterRecords records, NewCluster cluster) {
-        String id = cluster.clusterId();
-        if (records.find(id).isEmpty()) {
-            if (cluster.objection().isPresent() && !newAlthoughMetadataExists) {
-                throw ToolFailure.refused(
-                        "cluster " + id + " is not new: " + cluster.objection().get()
-                                + ". Brokers would lose what is tiered. Import it with 'shelfmark migrate', bring a lost catalogue back with "
-                                + "'shelfmark repair', or give it up "
-                                + "with --new-although-metadata-exists. The schema is prepared; nothing was registered");
-            }
-            String note = "registered as new; " + cluster.howChecked()
-                    + cluster.objection()
-                            .map(objection -> "; given up: " + objection)
-                            .orElse("");
-            if (records.put(id, ClusterState.READY, 1, note).isPresent()) {
-                out().println(cluster.howChecked());
-                out().println("cluster " + id + " is registered as ready");
-                return;
-            }
-        }
-        ClusterRecord known = records.find(id)
-                .orElseThrow(() -> ToolFailure.refused("someone else removed cluster " + id
-                        + " meanwhile; check 'shelfmark state' and run this again"));
-        out().println(already(known));
-    }
-
-    private static String already(ClusterRecord record) {
-        if (record.state() != ClusterState.READY) {
-            throw ToolFailure.refused("cluster " + record.clusterId() + " is registered as "
-                    + StateMeaning.name(record.state()) + " (" + record.changedAt() + " by " + record.changedBy()
-                    + "), so it is not new; 'shelfmark state' shows the next step");
-        }
-        return "cluster " + record.clusterId() + " is already registered as ready (" + record.changedAt() + " by "
-                + record.changedBy() + "); nothing was changed";
-    }
-
-    /**
-     * A cluster to be registered as new.
-     *
-     * @param howChecked what was checked, for the operator and the cluster's record
-     * @param objection why it is not new; empty if nothing was found
-     */
-    private record NewCluster(String clusterId, String howChecked, Optional<String> objection) {}
-
-    /** @param remoteOnly what the brokers have in the remote storage only */
-    private static NewCluster checked(String id, Optional<MetadataTopic> found, List<Coverage.Gap> remoteOnly) {
+    private static NewCluster checked(Brokers kafka) {
+        MetadataTopic topic = kafka.metadataTopic().orElse(null);
+        List<Coverage.Gap> remoteOnly = Coverage.remoteOnly(kafka);
         String name = "topic " + MetadataTopic.NAME;
         String howChecked = "checked: there is no " + name;
         String objection = remoteOnly.isEmpty()
                 ? null
                 : "its brokers have records in the remote storage only: " + Coverage.describe(remoteOnly);
-        if (found.isPresent()) {
-            MetadataTopic topic = found.get();
+        if (topic != null) {
             String holds = name + " holds " + topic.records() + " records in "
                     + topic.partitions().size() + " partitions";
             howChecked = "checked: the " + holds;
@@ -234,6 +172,6 @@ public final class InitCommand extends ToolCommand {
                         + " records, which retention or somebody has removed";
             }
         }
-        return new NewCluster(id, howChecked, Optional.ofNullable(objection));
+        return new NewCluster(kafka.clusterId(), howChecked, objection);
     }
 }

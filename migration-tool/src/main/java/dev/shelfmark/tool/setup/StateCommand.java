@@ -3,13 +3,10 @@ package dev.shelfmark.tool.setup;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Column;
+import dev.shelfmark.tool.cli.console.Column.Form;
 import dev.shelfmark.tool.cli.console.OutputOption;
-import dev.shelfmark.tool.cli.console.Table;
-import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
@@ -22,6 +19,7 @@ import picocli.CommandLine.Option;
 /** {@code shelfmark state}: lists the registered clusters, or their brokers. */
 @Command(
         name = "state",
+        subcommands = {StateSetCommand.class, ForgetBrokerCommand.class, DeleteClusterCommand.class},
         description = {
             "Shows the registered clusters, their states, and the next step.",
             "'shelfmark state set' changes a cluster's state."
@@ -33,23 +31,23 @@ import picocli.CommandLine.Option;
         })
 public final class StateCommand extends ToolCommand {
 
-    private static final List<Column> CLUSTERS = List.of(
-            Column.of("cluster"),
-            Column.of("state"),
-            Column.of("revision"),
-            Column.time("changedAt"),
-            Column.of("changedBy"),
-            Column.note("note"));
-    private static final List<Column> BROKERS = List.of(
-            Column.group("cluster"),
-            Column.of("broker"),
-            Column.of("mode"),
-            Column.of("version"),
-            Column.of("actsOn"),
-            Column.of("revision"),
-            Column.duration("leaseMs").titled("LEASE"),
-            Column.time("writtenAt"),
-            Column.note("waitingFor"));
+    private static final List<Column<ClusterRecord>> CLUSTERS = List.of(
+            Column.of("cluster", ClusterRecord::clusterId),
+            Column.of("state", cluster -> StateMeaning.name(cluster.state())),
+            Column.of("revision", ClusterRecord::revision),
+            Column.of("changedAt", ClusterRecord::changedAt, Form.TIME),
+            Column.of("changedBy", ClusterRecord::changedBy),
+            Column.of("note", ClusterRecord::note, Form.NOTE));
+    private static final List<Column<BrokerHeartbeat>> BROKERS = List.of(
+            Column.of("cluster", BrokerHeartbeat::clusterId, Form.GROUP),
+            Column.of("broker", BrokerHeartbeat::brokerId),
+            Column.of("mode", beat -> beat.mode().name().toLowerCase(Locale.ROOT)),
+            Column.of("version", BrokerHeartbeat::version),
+            Column.of("actsOn", beat -> beat.acknowledged() == null ? null : StateMeaning.name(beat.acknowledged())),
+            Column.of("revision", BrokerHeartbeat::acknowledgedRevision),
+            Column.titled("leaseMs", "LEASE", beat -> beat.lease().toMillis(), Form.DURATION),
+            Column.of("writtenAt", BrokerHeartbeat::at, Form.TIME),
+            Column.of("waitingFor", BrokerHeartbeat::waitingFor, Form.NOTE));
 
     @Mixin
     private final OutputOption output = new OutputOption();
@@ -61,69 +59,36 @@ public final class StateCommand extends ToolCommand {
                             + " how long it may act on that state without reaching the store.")
     private boolean brokers;
 
-    public StateCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
-    public Integer call() {
-        if (brokers) {
-            printBrokers();
-            return ExitCode.OK.code();
-        }
-        Table table = new Table(CLUSTERS);
+    protected void run() {
         StoreAdministration administration = target().administration();
-        Refusals.warn(administration, administration.clusters(), err());
-        for (ClusterRecord record : administration.clusters()) {
-            table.row(
-                    record.clusterId(),
-                    StateMeaning.name(record.state()),
-                    record.revision(),
-                    record.changedAt(),
-                    record.changedBy(),
-                    record.note());
-            StateMeaning.nextStep(record.state())
-                    .ifPresent(step -> err().println("next     " + record.clusterId() + " is "
-                            + StateMeaning.name(record.state()) + ": " + step));
-            Refusals.ofProcesses(
-                            administration, record.clusterId(), context.clock().instant())
-                    .forEach(why -> err().println("warning  " + record.clusterId() + ": " + why));
-            administration.heartbeats(record.clusterId()).stream()
-                    .filter(beat -> !beat.waitingFor().isEmpty())
-                    .forEach(beat -> err().println("warning  " + record.clusterId() + ": broker " + beat.brokerId()
-                            + " waits for " + beat.waitingFor()));
+        List<ClusterRecord> clusters = administration.clusters();
+        List<BrokerHeartbeat> beats = clusters.stream()
+                .flatMap(cluster -> administration.heartbeats(cluster.clusterId()).stream())
+                .toList();
+        if (brokers) {
+            print(BROKERS, beats, "no broker has written a heartbeat");
+            return;
         }
-        if (output.isTable() && table.rows().isEmpty()) {
-            out().println(ClusterRecords.NO_CLUSTER);
-        } else {
-            output.print(table, out());
+        for (ClusterRecord cluster : clusters) {
+            String id = cluster.clusterId();
+            String state = id + " is " + StateMeaning.name(cluster.state());
+            StateMeaning.nextStep(cluster.state()).ifPresent(step -> err().println("next     " + state + ": " + step));
+            Refusals.ofProcesses(administration, id, context().now())
+                    .forEach(why -> err().println("warning  " + id + ": " + why));
         }
-        return ExitCode.OK.code();
+        beats.stream()
+                .filter(beat -> !beat.waitingFor().isEmpty())
+                .forEach(beat -> err().println("warning  " + beat.clusterId() + ": broker " + beat.brokerId()
+                        + " waits for " + beat.waitingFor()));
+        print(CLUSTERS, clusters, ClusterRecords.NO_CLUSTER);
     }
 
-    private void printBrokers() {
-        Table table = new Table(BROKERS);
-        StoreAdministration administration = target().administration();
-        Refusals.warn(administration, administration.clusters(), err());
-        for (ClusterRecord record : administration.clusters()) {
-            for (BrokerHeartbeat beat : administration.heartbeats(record.clusterId())) {
-                ClusterState acknowledged = beat.acknowledged();
-                table.row(
-                        beat.clusterId(),
-                        beat.brokerId(),
-                        beat.mode().name().toLowerCase(Locale.ROOT),
-                        beat.version(),
-                        acknowledged == null ? null : StateMeaning.name(acknowledged),
-                        beat.acknowledgedRevision(),
-                        beat.lease().toMillis(),
-                        beat.at(),
-                        beat.waitingFor());
-            }
-        }
-        if (output.isTable() && table.rows().isEmpty()) {
-            out().println("no broker has written a heartbeat");
+    private <R> void print(List<Column<R>> columns, List<R> rows, String ifNone) {
+        if (output.isTable() && rows.isEmpty()) {
+            out().println(ifNone);
         } else {
-            output.print(table, out());
+            output.print(columns, rows, out());
         }
     }
 }

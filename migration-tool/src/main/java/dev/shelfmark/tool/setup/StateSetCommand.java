@@ -1,22 +1,15 @@
 package dev.shelfmark.tool.setup;
 
-import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
-import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.SharedTopics;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.kafka.Brokers;
-import dev.shelfmark.tool.kafka.KafkaConnection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -71,27 +64,22 @@ public final class StateSetCommand extends ToolCommand {
             description = "Confirm by the cluster's id that the records that the catalogue lacks are lost.")
     private @Nullable String loseHistoryOf;
 
-    public StateSetCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
-    public Integer call() {
-        StoreAdministration administration = target().administration();
-        ClusterRecord current = administration
-                .cluster(clusterId)
-                .orElseThrow(() -> ClusterRecords.notRegistered(clusterId, administration.clusters()));
+    protected void run() {
+        ClusterRecord current = target().clusters().get(clusterId);
         if (current.state() == next) {
             out().println("cluster " + clusterId + " is already " + StateMeaning.name(next) + "; nothing was changed");
-            return ExitCode.OK.code();
+            return;
         }
-        change(administration, current);
-        Refusals.warn(administration, administration.clusters(), err());
-        out().println("cluster " + clusterId + " is " + StateMeaning.name(next) + ": " + StateMeaning.forBrokers(next));
-        return ExitCode.OK.code();
+        requireSafe(current);
+        target().clusters().move(current, next, note);
+        boolean refused =
+                !Refusals.ofCatalogue(target().administration(), clusterId).isEmpty();
+        out().println("cluster " + clusterId + " is " + StateMeaning.name(next) + ": "
+                + (refused ? "brokers stay closed while one refuses the catalogue" : StateMeaning.forBrokers(next)));
     }
 
-    private void change(StoreAdministration administration, ClusterRecord current) {
+    private void requireSafe(ClusterRecord current) {
         String change = StateMeaning.name(current.state()) + " to " + StateMeaning.name(next);
         if (!StateMeaning.settable(current.state(), next)) {
             throw ToolFailure.refused("from " + change
@@ -102,8 +90,7 @@ public final class StateSetCommand extends ToolCommand {
         if (risk.isPresent() && !yes) {
             throw ToolFailure.refused("from " + change + " is dangerous: " + risk.get() + "; add --yes to do it");
         }
-        if (next.sourceOfTruth() == SourceOfTruth.CATALOGUE
-                && current.state().sourceOfTruth() != SourceOfTruth.CATALOGUE) {
+        if (next == ClusterState.READY) {
             if (current.note().equals(StateMeaning.REPAIR_UNFINISHED)) {
                 throw ToolFailure.refused(current.note()
                         + ", so brokers would lose what the catalogue still lacks; run it again (docs/restore.md)");
@@ -111,32 +98,16 @@ public final class StateSetCommand extends ToolCommand {
             SharedTopics.requireNone(target().store().listing(), clusterId, Set.of());
             requireComplete();
         }
-        if (new ClusterRecords(administration, context.clock(), context.user())
-                .put(clusterId, next, current.revision() + 1, note)
-                .isEmpty()) {
-            throw ToolFailure.refused("someone else changed cluster " + clusterId
-                    + " meanwhile, so it was not moved from " + change + "; check 'shelfmark state' and decide again");
-        }
     }
 
     /** Brokers take what the catalogue lacks as deleted. */
     private void requireComplete() {
-        Optional<KafkaConnection> connection = brokers.connection();
-        if (connection.isEmpty()) {
-            if (!noBrokerCheck) {
-                throw ToolFailure.usage(
-                        "brokers lose what the catalogue lacks; give --bootstrap-server, so that the command"
-                                + " can compare them, or --no-broker-check if no broker runs");
+        try (Brokers cluster = brokers.connect(context(), clusterId)) {
+            if (cluster == null && !noBrokerCheck) {
+                throw ToolFailure.usage("brokers lose what the catalogue lacks; give --bootstrap-server, so that"
+                        + " the command can compare them, or --no-broker-check if no broker runs");
             }
-            return;
-        }
-        CatalogueStore store = target().store();
-        try (Brokers cluster = context.brokers().connect(connection.get())) {
-            if (!cluster.clusterId().equals(clusterId)) {
-                throw ToolFailure.refused("the brokers at " + connection.get() + " form the cluster "
-                        + cluster.clusterId() + ", not " + clusterId);
-            }
-            List<Coverage.Gap> gaps = Coverage.gaps(cluster, store);
+            List<Coverage.Gap> gaps = cluster == null ? List.of() : Coverage.gaps(cluster, target().store());
             if (!gaps.isEmpty() && !clusterId.equals(loseHistoryOf)) {
                 throw ToolFailure.refused(
                         "the catalogue has no segment for records that brokers have in the remote storage"

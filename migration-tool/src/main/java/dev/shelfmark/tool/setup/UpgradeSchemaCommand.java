@@ -3,8 +3,6 @@ package dev.shelfmark.tool.setup;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.failure.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -27,22 +25,21 @@ public final class UpgradeSchemaCommand extends ToolCommand {
     @Option(names = "--dry-run", description = "Print what is pending; change nothing.")
     private boolean dryRun;
 
-    public UpgradeSchemaCommand(ToolContext context) {
-        super(context);
-    }
-
     @Override
-    public Integer call() {
-        StoreAdministration administration = target().administration();
+    protected void run() {
+        StoreAdministration administration = target().schemaAdministration();
         if (dryRun) {
             SchemaStatus status = administration.schema();
             status.pending().forEach(line -> out().println("pending: " + line));
             out().println("schema version " + status.current() + ", this build's is " + status.supported()
                     + (status.pending().isEmpty() ? ": nothing is pending" : "; nothing was changed"));
+            if (status.current() == status.supported()) {
+                target().warnOfRefusals();
+            }
         } else {
             administration.migrate().forEach(step -> out().println("done: " + step));
             out().println("the schema is at version " + administration.schema().current());
+            target().warnOfRefusals();
         }
-        return ExitCode.OK.code();
     }
 }

@@ -98,7 +98,7 @@ final class ExplainCommandTest {
         assertThat(shell.runConfigured("explain orders --output json").exits(0).out())
                 .contains("192.0 MiB in 3 segments", "The brokers were not asked");
         assertThat(shell.runConfigured("explain ordres").exits(1).err())
-                .contains("add --bootstrap-server", "Did you mean 'orders'?");
+                .contains("add --bootstrap-server", "did you mean 'orders'?");
     }
 
     private String explain(String options) {

@@ -152,7 +152,7 @@ final class HistoryCommandTest {
                 .asString()
                 .contains(id(second));
         assertThat(history("--segment", id(first)).out().lines().skip(1)).hasSize(3);
-        assertThat(history("--segment", "me").exits(2).err()).contains("--segment: 'me' is not an id");
+        assertThat(history("--segment", "me").exits(2).err()).contains("'--segment': 'me' is not an id");
     }
 
     @Test

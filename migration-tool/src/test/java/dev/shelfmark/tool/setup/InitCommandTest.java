@@ -113,12 +113,11 @@ class InitCommandTest {
     void givesHistoryUpWhenToldSo() {
         shell.brokers.described = Optional.of(topic(new Offsets(0, 0, 1)));
 
-        String[] unconfirmed = {"init", "--bootstrap-server", "broker:9092", "--new-although-metadata-exists"};
+        String[] unconfirmed = {"init", "--bootstrap-server", "broker:9092"};
 
         Result refused = shell.runConfigured(unconfirmed);
         assertThat(refused.exit()).isNotZero();
-        assertThat(refused.out()).contains("lost to cluster " + Shell.CLUSTER, "holds 1 records");
-        assertThat(refused.err()).contains("--yes-lose-history-of " + Shell.CLUSTER);
+        assertThat(refused.err()).contains("holds 1 records", "permanently", "--yes-lose-history-of " + Shell.CLUSTER);
         assertThat(shell.provider.schemaVersion).isZero();
 
         String[] confirmed = Arrays.copyOf(unconfirmed, unconfirmed.length + 2);
@@ -128,7 +127,8 @@ class InitCommandTest {
         assertThat(shell.provider.database.clusters()).isEmpty();
 
         confirmed[unconfirmed.length + 1] = Shell.CLUSTER;
-        shell.runConfigured(confirmed).exits(0);
+        assertThat(shell.runConfigured(confirmed).exits(0).out())
+                .contains("lost to cluster " + Shell.CLUSTER, "holds 1 records");
         assertThat(shell.provider.database.clusters().get(0).note()).contains("given up", "holds 1 records");
     }
 

@@ -1,21 +1,25 @@
 package dev.shelfmark.tool.cli.console;
 
+import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A column of a table.
+ * A column of a {@link Table}.
  *
  * @param name its name in JSON, in CSV and for {@code --columns}, such as {@code changedBy}
  * @param title its heading in text output
- * @param form how text output formats its values
- * @param wide whether text output shows it only with {@code --wide}
+ * @param getter takes its value from a row. Null is printed as nothing
  */
-public record Column(String name, String title, Form form, boolean wide) {
+public record Column<R>(String name, String title, Function<R, @Nullable Object> getter, Set<Form> forms) {
 
-    /** How text output formats values, unless {@code --raw} is given. */
+    /** How text output shows a column. */
     public enum Form {
-        /** Unchanged. */
-        PLAIN,
         /** Numbers with thousands separators. */
         COUNT,
         /** Bytes, with a unit. */
@@ -29,66 +33,58 @@ public record Column(String name, String title, Form form, boolean wide) {
         /** Long text, printed below the row on lines of its own. */
         NOTE,
         /** Printed once above the rows that share it. A new value starts a new section. */
-        GROUP
+        GROUP,
+        /** Shown only with {@code --wide}. */
+        WIDE
     }
 
-    /** Names, text, or numbers without separators. */
-    public static Column of(String name) {
-        return new Column(name, Form.PLAIN);
-    }
-
-    /** Counts. */
-    public static Column count(String name) {
-        return new Column(name, Form.COUNT);
-    }
-
-    /** Numbers of bytes. */
-    public static Column bytes(String name) {
-        return new Column(name, Form.BYTES);
-    }
-
-    /** Instants that are shown to the second. */
-    public static Column time(String name) {
-        return new Column(name, Form.TIME);
-    }
-
-    /** Instants that are shown to the day. */
-    public static Column date(String name) {
-        return new Column(name, Form.DATE);
-    }
-
-    /** Durations in milliseconds. */
-    public static Column duration(String name) {
-        return new Column(name, Form.DURATION);
-    }
-
-    /** Sentences and other long text. */
-    public static Column note(String name) {
-        return new Column(name, Form.NOTE);
-    }
-
-    /** Values that many consecutive rows share. */
-    public static Column group(String name) {
-        return new Column(name, Form.GROUP);
-    }
-
-    private Column(String name, Form form) {
-        this(name, title(name, form), form, false);
-    }
-
-    /** Returns this column with another heading. */
-    public Column titled(String heading) {
-        return new Column(name, heading, form, wide);
-    }
-
-    /** Returns this column, shown only with {@code --wide}. */
-    public Column onlyWide() {
-        return new Column(name, title, form, true);
-    }
-
-    /** Turns {@code changedBy} into {@code CHANGED BY}. */
-    private static String title(String name, Form form) {
+    /** A column whose heading follows from its name: {@code CHANGED BY} from {@code changedBy}. */
+    public static <R> Column<R> of(String name, Function<R, @Nullable Object> getter, Form... forms) {
         String words = name.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toUpperCase(Locale.ROOT);
-        return form == Form.TIME || form == Form.DATE ? words + " (UTC)" : words;
+        Set<Form> all = Set.of(forms);
+        return titled(
+                name, all.contains(Form.TIME) || all.contains(Form.DATE) ? words + " (UTC)" : words, getter, forms);
+    }
+
+    public static <R> Column<R> titled(String name, String title, Function<R, @Nullable Object> getter, Form... forms) {
+        return new Column<>(name, title, getter, Set.of(forms));
+    }
+
+    boolean is(Form form) {
+        return forms.contains(form);
+    }
+
+    /** Whether two rows have the same value. */
+    boolean same(R one, R other) {
+        return Objects.equals(getter.apply(one), getter.apply(other));
+    }
+
+    /** The value for JSON. All but lists, numbers and booleans become strings. */
+    @Nullable
+    Object json(R row) {
+        Object value = getter.apply(row);
+        boolean kept = value instanceof List || value instanceof Number || value instanceof Boolean;
+        return kept || value == null ? value : value.toString();
+    }
+
+    /** The exact value as text. Spaces separate the elements of a list. */
+    String exact(R row) {
+        Object value = getter.apply(row);
+        return value instanceof List<?> list
+                ? list.stream().map(String::valueOf).collect(Collectors.joining(" "))
+                : Objects.toString(value, "");
+    }
+
+    /** The value for people. */
+    String rounded(R row) {
+        Object value = getter.apply(row);
+        if (value instanceof Instant instant) {
+            return is(Form.DATE) ? Human.day(instant).toString() : Human.TIME.format(instant);
+        } else if (value instanceof Number number && is(Form.COUNT)) {
+            return Human.count(number.longValue());
+        } else if (value instanceof Number number && is(Form.BYTES)) {
+            return Human.bytes(number.longValue());
+        }
+        return value instanceof Number number && is(Form.DURATION) ? Human.duration(number.longValue()) : exact(row);
     }
 }

@@ -1,20 +1,18 @@
 package dev.shelfmark.tool.cli.console;
 
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /** Formats sizes, numbers, times and durations for people. */
 public final class Human {
 
     private static final long KIB = 1024;
     private static final String[] UNITS = {"KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
-    private static final DateTimeFormatter TIME =
+    static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
-    private static final DateTimeFormatter DATE =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private Human() {}
 
@@ -37,9 +35,19 @@ public final class Human {
         return String.format(Locale.ROOT, "%,d", number);
     }
 
+    /** Formats a number of things as {@code 1 segment} or {@code 1,954 segments}. */
+    public static String count(long number, String noun) {
+        return count(number) + " " + noun + (number == 1 ? "" : "s");
+    }
+
     /** Formats an instant as {@code 2026-05-03 10:15:00 UTC}. */
     public static String time(Instant instant) {
         return TIME.format(instant) + " UTC";
+    }
+
+    /** The day of an instant in UTC. */
+    public static LocalDate day(Instant instant) {
+        return LocalDate.ofInstant(instant, ZoneOffset.UTC);
     }
 
     /** Formats milliseconds with at most two units, as {@code 5 min 5 s}. */
@@ -54,25 +62,5 @@ public final class Human {
             }
         }
         return millis + " ms";
-    }
-
-    static String text(@Nullable Object value, Column.Form form) {
-        if (value instanceof Number number) {
-            return switch (form) {
-                case COUNT -> count(number.longValue());
-                case BYTES -> bytes(number.longValue());
-                case DURATION -> duration(number.longValue());
-                default -> number.toString();
-            };
-        }
-        if (value instanceof Instant instant) {
-            return (form == Column.Form.DATE ? DATE : TIME).format(instant);
-        }
-        return plain(value);
-    }
-
-    /** The exact value on one line: line breaks, such as those in a note, become spaces. */
-    static String plain(@Nullable Object value) {
-        return value == null ? "" : EscapingWriter.oneLine(value.toString().replaceAll("\\R", " "));
     }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.cli.console;
 
+import dev.shelfmark.tool.cli.console.Column.Form;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -9,6 +10,12 @@ import picocli.CommandLine.Option;
 /** The output options of commands that print tables. */
 public final class OutputOption {
 
+    enum Format {
+        TABLE,
+        JSON,
+        CSV
+    }
+
     @Option(
             names = "--output",
             paramLabel = "FORM",
@@ -16,7 +23,7 @@ public final class OutputOption {
             description =
                     "${COMPLETION-CANDIDATES}; the default is ${DEFAULT-VALUE}. JSON and CSV have every column and"
                             + " exact values.")
-    private OutputFormat output = OutputFormat.TABLE;
+    Format format = Format.TABLE;
 
     @Option(names = "--wide", description = "Show every column, with one line for each row.")
     private boolean wide;
@@ -29,30 +36,48 @@ public final class OutputOption {
     private List<String> columns = new ArrayList<>();
 
     @Option(names = "--raw", description = "Show exact bytes, milliseconds and times in the table.")
-    private boolean raw;
+    boolean raw;
 
     public boolean isTable() {
-        return output == OutputFormat.TABLE;
+        return format == Format.TABLE;
     }
 
-    /** Fails if {@code --columns} names an unknown column. Call it before doing any work. */
-    public void require(List<Column> all) {
-        view().positions(all, true);
+    /** Whether the layout may omit and move values to fit the line length. */
+    boolean fitted() {
+        return isTable() && !wide && columns.isEmpty();
     }
 
-    public void print(Table table, PrintWriter out) {
-        rows(out, table.columns()).printAll(table.rows());
-    }
-
-    /** Opens a writer that prints a table row by row. */
-    public RowWriter rows(PrintWriter out, List<Column> all) {
-        return new RowWriter(output, view(), out, all);
-    }
-
-    private View view() {
-        if (wide && !columns.isEmpty()) {
+    /** Returns the columns to show, and fails if {@code --columns} names another. Call it before long work. */
+    public <R> List<Column<R>> require(List<Column<R>> all) {
+        if (columns.isEmpty()) {
+            return all.stream()
+                    .filter(column -> !fitted() || !column.is(Form.WIDE))
+                    .toList();
+        } else if (wide) {
             throw ToolFailure.usage("give either --wide or --columns");
         }
-        return new View(wide, columns, raw);
+        return columns.stream().map(name -> named(name.strip(), all)).toList();
+    }
+
+    private static <R> Column<R> named(String name, List<Column<R>> all) {
+        List<String> names = all.stream().map(Column::name).toList();
+        return all.stream()
+                .filter(column -> column.name().equalsIgnoreCase(name))
+                .findAny()
+                .orElseThrow(() -> ToolFailure.usage("--columns: there is no column '" + name + "'"
+                        + ToolFailure.didYouMean(name, names, ".") + " The columns are " + String.join(", ", names)));
+    }
+
+    /** Opens a table that is printed row by row. */
+    public <R> Table<R> table(List<Column<R>> all, PrintWriter out) {
+        return new Table<>(this, require(all), out);
+    }
+
+    /** Prints a whole table. */
+    public <R> void print(List<Column<R>> all, List<R> rows, PrintWriter out) {
+        try (Table<R> table = table(all, out)) {
+            rows.forEach(table::add);
+            table.complete();
+        }
     }
 }

@@ -5,23 +5,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/**
- * Handles Ctrl-C and SIGTERM: asks the command to stop, and delays the exit of the process by up to 30 s until it has.
- */
+/** Handles Ctrl-C and SIGTERM: asks the command to stop, and delays the exit of the process until it has. */
 public final class StopSignal implements BooleanSupplier {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final Duration patience;
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean stopped;
 
-    public StopSignal() {
-        this(PATIENCE);
-    }
-
     /** @param patience how long the exit of the process is delayed at most */
-    StopSignal(Duration patience) {
+    public StopSignal(Duration patience) {
         this.patience = patience;
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "shelfmark-stop"));
     }

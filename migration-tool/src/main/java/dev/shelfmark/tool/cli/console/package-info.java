@@ -1,4 +1,4 @@
-/** The terminal, for all commands: tables, progress, signals, and error messages. */
+/** The terminal, for all commands: tables, progress, and signals. */
 @NullMarked
 package dev.shelfmark.tool.cli.console;
 

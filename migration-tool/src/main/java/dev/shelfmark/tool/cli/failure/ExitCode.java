@@ -21,7 +21,7 @@ public enum ExitCode {
     }
 
     /** The exit code for an exception. */
-    public static ExitCode of(Exception failure) {
+    public static ExitCode of(Throwable failure) {
         if (failure instanceof ToolFailure told) {
             return told.exitCode();
         }

@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.cli.failure;
 
+import dev.shelfmark.kafka.NearestName;
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /** A failure of the command. The message is one line for the operator: what failed, why, and the next step. */
@@ -58,6 +60,13 @@ public final class ToolFailure extends RuntimeException {
     /** Writing to the standard output failed. */
     public static ToolFailure outputLost() {
         return usage(OUTPUT_LOST);
+    }
+
+    /** The end of a message about an unknown name: the nearest known one, or else the given text. */
+    public static String didYouMean(String name, Collection<String> known, String otherwise) {
+        return NearestName.of(name, known)
+                .map(nearest -> "; did you mean '" + nearest + "'?")
+                .orElse(otherwise);
     }
 
     public boolean isOutputLost() {

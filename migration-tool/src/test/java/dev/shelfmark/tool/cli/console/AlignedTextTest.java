@@ -2,33 +2,29 @@ package dev.shelfmark.tool.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.tool.cli.console.Column.Form;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 class AlignedTextTest {
 
-    private static final List<Column> COLUMNS = List.of(
-            Column.group("cluster"),
-            Column.of("topic"),
-            Column.count("segments"),
-            Column.bytes("bytes").titled("SIZE"),
-            Column.time("at"),
-            Column.duration("leaseMs").titled("LEASE"),
-            Column.of("secret").onlyWide(),
-            Column.note("note"));
+    private static final List<Column<Object[]>> COLUMNS = List.of(
+            Column.of("cluster", row -> row[0], Form.GROUP),
+            Column.of("topic", row -> row[1]),
+            Column.of("segments", row -> row[2], Form.COUNT),
+            Column.titled("bytes", "SIZE", row -> row[3], Form.BYTES),
+            Column.of("at", row -> row[4], Form.TIME),
+            Column.titled("leaseMs", "LEASE", row -> row[5], Form.DURATION),
+            Column.of("secret", row -> row[6], Form.WIDE),
+            Column.of("note", row -> row[7], Form.NOTE));
 
-    private static String print(View view, Object[]... rows) {
+    private static String print(OutputOption options, Object[]... rows) {
         StringWriter out = new StringWriter();
-        try (RowWriter writer = new RowWriter(OutputFormat.TABLE, view, new PrintWriter(out), COLUMNS)) {
-            for (@Nullable Object[] row : rows) {
-                writer.row(row);
-            }
-            writer.complete();
-        }
+        options.print(COLUMNS, List.of(rows), new PrintWriter(out));
         return out.toString();
     }
 
@@ -40,7 +36,7 @@ class AlignedTextTest {
 
     @Test
     void peopleGetUnitsAndEachSharedValueOnce() {
-        assertThat(print(View.DEFAULT, row("one", "orders", 1_954, "a b"), row("one", "payments", 2, "")))
+        assertThat(print(new OutputOption(), row("one", "orders", 1_954, "a b"), row("one", "payments", 2, "")))
                 .isEqualToIgnoringNewLines("""
                 cluster: one   lease: 5 min 5 s
                 TOPIC     SEGMENTS     SIZE  AT (UTC)
@@ -52,7 +48,7 @@ class AlignedTextTest {
 
     @Test
     void anotherGroupBeginsAnotherSection() {
-        assertThat(print(View.DEFAULT, row("one", "orders", 1, ""), row("two", "orders", 1, ""))
+        assertThat(print(new OutputOption(), row("one", "orders", 1, ""), row("two", "orders", 1, ""))
                         .lines())
                 .filteredOn(line -> line.startsWith("cluster: "))
                 .containsExactly("cluster: one", "cluster: two");
@@ -64,7 +60,7 @@ class AlignedTextTest {
         for (int i = 0; i < rows.length; i++) {
             rows[i] = row("one", i == 1_000 ? "payments" : "orders", i, "");
         }
-        assertThat(print(View.DEFAULT, rows).lines())
+        assertThat(print(new OutputOption(), rows).lines())
                 .filteredOn(line -> line.contains("topic: ") || line.contains("payments"))
                 .satisfiesExactly(
                         line -> assertThat(line).contains("topic: orders"),
@@ -73,7 +69,9 @@ class AlignedTextTest {
 
     @Test
     void wideHasAllOnOneLine() {
-        assertThat(print(new View(true, List.of(), true), row("one", "orders", 1_954, "a b")))
+        assertThat(print(
+                        CommandLine.populateCommand(new OutputOption(), "--output=TABLE", "--wide", "--raw"),
+                        row("one", "orders", 1_954, "a b")))
                 .isEqualToIgnoringNewLines("""
                 CLUSTER  TOPIC   SEGMENTS     SIZE  AT (UTC)               LEASE  SECRET  NOTE
                 one      orders      1954  3001344  1970-01-01T00:32:34Z  305000  hidden  a b
@@ -83,7 +81,7 @@ class AlignedTextTest {
     @Test
     void notesAreWrappedAndNothingIsCut() {
         String topic = "a".repeat(200);
-        String out = print(View.DEFAULT, row("one", topic, 1, "word ".repeat(100)), row("one", "b", 2, ""));
+        String out = print(new OutputOption(), row("one", topic, 1, "word ".repeat(100)), row("one", "b", 2, ""));
         assertThat(out).contains(topic);
         assertThat(out.lines().filter(line -> line.contains("word"))).hasSize(5).allMatch(line -> line.length() <= 120);
     }

@@ -3,16 +3,13 @@ package dev.shelfmark.tool.cli.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.time.Clock;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class DurationsTest {
 
-    private final Durations.MomentConverter moments =
-            new Durations.MomentConverter(Clock.fixed(Instant.parse("2026-12-23T06:30:00Z"), ZoneOffset.UTC));
+    private static final Instant NOW = Instant.parse("2026-12-23T06:30:00Z");
 
     @Test
     void momentsAreTakenAsPeopleAndTablesWriteThem() {
@@ -27,17 +24,18 @@ final class DurationsTest {
                 "2h",
                 "2h ago",
                 "120 minutes ago")) {
-            assertThat(moments.convert(text)).as(text).isEqualTo(expected);
+            assertThat(Durations.moment(text, NOW)).as(text).isEqualTo(expected);
         }
-        assertThat(moments.convert("2026-12-22"))
+        assertThat(Durations.moment("2026-12-22", NOW))
                 .isEqualTo("2026-12-22T00:00:00Z")
-                .isEqualTo(moments.convert("yesterday"));
+                .isEqualTo(Durations.moment("yesterday", NOW));
     }
 
     @Test
     void whatIsAmbiguousOrImpossibleIsRefused() {
         for (String text : List.of("2026-02-30", "01/02/2026", "2 months ago", "2026-12-23 04:30 pm", "7")) {
-            assertThatThrownBy(() -> moments.convert(text)).hasMessageContaining("'" + text + "' is not a moment");
+            assertThatThrownBy(() -> Durations.moment(text, NOW))
+                    .hasMessageContaining("'" + text + "' is not a moment");
         }
     }
 }

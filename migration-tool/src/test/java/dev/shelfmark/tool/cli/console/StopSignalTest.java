@@ -34,7 +34,7 @@ class StopSignalTest {
                             "-cp",
                             System.getProperty("java.class.path"),
                             Shelfmark.class.getName(),
-                            "migrate",
+                            "init",
                             "--config",
                             config.toString(),
                             "--bootstrap-server",

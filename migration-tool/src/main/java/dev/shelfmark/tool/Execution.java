@@ -1,0 +1,100 @@
+package dev.shelfmark.tool;
+
+import dev.shelfmark.tool.cli.console.EscapingWriter;
+import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** Runs a parsed command line. Reports any failure as one line on the error stream, and returns its exit code. */
+final class Execution {
+
+    static final String OUT_OF_MEMORY =
+            "the command ran out of memory: give Java more, for example with SHELFMARK_JAVA_OPTS=-Xmx1g";
+
+    /** What a shell reports for a process that SIGPIPE has ended. */
+    private static final int BROKEN_PIPE = 141;
+
+    private Execution() {}
+
+    /** @param piped whether the standard output is a pipe, whose reader may end early, as {@code head} does */
+    static int run(ParseResult parsed, boolean piped) {
+        CommandLine root = parsed.commandSpec().commandLine();
+        try {
+            refuseMisplacedOptions(parsed);
+            int exit = new CommandLine.RunLast().execute(parsed);
+            // PrintWriter swallows write errors, such as a full disk.
+            if (root.getOut().checkError()) {
+                throw ToolFailure.outputLost();
+            }
+            return exit;
+        } catch (OutOfMemoryError e) {
+            return report(root, e, ExitCode.INTERNAL, OUT_OF_MEMORY);
+        } catch (CommandLine.ExecutionException | ToolFailure | StackOverflowError | LinkageError e) {
+            Throwable failure = e instanceof CommandLine.ExecutionException && e.getCause() != null ? e.getCause() : e;
+            if (piped && failure instanceof ToolFailure known && known.isOutputLost()) {
+                return BROKEN_PIPE;
+            }
+            ExitCode exit = ExitCode.of(failure);
+            return exit == ExitCode.INTERNAL && !(failure instanceof ToolFailure)
+                    ? report(root, failure, exit, "internal error: " + failure + "; --debug shows where")
+                    : report(root, failure, exit, String.valueOf(failure.getMessage()));
+        }
+    }
+
+    /** In {@code state --config FILE set}, the option belongs to {@code state}, and {@code set} would run without it. */
+    private static void refuseMisplacedOptions(ParseResult parsed) {
+        ParseResult parent = parsed.subcommand();
+        if (parent == null || !parent.hasSubcommand()) {
+            return;
+        }
+        for (OptionSpec option : parent.matchedOptions()) {
+            if (!option.inherited() && !option.usageHelp()) {
+                String command = parent.subcommand().commandSpec().qualifiedName();
+                throw ToolFailure.usage(
+                        "options come after the command: write '" + command + " ... " + option.longestName() + " ...'");
+            }
+        }
+    }
+
+    /** Reports a command line that cannot be parsed. Picocli would print the whole help. */
+    static int refuse(ParameterException failure) {
+        CommandSpec spec = failure.getCommandLine().getCommandSpec();
+        // Only the first unmatched argument is named: those after it may be its value, or a secret.
+        String message = failure instanceof UnmatchedArgumentException arguments
+                ? unmatched(spec, arguments.getUnmatched().get(0))
+                : failure.getMessage();
+        String help = " (see '" + spec.qualifiedName() + " --help')";
+        return report(spec.root().commandLine(), failure, ExitCode.USAGE, message + help);
+    }
+
+    private static String unmatched(CommandSpec spec, String argument) {
+        if (argument.startsWith("-")) {
+            String name = argument.replaceFirst("=.*", "");
+            List<String> options =
+                    spec.options().stream().map(OptionSpec::longestName).toList();
+            return "unknown option '" + name + "'" + ToolFailure.didYouMean(name, options, "");
+        }
+        Set<String> commands = spec.subcommands().keySet();
+        return commands.isEmpty()
+                ? "unexpected argument '" + argument + "': '" + spec.qualifiedName() + "' takes options only"
+                : "unknown command '" + argument + "'" + ToolFailure.didYouMean(argument, commands, "");
+    }
+
+    private static int report(CommandLine root, Throwable failure, ExitCode exitCode, String message) {
+        PrintWriter err = new EscapingWriter(root.getErr());
+        err.println("shelfmark: error: " + message.strip().replaceAll("\\s*\\R\\s*", " "));
+        if (root.<Shelfmark>getCommand().debug) {
+            failure.printStackTrace(err);
+        }
+        err.flush();
+        return exitCode.code();
+    }
+}

@@ -1,0 +1,71 @@
+package dev.shelfmark.tool.cli;
+
+import dev.shelfmark.tool.cli.failure.FileErrors;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/**
+ * A file that a command writes. Create it before doing any work: that fails if the file cannot be written.
+ *
+ * @param option the option that names the file
+ */
+public record ResultFile(String option, Path file) {
+
+    /** Writes what a file holds, and leaves the stream open. */
+    public interface Content {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    public ResultFile {
+        if (Files.isDirectory(file)) {
+            throw ToolFailure.usage(option + ": " + file + " is a directory; name a file in it");
+        }
+        // Results are moved into place, which would replace the link or the device itself.
+        if (Files.isSymbolicLink(file) || (Files.exists(file) && !Files.isRegularFile(file))) {
+            throw ToolFailure.usage(option + ": " + file + " is a link, a device or a pipe; name a regular file");
+        }
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory == null || !Files.isDirectory(directory)) {
+            throw ToolFailure.usage(option + ": can't write " + file + ": there is no directory " + directory);
+        }
+        Path written = Files.exists(file) && Files.isWritable(directory) ? file : directory;
+        if (!Files.isWritable(written)) {
+            throw ToolFailure.usage(option + ": can't write " + file + ": access to " + written + " is denied");
+        }
+    }
+
+    /** Replaces the file atomically, so that nobody reads a part of it. The umask decides who may read it. */
+    public void write(Content content) {
+        replace(content, "rw-rw-rw-");
+    }
+
+    /** Replaces the file atomically with one that only its owner can read. */
+    public void writePrivately(Content content) {
+        replace(content, "rw-------");
+    }
+
+    private void replace(Content content, String permissions) {
+        FileAttribute<?> mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+        try {
+            Path next = Files.createTempFile(file.resolveSibling("."), ".shelfmark-", ".tmp", mode);
+            try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
+                content.writeTo(Channels.newOutputStream(channel));
+                channel.force(true);
+                Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(next);
+            }
+        } catch (IOException e) {
+            throw ToolFailure.usage(option + ": can't write " + file + ": " + FileErrors.reason(e), e);
+        }
+    }
+}
