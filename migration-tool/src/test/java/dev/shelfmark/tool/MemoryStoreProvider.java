@@ -1,6 +1,7 @@
 package dev.shelfmark.tool;
 
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreProvider;
@@ -10,7 +11,6 @@ import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.memory.InMemoryAdministration;
-import dev.shelfmark.store.memory.InMemoryCatalogueListing;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
 import java.lang.reflect.Proxy;
@@ -95,7 +95,7 @@ public final class MemoryStoreProvider implements StoreProvider {
         if (thrown != null) {
             throw thrown;
         }
-        return ending(new InMemoryCatalogueListing(database, context.listener()));
+        return ending(new InMemoryCatalogueStore(database, Retention.NONE, context.listener()));
     }
 
     /** A connection of the owner. */

@@ -31,7 +31,8 @@ public final class PacedListing implements CatalogueListing {
     private final LongConsumer pause;
     private long nextAt;
 
-    private PacedListing(CatalogueListing listing, double rowsPerSecond, LongSupplier nanoTime, LongConsumer pause) {
+    /** @param pause waits at most the given nanoseconds, by the clock {@code nanoTime} */
+    PacedListing(CatalogueListing listing, double rowsPerSecond, LongSupplier nanoTime, LongConsumer pause) {
         if (!(rowsPerSecond > 0)) {
             throw new IllegalArgumentException("rows per second must be above 0, not " + rowsPerSecond);
         }
@@ -49,14 +50,6 @@ public final class PacedListing implements CatalogueListing {
      */
     public static PacedListing of(CatalogueListing listing, double rowsPerSecond) {
         return new PacedListing(listing, rowsPerSecond, System::nanoTime, LockSupport::parkNanos);
-    }
-
-    /**
-     * Uses another clock. {@code nanoTime} replaces {@link System#nanoTime}; {@code pause} waits at most the given
-     * nanoseconds.
-     */
-    static PacedListing of(CatalogueListing listing, double rowsPerSecond, LongSupplier nanoTime, LongConsumer pause) {
-        return new PacedListing(listing, rowsPerSecond, nanoTime, pause);
     }
 
     @Override

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /** The administration of a database without a schema: nothing ever needs to be migrated. */
@@ -27,6 +26,11 @@ public class InMemoryAdministration implements StoreAdministration {
 
     /** Runs before each request to the database. A subclass may throw what a server would refuse it with. */
     protected void connect() {}
+
+    private InMemoryCluster of(String clusterId) {
+        connect();
+        return database.of(clusterId);
+    }
 
     @Override
     public List<String> migrate() {
@@ -51,9 +55,7 @@ public class InMemoryAdministration implements StoreAdministration {
 
     @Override
     public Optional<ClusterRecord> cluster(String clusterId) {
-        return clusters().stream()
-                .filter(cluster -> cluster.clusterId().equals(clusterId))
-                .findFirst();
+        return of(clusterId).record;
     }
 
     @Override
@@ -70,51 +72,38 @@ public class InMemoryAdministration implements StoreAdministration {
 
     @Override
     public void forgetBroker(String clusterId, int brokerId) {
-        connect();
-        synchronized (database) {
-            database.heartbeats.getOrDefault(clusterId, new TreeMap<>()).remove(brokerId);
-            database.progressOf(clusterId).put(brokerId, Presence.NONE);
-        }
+        of(clusterId).heartbeats.remove(brokerId);
+        of(clusterId).putPresence(brokerId, Presence.NONE);
     }
 
     @Override
     public void deleteCluster(String clusterId, LongConsumer deleted) {
-        connect();
-        synchronized (database) {
-            long before = database.partitions.size();
-            database.partitions.keySet().removeIf(key -> key.clusterId().equals(clusterId));
-            deleted.accept(before - database.partitions.size());
-            database.imports.remove(clusterId);
-            database.heartbeats.remove(clusterId);
-            database.progress.remove(clusterId);
+        InMemoryCluster cluster = of(clusterId);
+        synchronized (cluster) {
+            deleted.accept(cluster.partitions.size());
+            cluster.record = Optional.empty();
             database.clusters.remove(clusterId);
         }
     }
 
     @Override
     public Optional<CatalogueProgress> progress(String clusterId) {
-        connect();
-        return database.progressOf(clusterId).found();
+        return of(clusterId).progress();
     }
 
     @Override
     public boolean accept(String clusterId, Optional<String> current, String next, Set<String> replaces) {
-        connect();
-        return database.progressOf(clusterId).accept(current, next, replaces);
+        return of(clusterId).accept(current, next, replaces);
     }
 
     @Override
     public LoadClaim claimLoad(String clusterId, ClusterState during, String holder, Duration term) {
-        connect();
-        return new InMemoryBulkLoader(database, clusterId, during, term).claim(holder);
+        return new InMemoryBulkLoader(of(clusterId), database.clock, during, holder, term).claim();
     }
 
     @Override
     public Map<Integer, Checkpoint> checkpoints(String clusterId) {
-        connect();
-        synchronized (database) {
-            return Map.copyOf(database.importOf(clusterId).checkpoints);
-        }
+        return Map.copyOf(of(clusterId).checkpoints);
     }
 
     @Override

@@ -5,136 +5,106 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
-import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
-/** The {@link BulkLoader} of an {@link InMemoryCatalogueStore.Database}. */
+/** The {@link BulkLoader} of the reference store. */
 final class InMemoryBulkLoader implements BulkLoader {
 
-    private static final int MAX_SEGMENTS_PER_LOAD = 1000;
-
-    private final InMemoryCatalogueStore.Database database;
-    private final String clusterId;
+    private final InMemoryCluster cluster;
+    private final Clock clock;
     private final ClusterState during;
-    private final Import claimed;
-    private final Object token = new Object();
+    private final String holder;
     private final Duration term;
+    private Instant until;
 
     /** Creates a loader that does not hold the claim yet. */
-    InMemoryBulkLoader(InMemoryCatalogueStore.Database database, String clusterId, ClusterState during, Duration term) {
-        this.database = database;
-        this.clusterId = clusterId;
+    InMemoryBulkLoader(InMemoryCluster cluster, Clock clock, ClusterState during, String holder, Duration term) {
+        this.cluster = cluster;
+        this.clock = clock;
         this.during = during;
-        this.claimed = database.importOf(clusterId);
+        this.holder = holder;
         this.term = term;
+        this.until = clock.instant().plus(term);
     }
 
-    /** The claim on a cluster's import, and how far the import has come. */
-    static final class Import {
-        @Nullable
-        Object token;
-
-        String holder = "";
-        Instant until = Instant.MIN;
-        final Map<Integer, Checkpoint> checkpoints = new TreeMap<>();
-        final Map<Integer, Map<PartitionKey, Long>> progress = new HashMap<>();
-    }
-
-    LoadClaim claim(String holder) {
-        synchronized (database) {
-            Instant now = database.clock.instant();
-            if (claimed.token != null && claimed.until.isAfter(now)) {
-                return new LoadClaim.Held(claimed.holder, claimed.until);
+    LoadClaim claim() {
+        synchronized (cluster) {
+            InMemoryBulkLoader other = cluster.claim.orElse(null);
+            if (other != null && other.until.isAfter(clock.instant())) {
+                return new LoadClaim.Held(other.holder, other.until);
             }
-            claimed.token = token;
-            claimed.holder = holder;
-            claimed.until = now.plus(term);
+            cluster.claim = Optional.of(this);
             return new LoadClaim.Granted(this);
         }
     }
 
     @Override
     public boolean empty() {
-        synchronized (database) {
-            return database.partitions.keySet().stream()
-                    .noneMatch(key -> key.clusterId().equals(clusterId));
+        synchronized (cluster) {
+            return cluster.partitions.isEmpty();
         }
     }
 
     @Override
     public Map<Integer, Checkpoint> checkpoints() {
-        synchronized (database) {
-            return Map.copyOf(claimed.checkpoints);
-        }
+        return Map.copyOf(cluster.checkpoints);
     }
 
     @Override
     public Map<PartitionKey, Long> progress(int source) {
-        synchronized (database) {
-            return Map.copyOf(claimed.progress.getOrDefault(source, Map.of()));
+        synchronized (cluster) {
+            return Map.copyOf(loaded(source));
         }
+    }
+
+    private Map<PartitionKey, Long> loaded(int source) {
+        return cluster.loaded.computeIfAbsent(source, unused -> new HashMap<>());
     }
 
     @Override
     public int maxSegmentsPerLoad() {
-        return MAX_SEGMENTS_PER_LOAD;
+        return 1000;
     }
 
     @Override
     public LoadResult load(List<PartitionLoad> loads) {
-        for (PartitionLoad load : loads) {
-            LoadResult result = load(load);
-            if (result != LoadResult.LOADED) {
-                return result;
-            }
+        synchronized (cluster) {
+            LoadResult permitted = renew();
+            return permitted != LoadResult.LOADED || loads.stream().allMatch(this::write)
+                    ? permitted
+                    : LoadResult.VERSION_CONFLICT;
         }
-        return LoadResult.LOADED;
     }
 
-    private LoadResult load(PartitionLoad load) {
-        if (load.size() > MAX_SEGMENTS_PER_LOAD) {
+    private boolean write(PartitionLoad load) {
+        if (load.size() > maxSegmentsPerLoad()) {
             throw new StoreException.Unsupported(
-                    load.size() + " segments in one load; at most " + MAX_SEGMENTS_PER_LOAD, null);
+                    load.size() + " segments in one load; at most " + maxSegmentsPerLoad(), null);
         }
-        synchronized (database) {
-            LoadResult permitted = renew();
-            if (permitted != LoadResult.LOADED) {
-                return permitted;
-            }
-            InMemoryCatalogueStore.Partition partition =
-                    database.partitions.getOrDefault(load.key(), new InMemoryCatalogueStore.Partition());
-            if (partition.head.version() != load.expectedVersion()) {
-                return LoadResult.VERSION_CONFLICT;
-            }
-            database.partitions.put(load.key(), partition);
-            partition.head = load.head().after(partition.head);
-            load.added().forEach(segment -> partition.segments.put(segment.segmentId(), segment));
-            load.replaced().forEach(segment -> partition.segments.put(segment.segmentId(), segment));
-            load.removed().forEach(partition.segments::remove);
-            claimed.progress
-                    .computeIfAbsent(load.source(), unused -> new HashMap<>())
-                    .put(load.key(), load.nextOffset());
-            return LoadResult.LOADED;
+        if (!cluster.write(load.key(), load.expectedVersion(), load.head(), load.added())) {
+            return false;
         }
+        InMemoryCluster.Partition partition = cluster.partition(load.key());
+        load.replaced().forEach(segment -> partition.segments.put(segment.segmentId(), segment));
+        load.removed().forEach(partition.segments::remove);
+        loaded(load.source()).put(load.key(), load.nextOffset());
+        return true;
     }
 
     @Override
     public LoadResult checkpoint(int source, Checkpoint checkpoint) {
-        synchronized (database) {
+        synchronized (cluster) {
             LoadResult permitted = renew();
             if (permitted == LoadResult.LOADED) {
-                claimed.checkpoints.put(source, checkpoint);
-                claimed.progress
-                        .getOrDefault(source, new HashMap<>())
-                        .values()
-                        .removeIf(reached -> reached <= checkpoint.nextOffset());
+                cluster.checkpoints.put(source, checkpoint);
+                loaded(source).values().removeIf(reached -> reached <= checkpoint.nextOffset());
             }
             return permitted;
         }
@@ -142,25 +112,22 @@ final class InMemoryBulkLoader implements BulkLoader {
 
     @Override
     public LoadResult renew() {
-        synchronized (database) {
-            if (claimed.token != token) {
+        synchronized (cluster) {
+            if (cluster.claim.orElse(null) != this) {
                 return LoadResult.CLAIM_LOST;
             }
-            ClusterRecord cluster = database.clusters.get(clusterId);
-            if (cluster == null || cluster.state() != during) {
+            if (cluster.record.filter(record -> record.state() == during).isEmpty()) {
                 return LoadResult.NOT_IMPORTING;
             }
-            claimed.until = database.clock.instant().plus(term);
+            until = clock.instant().plus(term);
             return LoadResult.LOADED;
         }
     }
 
     @Override
     public void close() {
-        synchronized (database) {
-            if (claimed.token == token) {
-                claimed.token = null;
-            }
+        synchronized (cluster) {
+            cluster.claim = cluster.claim.filter(loader -> loader != this);
         }
     }
 }

@@ -11,7 +11,10 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.ZeroPadded;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -19,29 +22,28 @@ import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.memory.InMemoryCluster.Partition;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The reference implementation of the SPI, for tests. Several stores on one {@link Database} behave like several
  * brokers on one server. The data is lost with the {@link Database}, so no provider offers this store to brokers.
  */
-public final class InMemoryCatalogueStore implements CatalogueStore {
+public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueListing {
 
     private static final int MAX_SEGMENTS_PER_COMMIT = 100;
 
@@ -58,11 +60,7 @@ public final class InMemoryCatalogueStore implements CatalogueStore {
 
     /** The "server" that several stores share. */
     public static final class Database {
-        final Map<String, ClusterRecord> clusters = new TreeMap<>();
-        final Map<PartitionKey, Partition> partitions = new HashMap<>();
-        final Map<String, InMemoryBulkLoader.Import> imports = new HashMap<>();
-        final Map<String, NavigableMap<Integer, BrokerHeartbeat>> heartbeats = new HashMap<>();
-        final Map<String, InMemoryProgress> progress = new HashMap<>();
+        final Map<String, InMemoryCluster> clusters = new ConcurrentSkipListMap<>();
         final Clock clock;
 
         /** Creates an empty database. The clock dates deletions and the history. */
@@ -70,116 +68,93 @@ public final class InMemoryCatalogueStore implements CatalogueStore {
             this.clock = clock;
         }
 
+        InMemoryCluster of(String clusterId) {
+            return clusters.computeIfAbsent(clusterId, unused -> new InMemoryCluster());
+        }
+
         /** See {@link StoreAdministration#putCluster}. */
-        public synchronized boolean putCluster(ClusterRecord next) {
-            ClusterRecord current = clusters.get(next.clusterId());
-            if ((current == null ? 0 : current.revision()) != next.revision() - 1) {
-                return false;
-            }
-            clusters.put(next.clusterId(), next);
-            return true;
+        public boolean putCluster(ClusterRecord next) {
+            return of(next.clusterId()).putRecord(next);
         }
 
         /** See {@link StoreAdministration#clusters}. */
-        public synchronized List<ClusterRecord> clusters() {
-            return List.copyOf(clusters.values());
-        }
-
-        synchronized InMemoryProgress progressOf(String clusterId) {
-            return progress.computeIfAbsent(clusterId, unused -> new InMemoryProgress());
-        }
-
-        synchronized InMemoryBulkLoader.Import importOf(String clusterId) {
-            return imports.computeIfAbsent(clusterId, unused -> new InMemoryBulkLoader.Import());
-        }
-
-        /** Removes a broker's progress, as the restore of a backup from before its first change does. */
-        public synchronized void forgetProgress(String clusterId, int brokerId) {
-            progressOf(clusterId).forget(brokerId);
-        }
-
-        /** Removes a partition's head and leaves its segments, as a restore that ended half way does. */
-        public synchronized void loseHead(PartitionKey key) {
-            partitions.getOrDefault(key, new Partition()).head = PartitionHead.NEW;
+        public List<ClusterRecord> clusters() {
+            return clusters.values().stream()
+                    .flatMap(each -> each.record.stream())
+                    .toList();
         }
 
         /** See {@link StoreAdministration#heartbeats}. */
-        public synchronized List<BrokerHeartbeat> heartbeats(String clusterId) {
-            return List.copyOf(
-                    heartbeats.getOrDefault(clusterId, new TreeMap<>()).values());
+        public List<BrokerHeartbeat> heartbeats(String clusterId) {
+            return List.copyOf(of(clusterId).heartbeats.values());
+        }
+
+        /** Removes a broker's progress, as the restore of a backup from before its first change does. */
+        public void forgetProgress(String clusterId, int brokerId) {
+            of(clusterId).brokers.remove(brokerId);
+        }
+
+        /** Removes a partition's head and leaves its segments, as a restore that ended half way does. */
+        public void loseHead(PartitionKey key) {
+            synchronized (of(key.clusterId())) {
+                of(key.clusterId()).partition(key).head = PartitionHead.NEW;
+            }
         }
     }
 
-    static final class Partition {
-        PartitionHead head = PartitionHead.NEW;
-        final Map<UUID, SegmentRecord> segments = new LinkedHashMap<>();
-        final Map<UUID, Instant> deletedAt = new HashMap<>();
-        final List<Kept> history = new ArrayList<>();
-
-        /** @param until when the entry expires */
-        record Kept(RecordedChange change, Instant until) {}
+    /** Returns the database for a request, and tells the listener. */
+    private Database request(String operation, long rows) {
+        if (closed) {
+            throw new StoreException.Unavailable("the store is closed", null);
+        }
+        listener.requested(operation, rows, 0);
+        return database;
     }
 
     @Override
     public void verify() {
-        ensureOpen();
-        listener.requested("verify", 0, 0);
+        request("verify", 0);
     }
 
     @Override
     public Optional<ClusterRecord> cluster(String clusterId) {
-        ensureOpen();
-        listener.requested("cluster", 1, 0);
-        synchronized (database) {
-            return Optional.ofNullable(database.clusters.get(clusterId));
-        }
+        return request("cluster", 1).of(clusterId).record;
     }
 
     @Override
     public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
-        ensureOpen();
         PartitionHead head;
         List<SegmentRecord> selected;
-        synchronized (database) {
-            Partition partition = database.partitions.getOrDefault(key, new Partition());
-            head = partition.head;
-            selected = select(partition.segments, selection);
+        InMemoryCluster cluster = database.of(key.clusterId());
+        synchronized (cluster) {
+            head = cluster.partition(key).head;
+            selected = select(cluster.partition(key).segments, selection).toList();
         }
-        listener.requested("read", selected.size(), 0);
+        request("read", selected.size());
         selected.forEach(segments);
         return head;
     }
 
-    private static List<SegmentRecord> select(Map<UUID, SegmentRecord> byIds, Selection selection) {
-        Collection<SegmentRecord> all = byIds.values();
-        Stream<SegmentRecord> live =
-                all.stream().filter(segment -> segment.state().live());
+    private static Stream<SegmentRecord> select(Map<UUID, SegmentRecord> byIds, Selection selection) {
+        Stream<SegmentRecord> all = byIds.values().stream();
         if (selection instanceof Selection.HeadOnly) {
-            return List.of();
+            return Stream.empty();
         } else if (selection instanceof Selection.All) {
-            return live.toList();
+            return all.filter(segment -> segment.state().live());
         } else if (selection instanceof Selection.ChangedSince changed) {
-            return all.stream()
-                    .filter(segment -> segment.version() > changed.version())
-                    .toList();
+            return all.filter(segment -> segment.version() > changed.version());
         } else if (selection instanceof Selection.ById byId) {
-            return byId.segmentIds().stream()
-                    .filter(byIds::containsKey)
-                    .map(byIds::get)
-                    .toList();
+            return byId.segmentIds().stream().filter(byIds::containsKey).map(byIds::get);
         } else if (selection instanceof Selection.Holding holding) {
-            return live.filter(segment -> segment.holds(holding.offset()))
-                    .filter(segment -> segment.finished() || !holding.finishedOnly())
-                    .toList();
-        } else if (selection instanceof Selection.WithTxnIndex page) {
-            return live.filter(SegmentRecord::finished)
-                    .filter(segment -> !segment.txnIndexEmpty() && segment.endOffset() >= page.offset())
-                    .filter(segment -> page.after() == null || position(segment).compareTo(page.after()) > 0)
-                    .sorted(Comparator.comparing(InMemoryCatalogueStore::position))
-                    .limit(page.limit())
-                    .toList();
+            return all.filter(segment -> segment.state().live() && segment.holds(holding.offset()))
+                    .filter(segment -> segment.finished() || !holding.finishedOnly());
         }
-        throw new IllegalArgumentException("unknown selection " + selection);
+        Selection.WithTxnIndex page = (Selection.WithTxnIndex) selection;
+        return all.filter(SegmentRecord::finished)
+                .filter(segment -> !segment.txnIndexEmpty() && segment.endOffset() >= page.offset())
+                .filter(segment -> page.after() == null || position(segment).compareTo(page.after()) > 0)
+                .sorted(Comparator.comparing(InMemoryCatalogueStore::position))
+                .limit(page.limit());
     }
 
     private static Selection.Position position(SegmentRecord segment) {
@@ -188,41 +163,30 @@ public final class InMemoryCatalogueStore implements CatalogueStore {
 
     @Override
     public CommitResult commit(PartitionKey key, PartitionCommit commit) {
-        ensureOpen();
-        if (commit.segments().size() > MAX_SEGMENTS_PER_COMMIT) {
+        int size = commit.segments().size();
+        if (size > MAX_SEGMENTS_PER_COMMIT) {
             throw new StoreException.Unsupported(
-                    commit.segments().size() + " segments in one commit; at most " + MAX_SEGMENTS_PER_COMMIT, null);
+                    size + " segments in one commit; at most " + MAX_SEGMENTS_PER_COMMIT, null);
         }
-        int kept = retention.keepsHistory() ? commit.changes().size() : 0;
-        listener.requested("commit", commit.segments().size() + kept, 0);
-        synchronized (database) {
-            Partition partition = database.partitions.getOrDefault(key, new Partition());
-            if (partition.head.version() != commit.expectedVersion()
-                    || commit.newSegments().stream().anyMatch(partition.segments::containsKey)) {
+        List<StateChange> history = retention.keepsHistory() ? commit.changes() : List.of();
+        InMemoryCluster cluster = request("commit", size + history.size()).of(key.clusterId());
+        synchronized (cluster) {
+            if (commit.newSegments().stream().anyMatch(cluster.partition(key).segments::containsKey)
+                    || !cluster.write(key, commit.expectedVersion(), commit.head(), commit.segments())) {
                 return new CommitResult.VersionConflict();
             }
-            database.partitions.put(key, partition);
-            partition.head = commit.head().after(partition.head);
+            Partition partition = cluster.partition(key);
+            Instant now = database.clock.instant();
             for (SegmentRecord segment : commit.segments()) {
-                partition.segments.put(segment.segmentId(), segment);
                 if (segment.state().live()) {
                     partition.deletedAt.remove(segment.segmentId());
                 } else {
-                    partition.deletedAt.putIfAbsent(segment.segmentId(), database.clock.instant());
+                    partition.deletedAt.putIfAbsent(segment.segmentId(), now);
                 }
             }
-            keep(partition, commit.changes());
+            history.forEach(
+                    change -> partition.history.put(new RecordedChange(change, now), now.plus(retention.history())));
             return new CommitResult.Committed();
-        }
-    }
-
-    private void keep(Partition partition, List<StateChange> changes) {
-        if (retention.keepsHistory()) {
-            Instant now = database.clock.instant();
-            for (StateChange change : changes) {
-                partition.history.add(
-                        new Partition.Kept(new RecordedChange(change, now), now.plus(retention.history())));
-            }
         }
     }
 
@@ -233,84 +197,123 @@ public final class InMemoryCatalogueStore implements CatalogueStore {
 
     @Override
     public int purgeDeleted(String clusterId, int limit) {
-        ensureOpen();
         Instant before = database.clock.instant().minus(retention.deletedSegments());
-        List<UUID> purged = new ArrayList<>();
-        synchronized (database) {
-            database.partitions.forEach((key, partition) -> {
-                Iterator<Map.Entry<UUID, Instant>> due =
-                        partition.deletedAt.entrySet().iterator();
-                while (key.clusterId().equals(clusterId) && due.hasNext() && purged.size() < limit) {
-                    Map.Entry<UUID, Instant> next = due.next();
-                    if (next.getValue().isBefore(before)) {
-                        partition.segments.remove(Objects.requireNonNull(next.getKey()));
-                        purged.add(next.getKey());
-                        due.remove();
-                    }
-                }
-            });
-        }
-        listener.requested("purge", purged.size(), 0);
-        return purged.size();
-    }
-
-    @Override
-    public int purgeHistory(int limit) {
-        ensureOpen();
         int purged = 0;
-        synchronized (database) {
-            Instant now = database.clock.instant();
-            for (Partition partition : database.partitions.values()) {
-                Iterator<Partition.Kept> kept = partition.history.iterator();
-                while (kept.hasNext() && purged < limit) {
-                    if (!kept.next().until().isAfter(now)) {
-                        kept.remove();
-                        purged++;
-                    }
-                }
+        InMemoryCluster cluster = request("purge", 0).of(clusterId);
+        synchronized (cluster) {
+            for (Partition partition : cluster.partitions.values()) {
+                List<UUID> due = removeDue(partition.deletedAt, before, limit - purged);
+                due.forEach(partition.segments::remove);
+                purged += due.size();
             }
         }
-        listener.requested("purge.history", purged, 0);
         return purged;
     }
 
     @Override
-    public void heartbeat(BrokerHeartbeat beat) {
-        ensureOpen();
-        listener.requested("heartbeat", 1, 0);
-        synchronized (database) {
-            database.heartbeats
-                    .computeIfAbsent(beat.clusterId(), unused -> new TreeMap<>())
-                    .put(beat.brokerId(), beat);
+    public int purgeHistory(int limit) {
+        Instant now = database.clock.instant();
+        int purged = 0;
+        for (InMemoryCluster cluster : request("purge.history", 0).clusters.values()) {
+            synchronized (cluster) {
+                for (Partition partition : cluster.partitions.values()) {
+                    purged += removeDue(partition.history, now, limit - purged).size();
+                }
+            }
         }
+        return purged;
+    }
+
+    private static <K> List<K> removeDue(Map<K, Instant> times, Instant before, int limit) {
+        List<K> due = times.keySet().stream()
+                .filter(key -> before.isAfter(times.get(key)))
+                .limit(limit)
+                .toList();
+        due.forEach(times::remove);
+        return due;
+    }
+
+    @Override
+    public void heartbeat(BrokerHeartbeat beat) {
+        request("heartbeat", 1).of(beat.clusterId()).heartbeats.put(beat.brokerId(), beat);
     }
 
     @Override
     public Optional<CatalogueProgress> progress(String clusterId) {
-        ensureOpen();
-        listener.requested("progress", 1, 0);
-        return database.progressOf(clusterId).found();
+        return request("progress", 1).of(clusterId).progress();
     }
 
     @Override
     public void begin(String clusterId, String catalogueId) {
-        ensureOpen();
-        listener.requested("progress.begin", 1, 0);
-        database.progressOf(clusterId).begin(catalogueId);
+        request("progress.begin", 1).of(clusterId).accept(Optional.empty(), catalogueId, Set.of());
     }
 
     @Override
     public void putProgress(String clusterId, BrokerProgress progress) {
-        ensureOpen();
-        listener.requested("progress.put", 1, 0);
-        database.progressOf(clusterId).put(progress);
+        request("progress.put", 1).of(clusterId).putProgress(progress);
     }
 
     @Override
     public void putPresence(String clusterId, int brokerId, Presence presence) {
-        ensureOpen();
-        listener.requested("progress.presence", 1, 0);
-        database.progressOf(clusterId).put(brokerId, presence);
+        request("progress.presence", 1).of(clusterId).putPresence(brokerId, presence);
+    }
+
+    @Override
+    public List<ClusterRecord> clusters() {
+        return request("clusters", database.clusters().size()).clusters();
+    }
+
+    @Override
+    public Page<PartitionSummary> partitions(String clusterId, @Nullable String after, int limit) {
+        NavigableMap<String, PartitionSummary> all = new TreeMap<>();
+        InMemoryCluster cluster = database.of(clusterId);
+        synchronized (cluster) {
+            cluster.partitions.forEach((key, partition) -> all.put(
+                    TextualId.of(key.topicId()) + sortable(key.partition()), PartitionSummary.of(key, partition.head)));
+        }
+        return page("list.partitions", all, after, limit);
+    }
+
+    @Override
+    public Page<SegmentRecord> segments(PartitionKey key, Kept kept, @Nullable String after, int limit) {
+        NavigableMap<String, SegmentRecord> all = new TreeMap<>();
+        InMemoryCluster cluster = database.of(key.clusterId());
+        synchronized (cluster) {
+            cluster.partition(key).segments.values().stream()
+                    .filter(segment -> segment.state().live() == (kept == Kept.LIVE))
+                    .forEach(segment -> all.put(sortable(segment.startOffset()) + segment.segmentId(), segment));
+        }
+        return page("list.segments", all, after, limit);
+    }
+
+    @Override
+    public Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit) {
+        NavigableMap<String, RecordedChange> all = new TreeMap<>();
+        InMemoryCluster cluster = database.of(key.clusterId());
+        synchronized (cluster) {
+            cluster.partition(key).history.forEach((recorded, until) -> {
+                if (until.isAfter(database.clock.instant())) {
+                    all.put(sortable(recorded.change().version()), recorded);
+                }
+            });
+        }
+        return page("list.history", all, after, limit);
+    }
+
+    private static String sortable(long number) {
+        return ZeroPadded.of(number, ZeroPadded.LONG);
+    }
+
+    private <T> Page<T> page(String operation, NavigableMap<String, T> all, @Nullable String after, int limit) {
+        NavigableMap<String, T> rest = after == null ? all : all.tailMap(after, false);
+        List<Listed<T>> items = new ArrayList<>();
+        String last = null;
+        while (!rest.isEmpty() && items.size() < Math.min(limit, MAX_PAGE)) {
+            last = rest.firstKey();
+            items.add(new Found<>(rest.pollFirstEntry().getValue()));
+        }
+        request(operation, items.size());
+        return new Page<>(items, rest.isEmpty() ? null : last);
     }
 
     @Override
@@ -320,17 +323,11 @@ public final class InMemoryCatalogueStore implements CatalogueStore {
 
     @Override
     public CatalogueListing listing() {
-        return new InMemoryCatalogueListing(database, listener);
+        return this;
     }
 
     @Override
     public void close() {
         closed = true;
-    }
-
-    private void ensureOpen() {
-        if (closed) {
-            throw new StoreException.Unavailable("the store is closed", null);
-        }
     }
 }

@@ -12,7 +12,6 @@ import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
-import dev.shelfmark.store.memory.InMemoryCatalogueListing;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.time.Clock;
 import java.util.List;
@@ -29,8 +28,8 @@ final class PacedListingTest {
     private final InMemoryCatalogueStore.Database database = new InMemoryCatalogueStore.Database(Clock.systemUTC());
     private final CatalogueStore store = new InMemoryCatalogueStore(database, Retention.NONE, StoreListener.NONE);
     private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 5);
-    private final PacedListing listing = PacedListing.of(
-            new InMemoryCatalogueListing(database, StoreListener.NONE), 1_000, now::get, now::addAndGet);
+    private final PacedListing listing = new PacedListing(
+            new InMemoryCatalogueStore(database, Retention.NONE, StoreListener.NONE), 1_000, now::get, now::addAndGet);
 
     @Test
     void pagesAreSpacedAndAPauseIsNotSavedUp() {

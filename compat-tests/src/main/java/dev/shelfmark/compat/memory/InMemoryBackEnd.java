@@ -10,7 +10,6 @@ import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.memory.InMemoryAdministration;
-import dev.shelfmark.store.memory.InMemoryCatalogueListing;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,7 +68,7 @@ public final class InMemoryBackEnd implements StoreBackEnd {
 
         @Override
         public CatalogueListing listing(StoreListener listener) {
-            return new InMemoryCatalogueListing(database, listener);
+            return new InMemoryCatalogueStore(database, Retention.NONE, listener);
         }
 
         @Override

@@ -1,0 +1,104 @@
+package dev.shelfmark.store.memory;
+
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.RecordedChange;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
+import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/** Everything that the reference store keeps of one cluster. Whoever uses the partitions or the claim holds its lock. */
+final class InMemoryCluster {
+
+    final Map<PartitionKey, Partition> partitions = new HashMap<>();
+    final Map<Integer, BrokerHeartbeat> heartbeats = new ConcurrentSkipListMap<>();
+    final Map<Integer, BrokerProgress> brokers = new ConcurrentSkipListMap<>();
+    final Map<Integer, Checkpoint> checkpoints = new ConcurrentHashMap<>();
+
+    /** By source, how far each partition is loaded beyond the checkpoint. */
+    final Map<Integer, Map<PartitionKey, Long>> loaded = new HashMap<>();
+
+    Optional<InMemoryBulkLoader> claim = Optional.empty();
+    volatile Optional<ClusterRecord> record = Optional.empty();
+    private Optional<String> catalogueId = Optional.empty();
+    private Set<String> replaces = Set.of();
+
+    static final class Partition {
+        PartitionHead head = PartitionHead.NEW;
+        final Map<UUID, SegmentRecord> segments = new LinkedHashMap<>();
+        final Map<UUID, Instant> deletedAt = new HashMap<>();
+
+        /** The changes, and when each expires. */
+        final Map<RecordedChange, Instant> history = new LinkedHashMap<>();
+    }
+
+    /** Returns a partition, or an empty one that is not kept. */
+    Partition partition(PartitionKey key) {
+        return partitions.getOrDefault(key, new Partition());
+    }
+
+    /** Writes a head and segments if the partition is at the expected version, and returns whether it was. */
+    boolean write(PartitionKey key, long expectedVersion, PartitionHead head, List<SegmentRecord> segments) {
+        Partition partition = partition(key);
+        if (partition.head.version() != expectedVersion) {
+            return false;
+        }
+        partitions.put(key, partition);
+        partition.head = head.after(partition.head);
+        segments.forEach(segment -> partition.segments.put(segment.segmentId(), segment));
+        return true;
+    }
+
+    synchronized boolean putRecord(ClusterRecord next) {
+        boolean follows = record.map(ClusterRecord::revision).orElse(0L) == next.revision() - 1;
+        if (follows) {
+            record = Optional.of(next);
+        }
+        return follows;
+    }
+
+    synchronized Optional<CatalogueProgress> progress() {
+        return catalogueId.map(id -> new CatalogueProgress(id, replaces, List.copyOf(brokers.values())));
+    }
+
+    synchronized boolean accept(Optional<String> current, String next, Set<String> accepted) {
+        if (!catalogueId.equals(current)) {
+            return false;
+        }
+        catalogueId = Optional.of(next);
+        replaces = Set.copyOf(accepted);
+        return true;
+    }
+
+    synchronized void putProgress(BrokerProgress next) {
+        int id = next.brokerId();
+        if (next.counter() >= broker(id).counter()) {
+            brokers.put(
+                    id,
+                    new BrokerProgress(
+                            id, next.counter(), next.regression(), broker(id).presence()));
+        }
+    }
+
+    synchronized void putPresence(int id, Presence presence) {
+        brokers.put(id, new BrokerProgress(id, broker(id).counter(), broker(id).regression(), presence));
+    }
+
+    private BrokerProgress broker(int id) {
+        return brokers.getOrDefault(id, new BrokerProgress(id, 0, BrokerProgress.Regression.NONE));
+    }
+}
