@@ -1,15 +1,25 @@
 package dev.shelfmark;
 
+import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.kafka.TopicCall;
 import dev.shelfmark.plugin.BrokerThread;
 import dev.shelfmark.plugin.CataloguePlugin;
-import dev.shelfmark.plugin.MetadataService;
+import dev.shelfmark.plugin.EarlyRetention;
+import dev.shelfmark.plugin.FollowerPolls;
 import dev.shelfmark.plugin.bridge.Bridge;
 import dev.shelfmark.plugin.config.RlmmConfig;
+import dev.shelfmark.plugin.writes.Report;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
@@ -29,9 +39,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. Before {@link #configure}, reads and writes throw {@link IllegalStateException}.
  */
-public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManager {
+public final class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManager {
 
-    private volatile @Nullable MetadataService plugin;
+    private final FollowerPolls polls = new FollowerPolls();
+    private final EarlyRetention earlyRetention = EarlyRetention.ofThisBroker();
+    private volatile @Nullable CataloguePlugin plugin;
+
+    /** Null unless the broker is in bridge mode. Set before {@link #plugin}, so read it after that. */
+    private volatile @Nullable Bridge bridge;
 
     /** Called by the broker, which then calls {@link #configure}. */
     public CatalogueRemoteLogMetadataManager() {}
@@ -48,95 +63,167 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
             throw new IllegalStateException("configure() was called before");
         }
         ClassLoader loader = CatalogueRemoteLogMetadataManager.class.getClassLoader();
-        RlmmConfig config = RlmmConfig.of(configs, loader);
-        plugin = config.bridge() ? Bridge.start(config, loader) : CataloguePlugin.start(config);
+        RlmmConfig config = new RlmmConfig(configs, loader);
+        if (config.bridge()) {
+            bridge = new Bridge(config, loader);
+        }
+        CataloguePlugin created = bridge == null ? new CataloguePlugin(config) : bridge.catalogue();
+        created.start(bridge);
+        plugin = created;
     }
 
     @Override
     public CompletableFuture<Void> addRemoteLogSegmentMetadata(RemoteLogSegmentMetadata segment) {
-        return plugin().addRemoteLogSegmentMetadata(segment);
+        TopicIdPartition partition = segment.topicIdPartition();
+        // A leader asks for the highest offset only once, before its first upload, even if nothing was tiered then.
+        earlyRetention.answered(partition);
+        return write(new Report(
+                "add", partition, KafkaMapping.event(segment), topic -> topic.addRemoteLogSegmentMetadata(segment)));
     }
 
     @Override
     public CompletableFuture<Void> updateRemoteLogSegmentMetadata(RemoteLogSegmentMetadataUpdate update) {
-        return plugin().updateRemoteLogSegmentMetadata(update);
+        MetadataEvent event =
+                KafkaMapping.event(update).because(BrokerThread.current().deletionReason());
+        return write(new Report(
+                "update", update.topicIdPartition(), event, topic -> topic.updateRemoteLogSegmentMetadata(update)));
     }
 
     @Override
     public CompletableFuture<Void> putRemotePartitionDeleteMetadata(RemotePartitionDeleteMetadata deletion) {
-        return plugin().putRemotePartitionDeleteMetadata(deletion);
+        return write(new Report(
+                "delete-partition",
+                deletion.topicIdPartition(),
+                KafkaMapping.event(deletion),
+                topic -> topic.putRemotePartitionDeleteMetadata(deletion)));
+    }
+
+    private CompletableFuture<Void> write(Report report) {
+        CataloguePlugin started = plugin();
+        return bridge == null ? started.write(report) : bridge.write(report);
     }
 
     @Override
     public Optional<RemoteLogSegmentMetadata> remoteLogSegmentMetadata(
-            TopicIdPartition partition, int epochForOffset, long offset) throws RemoteStorageException {
-        try {
-            return plugin().remoteLogSegmentMetadata(partition, epochForOffset, offset);
-        } catch (ReplicaNotAvailableException e) {
-            throw BrokerThread.delayed(e);
-        }
+            TopicIdPartition partition, int epoch, long offset) throws RemoteStorageException {
+        return read(
+                "lookup",
+                catalogue -> catalogue.lookup(key(partition), epoch, offset, as(partition)),
+                topic -> topic.remoteLogSegmentMetadata(partition, epoch, offset));
     }
 
     @Override
     public Optional<RemoteLogSegmentMetadata> nextSegmentWithTxnIndex(
             TopicIdPartition partition, int epoch, long offset) throws RemoteStorageException {
-        try {
-            return plugin().nextSegmentWithTxnIndex(partition, epoch, offset);
-        } catch (ReplicaNotAvailableException e) {
-            throw BrokerThread.delayed(e);
-        }
+        return read(
+                "next-with-txn-index",
+                catalogue -> catalogue.nextWithTxnIndex(key(partition), epoch, offset, as(partition)),
+                topic -> topic.nextSegmentWithTxnIndex(partition, epoch, offset));
     }
 
     @Override
-    public Optional<Long> highestOffsetForEpoch(TopicIdPartition partition, int leaderEpoch)
-            throws RemoteStorageException {
-        return plugin().highestOffsetForEpoch(partition, leaderEpoch);
+    public Optional<Long> highestOffsetForEpoch(TopicIdPartition partition, int epoch) throws RemoteStorageException {
+        Optional<Long> highest = read(
+                "highest-offset",
+                catalogue -> BrokerThread.current() == BrokerThread.FOLLOWER
+                        ? polls.highestOffset(catalogue, key(partition), epoch)
+                        : catalogue.highestOffset(key(partition), epoch),
+                topic -> topic.highestOffsetForEpoch(partition, epoch));
+        // An answer from the topic counts too: Kafka does not ask again after a cutover.
+        highest.ifPresent(offset -> earlyRetention.answered(partition));
+        return highest;
     }
 
     @Override
     public Iterator<RemoteLogSegmentMetadata> listRemoteLogSegments(TopicIdPartition partition)
             throws RemoteStorageException {
-        return plugin().listRemoteLogSegments(partition);
+        try {
+            return read(
+                    "list", catalogue -> list(catalogue, partition), topic -> topic.listRemoteLogSegments(partition));
+        } catch (ReplicaNotAvailableException e) {
+            if (BrokerThread.current() == BrokerThread.METADATA) {
+                plugin().deletions().givenUp(partition, e);
+            }
+            throw e;
+        }
+    }
+
+    private Iterator<RemoteLogSegmentMetadata> list(SegmentCatalogue catalogue, TopicIdPartition partition) {
+        Iterator<RemoteLogSegmentMetadata> segments = catalogue.list(key(partition), as(partition));
+        if (BrokerThread.current() == BrokerThread.RETENTION && segments.hasNext()) {
+            earlyRetention.check(partition);
+        }
+        return plugin().metrics().led().measured(partition, segments);
     }
 
     @Override
-    public Iterator<RemoteLogSegmentMetadata> listRemoteLogSegments(TopicIdPartition partition, int leaderEpoch)
+    public Iterator<RemoteLogSegmentMetadata> listRemoteLogSegments(TopicIdPartition partition, int epoch)
             throws RemoteStorageException {
+        return read(
+                "list-epoch",
+                catalogue -> catalogue.list(key(partition), epoch, as(partition)),
+                topic -> topic.listRemoteLogSegments(partition, epoch));
+    }
+
+    @Override
+    public long remoteLogSize(TopicIdPartition partition, int epoch) throws RemoteStorageException {
+        return read(
+                "size",
+                catalogue -> catalogue.sizeInBytes(key(partition), epoch),
+                topic -> topic.remoteLogSize(partition, epoch));
+    }
+
+    /** Asks the catalogue, or in bridge mode Kafka's own manager while its topic is the source of truth. */
+    private <T> T read(String call, Function<SegmentCatalogue, T> ofCatalogue, TopicCall<T> ofTopic)
+            throws RemoteStorageException {
+        CataloguePlugin started = plugin();
         try {
-            return plugin().listRemoteLogSegments(partition, leaderEpoch);
+            return bridge != null && bridge.readsTopic()
+                    ? bridge.topic().read(ofTopic)
+                    : started.read(call, ofCatalogue);
         } catch (ReplicaNotAvailableException e) {
             throw BrokerThread.delayed(e);
         }
     }
 
-    @Override
-    public long remoteLogSize(TopicIdPartition partition, int leaderEpoch) throws RemoteStorageException {
-        return plugin().remoteLogSize(partition, leaderEpoch);
+    private PartitionKey key(TopicIdPartition partition) {
+        return plugin().key(partition);
+    }
+
+    private static Function<SegmentRecord, RemoteLogSegmentMetadata> as(TopicIdPartition partition) {
+        return segment -> KafkaMapping.segment(partition, segment);
     }
 
     /** Never blocks or throws: after an exception Kafka would not apply the rest of the change. */
     @Override
     public void onPartitionLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
-        MetadataService started = plugin;
-        if (started != null) {
-            started.onPartitionLeadershipChanges(leaders, followers);
+        if (plugin != null) {
+            earlyRetention.leads(leaders);
+            earlyRetention.leadsNoMore(followers);
+            plugin.leadershipChanged(leaders, followers);
+        }
+        if (bridge != null) {
+            bridge.topic().leadershipChanged(leaders, followers);
         }
     }
 
     /** Never blocks or throws, for the same reason. */
     @Override
     public void onStopPartitions(Set<TopicIdPartition> partitions) {
-        MetadataService started = plugin;
-        if (started != null) {
-            started.onStopPartitions(partitions);
+        if (plugin != null) {
+            earlyRetention.leadsNoMore(partitions);
+            partitions.forEach(partition -> polls.forget(key(partition)));
+            plugin.stopped(partitions);
+        }
+        if (bridge != null) {
+            bridge.topic().stopped(partitions);
         }
     }
 
     /** Never blocks or throws: after an exception Kafka would stop the partition's task for good. */
     @Override
     public boolean isReady(TopicIdPartition partition) {
-        MetadataService started = plugin;
-        return started != null && started.isReady(partition);
+        return plugin != null && (bridge == null ? plugin.isReady(partition) : bridge.isReady(partition));
     }
 
     /**
@@ -145,18 +232,20 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
      */
     @Override
     public void close() {
-        MetadataService started = plugin;
-        if (started != null) {
-            started.close();
+        if (plugin != null) {
+            // One deadline for both, as they may have the same writes.
+            Deadline deadline = Deadline.in(plugin.closeTimeout());
+            if (bridge != null) {
+                bridge.close(deadline);
+            }
+            plugin.close(deadline);
         }
     }
 
-    /** Returns the service that {@link #configure} started. */
-    final MetadataService plugin() {
-        MetadataService started = plugin;
-        if (started == null) {
+    private CataloguePlugin plugin() {
+        if (plugin == null) {
             throw new IllegalStateException("the plugin was not configured");
         }
-        return started;
+        return plugin;
     }
 }

@@ -7,9 +7,9 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -50,23 +50,20 @@ public final class BoundedReads {
      * @throws CatalogueException.Busy if most of that time passed before a thread was free
      */
     PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments, long silenceNanos) {
-        Attempt<PartitionHead> attempt = new Attempt<>();
-        return attempt.run(
-                threads,
-                () -> versions.read(store, key, selection, segment -> {
-                    attempt.progress();
-                    segments.accept(segment);
-                }),
-                "partition " + key,
-                silenceNanos);
+        Attempt attempt = new Attempt();
+        Consumer<SegmentRecord> watched = segment -> {
+            attempt.progress();
+            segments.accept(segment);
+        };
+        return attempt.run("partition " + key, () -> versions.read(store, key, selection, watched), silenceNanos);
     }
 
     /** Runs any other read of the store, and gives up if it takes longer than {@code silenceNanos}. */
     <T> T ask(String what, Supplier<T> question, long silenceNanos) {
-        return new Attempt<T>().run(threads, question, what, silenceNanos);
+        return new Attempt().run(what, question, silenceNanos);
     }
 
-    private static final class Attempt<T> {
+    private final class Attempt {
         private final long handedInAtNanos = System.nanoTime();
         private volatile long queuedNanos = Long.MAX_VALUE;
         private volatile long handedOver;
@@ -85,23 +82,17 @@ public final class BoundedReads {
             }
         }
 
-        T run(Executor threads, Supplier<T> question, String what, long silenceNanos) {
-            CompletableFuture<T> answer;
+        <T> T run(String what, Supplier<T> question, long silenceNanos) {
+            FutureTask<T> answer = new FutureTask<>(() -> {
+                stopIfAbandoned();
+                queuedNanos = System.nanoTime() - handedInAtNanos;
+                return question.get();
+            });
             try {
-                answer = CompletableFuture.supplyAsync(
-                        () -> {
-                            stopIfAbandoned();
-                            queuedNanos = System.nanoTime() - handedInAtNanos;
-                            return question.get();
-                        },
-                        threads);
+                threads.execute(answer);
             } catch (RuntimeException e) {
                 throw new StoreException.Unavailable(what + " can't be read: no thread for it", e);
             }
-            return await(answer, what, silenceNanos);
-        }
-
-        private T await(CompletableFuture<T> answer, String what, long silenceNanos) {
             long before = 0;
             while (true) {
                 try {
@@ -110,14 +101,13 @@ public final class BoundedReads {
                     long now = handedOver;
                     if (now == before) {
                         abandoned = true;
+                        long ms = TimeUnit.NANOSECONDS.toMillis(silenceNanos);
                         if (now == 0 && queuedNanos > silenceNanos / 2) {
-                            throw new CatalogueException.Busy(what + ": no thread was free to read the store within "
-                                    + TimeUnit.NANOSECONDS.toMillis(silenceNanos) + " ms");
+                            throw new CatalogueException.Busy(
+                                    what + ": no thread was free to read the store within " + ms + " ms");
                         }
                         throw new StoreException.Unavailable(
-                                what + ": the store has been silent for " + TimeUnit.NANOSECONDS.toMillis(silenceNanos)
-                                        + " ms",
-                                null);
+                                what + ": the store has been silent for " + ms + " ms", null);
                     }
                     before = now;
                 } catch (InterruptedException e) {

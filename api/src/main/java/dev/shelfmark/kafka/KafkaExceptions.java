@@ -29,11 +29,6 @@ public final class KafkaExceptions {
         return new ReplicaNotAvailableException("The catalogue can't answer now: " + reason);
     }
 
-    /** Returns the exception for a failed write. */
-    public static RemoteStorageException notWritten(String message, @Nullable Throwable cause) {
-        return new RemoteStorageException(message, cause);
-    }
-
     /** Returns the exception for a write that the rules refuse. */
     public static RemoteStorageException refused(WriteOutcome.Refused refused) {
         return refused.missing()

@@ -1,7 +1,6 @@
 package dev.shelfmark.plugin;
 
 import dev.shelfmark.catalogue.StoreHealth.Patience;
-import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.DeletionReason;
 import java.time.Duration;
@@ -46,6 +45,7 @@ public enum BrokerThread {
     OTHER;
 
     private static final Duration SHORT = Duration.ofMillis(500);
+    private static final Duration LONG = Duration.ofSeconds(15);
     private static final Duration RETRY_SOON = Duration.ofMillis(250);
     private static final Duration RETRY_SELDOM = Duration.ofSeconds(5);
 
@@ -94,8 +94,7 @@ public enum BrokerThread {
     }
 
     /** Returns why such a thread deletes segments, or null if that is not known. */
-    @Nullable
-    DeletionReason deletionReason() {
+    public @Nullable DeletionReason deletionReason() {
         return switch (this) {
             case RETENTION -> DeletionReason.EXPIRATION;
             case METADATA -> DeletionReason.TOPIC_DELETION;
@@ -104,18 +103,13 @@ public enum BrokerThread {
     }
 
     /** Returns how long such a thread may wait for the store. */
-    Patience patience(RlmmConfig config) {
-        Duration longest = config.duration(RlmmConfig.CACHE_LOAD_WAIT_MS);
+    Patience patience() {
         return switch (this) {
-            case TIERING, FOLLOWER -> new Patience(longest, Duration.ZERO, true);
-            case RETENTION -> new Patience(longest, RETRY_SELDOM, false);
-            case REMOTE_READER -> new Patience(shorter(SHORT, longest), RETRY_SOON, true);
-            case METADATA -> new Patience(shorter(METADATA_WAIT, longest), RETRY_SELDOM, true);
-            case OTHER -> new Patience(shorter(SHORT, longest), RETRY_SELDOM, true);
+            case TIERING, FOLLOWER -> new Patience(LONG, Duration.ZERO, true);
+            case RETENTION -> new Patience(LONG, RETRY_SELDOM, false);
+            case REMOTE_READER -> new Patience(SHORT, RETRY_SOON, true);
+            case METADATA -> new Patience(METADATA_WAIT, RETRY_SELDOM, true);
+            case OTHER -> new Patience(SHORT, RETRY_SELDOM, true);
         };
-    }
-
-    private static Duration shorter(Duration a, Duration b) {
-        return a.compareTo(b) < 0 ? a : b;
     }
 }

@@ -9,47 +9,38 @@ import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.cluster.ClusterGate;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
+import dev.shelfmark.plugin.cluster.ClusterWatch.Acknowledgement;
+import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterObserver;
+import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
 import dev.shelfmark.plugin.config.PluginThreads;
 import dev.shelfmark.plugin.config.RlmmConfig;
-import dev.shelfmark.plugin.metrics.LedPartitions;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
+import dev.shelfmark.plugin.writes.Report;
 import dev.shelfmark.plugin.writes.WriteQueues;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.QuietLog;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.errors.ReplicaNotAvailableException;
-import org.apache.kafka.common.metrics.Gauge;
-import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
-import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
-import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.jspecify.annotations.Nullable;
@@ -59,17 +50,11 @@ import org.slf4j.LoggerFactory;
 /**
  * The plugin of a broker that uses the catalogue: the gate, the catalogue, write queues, background work and metrics.
  */
-public final class CataloguePlugin implements MetadataService {
+public final class CataloguePlugin {
 
     private static final Logger LOG = LoggerFactory.getLogger(CataloguePlugin.class);
     private static final long METRICS_AFTER_MS = 500;
     private static final long LEARN_INTERVAL_MS = 60_000;
-
-    /**
-     * The gate must not close because a poll of the cluster's record and the heartbeat after it take as long as the
-     * store's time limits allow.
-     */
-    private static final Duration LEAST_TRUST = Duration.ofSeconds(30);
 
     private static final int PURGE_BATCH = 1_000;
     private static final int PURGE_BATCHES_AT_ONCE = 100;
@@ -79,66 +64,63 @@ public final class CataloguePlugin implements MetadataService {
     private static final int READERS = 16;
 
     private final RlmmConfig config;
-    private final RlmmMetrics metrics;
+    private final RlmmMetrics metrics = new RlmmMetrics();
     private final CatalogueStore store;
     private final SeenVersions versions = new SeenVersions();
     private final SegmentCatalogue catalogue;
     private final WriteQueues writes;
     private final ClusterGate gate;
     private final ClusterWatch watch;
-    private final ClusterWatch.@Nullable ClusterObserver bridge;
     private final ScheduledExecutorService background;
     private final ThreadPoolExecutor loads;
     private final ThreadPoolExecutor readers;
     private final DeletionWrites deletions;
     private final Set<TopicIdPartition> assigned = ConcurrentHashMap.newKeySet();
-    private final FollowerPolls polls = new FollowerPolls();
-    private final EarlyRetention earlyRetention = EarlyRetention.ofThisBroker();
-    private final LedPartitions led = new LedPartitions(System::nanoTime);
     private final QuietLog failures = new QuietLog(Duration.ofMinutes(1));
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private CataloguePlugin(RlmmConfig config, Duration trust, ClusterWatch.@Nullable ClusterObserver bridge) {
+    /** Opens the store without waiting for it. The caller must {@link #start} the plugin. */
+    public CataloguePlugin(RlmmConfig config) {
         this.config = config;
-        this.metrics = new RlmmMetrics();
         this.store = config.provider()
                 .open(new StoreContext(
                         config.storeValues(), config.retention(), StoreContext.BROKER + config.brokerId(), metrics));
-        this.watch = new ClusterWatch(store, config, versions, trust);
+        this.watch = new ClusterWatch(store, config, versions);
         this.loads = new PluginThreads(config.brokerId(), "loader").pool(1, MAX_QUEUED_LOADS);
         this.readers = new PluginThreads(config.brokerId(), "reader").pool(READERS, Integer.MAX_VALUE);
         BoundedReads reads = new BoundedReads(
-                store, versions, readers, () -> BrokerThread.current().patience(config));
+                store, versions, readers, () -> BrokerThread.current().patience());
         this.catalogue = new SegmentCatalogue(reads, config.catalogueSettings(), metrics, loads);
         this.deletions = new DeletionWrites(watch);
         this.writes = new WriteQueues(catalogue, watch::mayWrite, store.maxSegmentsPerCommit(), config, metrics);
-        this.gate = new ClusterGate(config.clusterId(), trust, config.bridge(), catalogue::forget);
-        this.bridge = bridge;
-        this.background =
-                Executors.newSingleThreadScheduledExecutor(new PluginThreads(config.brokerId(), "background"));
-    }
-
-    /** Starts the plugin of a broker that is not in bridge mode. Returns without waiting for the store. */
-    public static CataloguePlugin start(RlmmConfig config) {
-        Duration outage = config.catalogueSettings().outageMaxStaleness();
-        Duration trust = (outage.compareTo(LEAST_TRUST) < 0 ? LEAST_TRUST : outage).plus(config.clusterStatePoll());
-        CataloguePlugin plugin = new CataloguePlugin(config, trust, null);
-        plugin.start();
-        return plugin;
+        this.gate = new ClusterGate(config.clusterId(), config.lease(), config.bridge(), catalogue::forget);
+        this.background = new PluginThreads(config.brokerId(), "background").scheduler();
     }
 
     /**
-     * Creates the plugin of a broker in bridge mode. The caller must {@link #start()} it.
+     * Starts the background work.
      *
-     * @param observer receives each poll of the cluster's record, and decides what this broker acknowledges
+     * @param bridge in bridge mode: receives each poll after the gate, and decides what this broker acknowledges
      */
-    public static CataloguePlugin behind(RlmmConfig config, ClusterWatch.ClusterObserver observer) {
-        return new CataloguePlugin(config, config.duration(RlmmConfig.MIGRATION_LEASE_MS), observer);
-    }
+    public void start(@Nullable ClusterObserver bridge) {
+        watch.start(new ClusterObserver() {
+            @Override
+            public void observed(ClusterSnapshot snapshot) {
+                gate.observed(snapshot);
+                if (snapshot.state() != null) {
+                    catalogue.storeAnswers();
+                }
+                if (bridge != null) {
+                    bridge.observed(snapshot);
+                }
+            }
 
-    /** Starts the background work. */
-    public void start() {
-        watch.start(new Observer());
+            @Override
+            public Acknowledgement acknowledgement() {
+                Acknowledgement now = bridge == null ? gate.acknowledgement() : bridge.acknowledgement();
+                return now.waitingFor().isEmpty() ? new Acknowledgement(now.state(), now.revision(), refused()) : now;
+            }
+        });
         // Registering the metrics takes as long as connecting, so answer first.
         Future<?> unused = background.schedule(this::publishMetrics, METRICS_AFTER_MS, TimeUnit.MILLISECONDS);
         long interval = config.duration(RlmmConfig.PURGE_INTERVAL_MS).toMillis();
@@ -152,7 +134,7 @@ public final class CataloguePlugin implements MetadataService {
         repeat("reading the versions of partitions", LEARN_INTERVAL_MS, LEARN_INTERVAL_MS, this::learn);
         LOG.info(
                 "Shelfmark {}: catalogue of cluster {} in store '{}' for broker {}",
-                watch.version(),
+                ClusterWatch.VERSION,
                 config.clusterId(),
                 config.provider().name(),
                 config.brokerId());
@@ -172,47 +154,18 @@ public final class CataloguePlugin implements MetadataService {
         return metrics;
     }
 
-    /** Passes each poll to the gate and, in bridge mode, to the bridge, which then decides what is acknowledged. */
-    private final class Observer implements ClusterWatch.ClusterObserver {
-        @Override
-        public void observed(ClusterWatch.ClusterSnapshot snapshot) {
-            gate.observed(snapshot);
-            if (snapshot.state() != null) {
-                catalogue.storeAnswers();
-            }
-            if (bridge != null) {
-                bridge.observed(snapshot);
-            }
-        }
-
-        @Override
-        public ClusterWatch.Acknowledgement acknowledgement() {
-            ClusterWatch.Acknowledgement now = bridge == null ? gate.acknowledgement() : bridge.acknowledgement();
-            return now.waitingFor().isEmpty()
-                    ? new ClusterWatch.Acknowledgement(now.state(), now.revision(), refused())
-                    : now;
-        }
-    }
-
     private void publishMetrics() {
         metrics.publishAsJmx(config.brokerId());
-        led.publish(config.brokerId());
         metrics.gauge("ready", "1 when the catalogue answers, else 0", () -> ready() ? 1 : 0);
         metrics.gauge("led-partitions", "partitions that this broker leads", catalogue::ledPartitions);
         metrics.gauge("cached-segments", "segments held in memory", catalogue::cachedSegments);
         metrics.gauge("waiting-writes", "writes in progress", writes::waiting);
     }
 
-    @Override
-    public void publishMetricsTo(BiConsumer<RlmmMetrics.Metric, Gauge<?>> publisher) {
-        metrics.publishTo(publisher);
-    }
-
     private boolean ready() {
         return gate.closedBecause().isEmpty();
     }
 
-    @Override
     public boolean isReady(TopicIdPartition partition) {
         return ready() && !versions.wentBack(key(partition));
     }
@@ -228,122 +181,34 @@ public final class CataloguePlugin implements MetadataService {
                         + partitions.get(0).topicPartition() + "; see docs/restore.md";
     }
 
-    @Override
-    public CompletableFuture<Void> addRemoteLogSegmentMetadata(RemoteLogSegmentMetadata segment) {
-        Objects.requireNonNull(segment, "segment");
-        TopicIdPartition partition = segment.remoteLogSegmentId().topicIdPartition();
-        led.uploadStarted(partition);
-        knowsHighestOffset(partition);
-        return write("add", partition, KafkaMapping.event(segment));
-    }
-
-    @Override
-    public CompletableFuture<Void> updateRemoteLogSegmentMetadata(RemoteLogSegmentMetadataUpdate update) {
-        Objects.requireNonNull(update, "update");
-        TopicIdPartition partition = update.remoteLogSegmentId().topicIdPartition();
-        return write(
-                "update",
-                partition,
-                KafkaMapping.event(update).because(BrokerThread.current().deletionReason()));
-    }
-
-    @Override
-    public CompletableFuture<Void> putRemotePartitionDeleteMetadata(RemotePartitionDeleteMetadata deletion) {
-        Objects.requireNonNull(deletion, "deletion");
-        TopicIdPartition partition = deletion.topicIdPartition();
-        return write("delete-partition", partition, KafkaMapping.event(deletion));
-    }
-
-    private CompletableFuture<Void> write(String call, TopicIdPartition partition, MetadataEvent event) {
+    /** Writes a report to the catalogue. Throws nothing; the future completes by a deadline. */
+    public CompletableFuture<Void> write(Report report) {
         long began = System.nanoTime();
-        boolean deletesTopic = BrokerThread.current() == BrokerThread.METADATA;
-        Duration limit = deletions.limit(config.duration(RlmmConfig.WRITE_TIMEOUT_MS));
-        Optional<String> notTried = gate.closedBecause()
-                .map(reason -> "the catalogue takes no writes now: " + reason)
-                .or(() -> limit.isZero() ? Optional.of(DeletionWrites.NOT_TRIED) : Optional.empty());
-        CompletableFuture<Void> future = notTried.isPresent()
-                ? CompletableFuture.failedFuture(
-                        KafkaExceptions.notWritten("partition " + key(partition) + ": " + notTried.get(), null))
-                : writes.submit(key(partition), partition.topic(), event, limit);
+        TopicIdPartition partition = report.partition();
+        if (report.event() instanceof MetadataEvent.AddSegment) {
+            metrics.led().uploadStarted(partition);
+        }
+        Duration timeout = config.duration(RlmmConfig.WRITE_TIMEOUT_MS);
+        Optional<String> closedBecause = gate.closedBecause(began);
+        CompletableFuture<Void> future = closedBecause.isPresent()
+                ? deletions.notTried(report, "the catalogue takes no writes now: " + closedBecause.get())
+                : deletions.limited(report, timeout, limit -> writes.submit(key(partition), report, limit));
         return future.whenComplete((done, failure) -> {
-            metrics.call(call).record(System.nanoTime() - began);
-            if (failure == null) {
-                watch.committed();
-                if (event instanceof MetadataEvent.UpdateSegment update
-                        && update.state() == SegmentState.COPY_SEGMENT_FINISHED) {
-                    led.uploadFinished(partition);
-                }
-            } else {
-                metrics.failed(call);
-                if (deletesTopic) {
-                    deletions.failed(partition, failure, notTried.isEmpty());
-                }
+            metrics.call(report.call()).record(System.nanoTime() - began);
+            if (failure != null) {
+                metrics.failed(report.call());
+                return;
+            }
+            watch.committed();
+            if (report.event() instanceof MetadataEvent.UpdateSegment update
+                    && update.state() == SegmentState.COPY_SEGMENT_FINISHED) {
+                metrics.led().uploadFinished(partition);
             }
         });
     }
 
-    @Override
-    public Optional<RemoteLogSegmentMetadata> remoteLogSegmentMetadata(
-            TopicIdPartition partition, int epoch, long offset) throws RemoteStorageException {
-        return read("lookup", () -> catalogue.lookup(key(partition), epoch, offset, as(partition)));
-    }
-
-    @Override
-    public Optional<RemoteLogSegmentMetadata> nextSegmentWithTxnIndex(
-            TopicIdPartition partition, int epoch, long offset) throws RemoteStorageException {
-        return read(
-                "next-with-txn-index", () -> catalogue.nextWithTxnIndex(key(partition), epoch, offset, as(partition)));
-    }
-
-    @Override
-    public Optional<Long> highestOffsetForEpoch(TopicIdPartition partition, int epoch) throws RemoteStorageException {
-        Optional<Long> highest = read(
-                "highest-offset",
-                () -> BrokerThread.current() == BrokerThread.FOLLOWER
-                        ? polls.highestOffset(catalogue, key(partition), epoch)
-                        : catalogue.highestOffset(key(partition), epoch));
-        highest.ifPresent(offset -> knowsHighestOffset(partition));
-        return highest;
-    }
-
-    /**
-     * Lets retention run, because Kafka was told a highest offset or has begun an upload. A leader asks only once, before
-     * its first upload, even if nothing was tiered then.
-     */
-    public void knowsHighestOffset(TopicIdPartition partition) {
-        earlyRetention.answered(partition);
-    }
-
-    @Override
-    public Iterator<RemoteLogSegmentMetadata> listRemoteLogSegments(TopicIdPartition partition)
-            throws RemoteStorageException {
-        try {
-            Iterator<RemoteLogSegmentMetadata> segments =
-                    read("list", () -> catalogue.list(key(partition), as(partition)));
-            if (BrokerThread.current() == BrokerThread.RETENTION && segments.hasNext()) {
-                earlyRetention.check(partition);
-            }
-            return led.measured(partition, segments);
-        } catch (ReplicaNotAvailableException e) {
-            if (BrokerThread.current() == BrokerThread.METADATA) {
-                deletions.givenUp(partition, String.valueOf(e.getMessage()));
-            }
-            throw e;
-        }
-    }
-
-    @Override
-    public Iterator<RemoteLogSegmentMetadata> listRemoteLogSegments(TopicIdPartition partition, int epoch)
-            throws RemoteStorageException {
-        return read("list-epoch", () -> catalogue.list(key(partition), epoch, as(partition)));
-    }
-
-    @Override
-    public long remoteLogSize(TopicIdPartition partition, int epoch) throws RemoteStorageException {
-        return read("size", () -> catalogue.sizeInBytes(key(partition), epoch));
-    }
-
-    private <T> T read(String call, Supplier<T> answer) throws RemoteStorageException {
+    /** Asks the catalogue if the gate is open. What cannot be answered now throws an exception that Kafka retries. */
+    public <T> T read(String call, Function<SegmentCatalogue, T> question) throws RemoteStorageException {
         long began = System.nanoTime();
         try {
             Optional<String> closedBecause = gate.closedBecause(began);
@@ -351,7 +216,7 @@ public final class CataloguePlugin implements MetadataService {
                 metrics.failed(call);
                 throw KafkaExceptions.notReady(closedBecause.get());
             }
-            return answer.get();
+            return question.apply(catalogue);
         } catch (StoreException | CatalogueException e) {
             metrics.failed(call);
             String reason = String.valueOf(e.getMessage());
@@ -374,11 +239,7 @@ public final class CataloguePlugin implements MetadataService {
         }
     }
 
-    private static Function<SegmentRecord, RemoteLogSegmentMetadata> as(TopicIdPartition partition) {
-        return segment -> KafkaMapping.segment(partition, segment);
-    }
-
-    private PartitionKey key(TopicIdPartition partition) {
+    public PartitionKey key(TopicIdPartition partition) {
         return KafkaMapping.key(config.clusterId(), partition);
     }
 
@@ -386,21 +247,14 @@ public final class CataloguePlugin implements MetadataService {
         return partitions.stream().map(this::key).collect(Collectors.toSet());
     }
 
-    @Override
-    public void onPartitionLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
+    public void leadershipChanged(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
         assigned.addAll(leaders);
         assigned.addAll(followers);
-        earlyRetention.leads(leaders);
-        earlyRetention.leadsNoMore(followers);
-        led.leads(leaders);
-        led.leadsNoMore(followers);
+        metrics.led().leads(leaders);
+        metrics.led().leadsNoMore(followers);
         catalogue.leads(keys(leaders));
         catalogue.follows(keys(followers));
-        try {
-            background.execute(this::learn);
-        } catch (RejectedExecutionException closing) {
-            // Nothing is answered any more.
-        }
+        background.execute(this::learn);
     }
 
     private void learn() {
@@ -413,11 +267,8 @@ public final class CataloguePlugin implements MetadataService {
         }
     }
 
-    @Override
-    public void onStopPartitions(Set<TopicIdPartition> partitions) {
-        earlyRetention.leadsNoMore(partitions);
-        led.leadsNoMore(partitions);
-        polls.forget(keys(partitions));
+    public void stopped(Set<TopicIdPartition> partitions) {
+        metrics.led().leadsNoMore(partitions);
         catalogue.stops(keys(partitions));
         partitions.forEach(assigned::remove);
     }
@@ -445,12 +296,11 @@ public final class CataloguePlugin implements MetadataService {
         Future<?> unused = background.schedule(turn, delayMs, TimeUnit.MILLISECONDS);
     }
 
-    @Override
-    public void close() {
-        close(Deadline.in(config.duration(RlmmConfig.CLOSE_TIMEOUT_MS)));
+    public Duration closeTimeout() {
+        return config.duration(RlmmConfig.CLOSE_TIMEOUT_MS);
     }
 
-    /** Same as {@link #close()}, but waits for writes under way until a given deadline. */
+    /** Waits for writes under way until the deadline, then closes everything. Safe to call twice. */
     public void close(Deadline deadline) {
         if (!closed.compareAndSet(false, true)) {
             return;
@@ -463,7 +313,6 @@ public final class CataloguePlugin implements MetadataService {
         close("readers", readers::shutdownNow);
         close("store", store::close);
         close("metrics", metrics::close);
-        close("metrics of partitions", led::close);
     }
 
     /** A part that cannot be closed must not keep the others open, because close is called only once. */

@@ -2,9 +2,13 @@ package dev.shelfmark.plugin;
 
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
+import dev.shelfmark.plugin.writes.Report;
 import dev.shelfmark.retry.QuietLog;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,9 +22,6 @@ public final class DeletionWrites {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeletionWrites.class);
 
-    /** Why a write fails at once. */
-    public static final String NOT_TRIED = "not tried, as the store did not answer a moment ago";
-
     private final ClusterWatch watch;
     private final QuietLog topics = new QuietLog(Duration.ofDays(1));
     private volatile long silentAtNanos;
@@ -31,34 +32,41 @@ public final class DeletionWrites {
     }
 
     /**
-     * Returns how long a write of the calling thread may take: {@code usual}, or less on the metadata thread. Zero
-     * means that the write must fail at once.
+     * Submits a report, with less than the usual time if it comes from the metadata thread.
+     *
+     * @param submit starts the write, given how long it may take
      */
-    public Duration limit(Duration usual) {
+    public CompletableFuture<Void> limited(
+            Report report, Duration usual, Function<Duration, CompletableFuture<Void>> submit) {
         if (BrokerThread.current() != BrokerThread.METADATA) {
-            return usual;
+            return submit.apply(usual);
         }
         if (silent && watch.snapshot().seenAtNanos() - silentAtNanos <= 0) {
-            return Duration.ZERO;
+            return notTried(report, "not tried, as the store did not answer a moment ago");
         }
-        return usual.compareTo(BrokerThread.METADATA_WAIT) < 0 ? usual : BrokerThread.METADATA_WAIT;
+        Duration limit = usual.compareTo(BrokerThread.METADATA_WAIT) < 0 ? usual : BrokerThread.METADATA_WAIT;
+        return submit.apply(limit).whenComplete((done, failure) -> {
+            if (failure != null) {
+                if (!KafkaExceptions.isRefusal(failure)) {
+                    silentAtNanos = System.nanoTime();
+                    silent = true;
+                }
+                givenUp(report.partition(), failure);
+            }
+        });
     }
 
-    /**
-     * Records that a write of the metadata thread failed.
-     *
-     * @param tried whether it was sent. Only then does its failure say something about the store
-     */
-    public void failed(TopicIdPartition partition, Throwable failure, boolean tried) {
-        if (tried && !KafkaExceptions.isRefusal(failure)) {
-            silentAtNanos = System.nanoTime();
-            silent = true;
+    /** Fails a report that was not sent, and so says nothing about the store. */
+    CompletableFuture<Void> notTried(Report report, String why) {
+        Exception failure = new RemoteStorageException(report + ": " + why);
+        if (BrokerThread.current() == BrokerThread.METADATA) {
+            givenUp(report.partition(), failure);
         }
-        givenUp(partition, String.valueOf(failure.getMessage()));
+        return CompletableFuture.failedFuture(failure);
     }
 
     /** Tells the operator that a read or write failed, and that Kafka has given up the deletion of this partition. */
-    public void givenUp(TopicIdPartition partition, String why) {
+    public void givenUp(TopicIdPartition partition, Throwable failure) {
         topics.log(
                 partition.topicId(),
                 omitted -> LOG.warn(
@@ -66,6 +74,6 @@ public final class DeletionWrites {
                                 + " When the database answers, 'shelfmark repair' and 'shelfmark clean' delete what is left. Logged once per topic: {}",
                         partition.topic(),
                         partition.topicId(),
-                        why));
+                        failure.getMessage()));
     }
 }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * offset of a partition that it leads, it counts segments that are both local and tiered twice. Retention by size then
  * deletes segments that are well within the limit. Thread-safe.
  */
-final class EarlyRetention {
+public final class EarlyRetention {
 
     private static final Logger LOG = LoggerFactory.getLogger(EarlyRetention.class);
     private static final long QUIET_NANOS = Duration.ofMinutes(2).toNanos();
@@ -39,7 +39,7 @@ final class EarlyRetention {
     }
 
     /** The class that knows Kafka's version is not in the same package in all supported versions; its file is. */
-    static EarlyRetention ofThisBroker() {
+    public static EarlyRetention ofThisBroker() {
         Properties version = new Properties();
         try (InputStream file = TopicIdPartition.class.getResourceAsStream("/kafka/kafka-version.properties")) {
             if (file != null) {
@@ -51,18 +51,18 @@ final class EarlyRetention {
         return new EarlyRetention(version.getProperty("version", "3.9"));
     }
 
-    void leads(Collection<TopicIdPartition> partitions) {
+    public void leads(Collection<TopicIdPartition> partitions) {
         if (needed) {
             partitions.forEach(partition -> led.computeIfAbsent(partition, unused -> new Wait()));
         }
     }
 
-    void leadsNoMore(Collection<TopicIdPartition> partitions) {
+    public void leadsNoMore(Collection<TopicIdPartition> partitions) {
         partitions.forEach(led::remove);
     }
 
     /** Records that the broker knows the highest tiered offset of a partition. */
-    void answered(TopicIdPartition partition) {
+    public void answered(TopicIdPartition partition) {
         Wait wait = led.get(partition);
         if (wait != null) {
             wait.over = true;
@@ -74,7 +74,7 @@ final class EarlyRetention {
      *
      * @throws ReplicaNotAvailableException if the broker would delete too many; its next pass asks again
      */
-    void check(TopicIdPartition partition) {
+    public void check(TopicIdPartition partition) {
         Wait wait = led.get(partition);
         if (wait == null || wait.over) {
             return;

@@ -6,7 +6,6 @@ import dev.shelfmark.store.PartitionKey;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -14,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * the latest down to the first that has one. All these questions are answered as of the first. That is safe because
  * highest offsets only rise, and a follower that knows a lower one only keeps more on its disk. Thread-safe.
  */
-final class FollowerPolls {
+public final class FollowerPolls {
 
     private static final Duration LONGEST_POLL = Duration.ofSeconds(5);
 
@@ -23,7 +22,7 @@ final class FollowerPolls {
     private record Poll(Map<Integer, Long> offsets, int lastEpoch, Deadline end) {}
 
     /** Returns the highest offset of an epoch. Asks the catalogue unless the call continues a poll. */
-    Optional<Long> highestOffset(SegmentCatalogue catalogue, PartitionKey key, int epoch) {
+    public Optional<Long> highestOffset(SegmentCatalogue catalogue, PartitionKey key, int epoch) {
         Poll poll = unfinished.remove(key);
         if (poll == null || epoch >= poll.lastEpoch() || poll.end().passed()) {
             poll = new Poll(catalogue.highestOffsets(key), epoch, Deadline.in(LONGEST_POLL));
@@ -35,7 +34,7 @@ final class FollowerPolls {
         return Optional.ofNullable(highest);
     }
 
-    void forget(Set<PartitionKey> partitions) {
-        partitions.forEach(unfinished::remove);
+    public void forget(PartitionKey key) {
+        unfinished.remove(key);
     }
 }

@@ -3,14 +3,12 @@ package dev.shelfmark.plugin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.catalogue.StoreHealth.Patience;
-import dev.shelfmark.plugin.bridge.SwitchableProvider;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -20,8 +18,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The table of broker threads in {@code docs/ARCHITECTURE.md}: the names that Kafka gives, and the longest wait of each. */
 class BrokerThreadTest {
-
-    private static final RlmmConfig DEFAULTS = SwitchableProvider.config(Map.of());
 
     /** As Kafka 4.0 to 4.4 name them; the last three are threads of requests, of schedules, and of an embedded broker's tests. */
     @ParameterizedTest
@@ -52,17 +48,9 @@ class BrokerThreadTest {
         "OTHER, 500, 5000"
     })
     void noThreadWaitsForTheStoreForLonger(BrokerThread thread, long silence, long retryAfter) {
-        assertThat(thread.patience(DEFAULTS))
+        assertThat(thread.patience())
                 .isEqualTo(new Patience(
                         Duration.ofMillis(silence), Duration.ofMillis(retryAfter), thread != BrokerThread.RETENTION));
-    }
-
-    /** Whoever allows less to background threads allows no more to the others. */
-    @ParameterizedTest
-    @CsvSource({"REMOTE_READER", "METADATA", "TIERING", "RETENTION", "OTHER"})
-    void aShorterLimitHoldsForAll(BrokerThread thread) {
-        RlmmConfig hasty = SwitchableProvider.config(Map.of(RlmmConfig.CACHE_LOAD_WAIT_MS, "200"));
-        assertThat(thread.patience(hasty).silence()).isEqualTo(Duration.ofMillis(200));
     }
 
     @Test
@@ -71,25 +59,24 @@ class BrokerThreadTest {
                 .contains(ms(BrokerThread.REMOTE_READER) + " for the store")
                 .contains("delayed by " + BrokerThread.FAILURE_DELAY.toMillis() + " ms")
                 .contains("one try each "
-                        + BrokerThread.REMOTE_READER
-                                .patience(DEFAULTS)
-                                .retryAfter()
-                                .toMillis() + " ms");
+                        + BrokerThread.REMOTE_READER.patience().retryAfter().toMillis() + " ms");
         assertThat(row("`ReplicaFetcherThread-…`"))
                 .contains(ms(BrokerThread.OTHER))
                 .contains(BrokerThread.STATE_WAIT.toMillis() + " ms for the cluster's state in bridge mode")
                 .contains("one try each "
-                        + BrokerThread.OTHER.patience(DEFAULTS).retryAfter().toSeconds() + " s");
+                        + BrokerThread.OTHER.patience().retryAfter().toSeconds() + " s");
         assertThat(row("`kafka-N-metadata-loader-event-handler`"))
-                .contains(BrokerThread.METADATA.patience(DEFAULTS).silence().toSeconds() + " s for the list")
+                .contains(BrokerThread.METADATA.patience().silence().toSeconds() + " s for the list")
                 .contains(BrokerThread.METADATA_WAIT.toSeconds() + " s for the writes");
         assertThat(row("`kafka-rlm-…-thread-pool-N`"))
                 .contains(
-                        RlmmConfig.CACHE_LOAD_WAIT_MS, RlmmConfig.WRITE_TIMEOUT_MS, RlmmConfig.MIGRATION_WRITE_WAIT_MS);
+                        BrokerThread.TIERING.patience().silence().toSeconds() + " s",
+                        RlmmConfig.WRITE_TIMEOUT_MS,
+                        RlmmConfig.MIGRATION_WRITE_WAIT_MS);
     }
 
     private static String ms(BrokerThread thread) {
-        return thread.patience(DEFAULTS).silence().toMillis() + " ms";
+        return thread.patience().silence().toMillis() + " ms";
     }
 
     private static String row(String thread) throws IOException {

@@ -1,12 +1,13 @@
 package dev.shelfmark.plugin.bridge;
 
-import dev.shelfmark.kafka.KafkaExceptions;
-import dev.shelfmark.plugin.MetadataService;
+import dev.shelfmark.plugin.CataloguePlugin;
 import dev.shelfmark.plugin.bridge.InFlightWrites.Permit;
 import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
 import dev.shelfmark.plugin.config.PluginThreads;
 import dev.shelfmark.plugin.config.RlmmConfig;
-import dev.shelfmark.plugin.metrics.RlmmMetrics;
+import dev.shelfmark.plugin.writes.OpenWrites;
+import dev.shelfmark.plugin.writes.OpenWrites.Write;
+import dev.shelfmark.plugin.writes.Report;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
@@ -20,12 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
@@ -48,129 +46,51 @@ final class BridgedWrites {
     private static final long RETRY_MS = 200;
 
     private final InFlightWrites permits;
-    private final Supplier<CompletableFuture<ClusterSnapshot>> nextPoll;
     private final TopicManager topic;
-    private final MetadataService catalogue;
-    private final RlmmMetrics metrics;
-    private final Duration wait;
-    private final ScheduledThreadPoolExecutor thread;
-    private final ScheduledThreadPoolExecutor deadlines;
-    private final Set<Pending> open = ConcurrentHashMap.newKeySet();
+    private final CataloguePlugin catalogue;
+    private final ScheduledExecutorService thread;
+    private final OpenWrites open;
 
     /** Reports that are not sent yet. This and the following fields are used by {@link #thread} only. */
-    private final Deque<Pending> held = new ArrayDeque<>();
+    private final Deque<Write> held = new ArrayDeque<>();
 
     /** Reports that are written but not confirmed by a poll. */
-    private final List<Pending> unconfirmed = new ArrayList<>();
+    private final List<Written> unconfirmed = new ArrayList<>();
 
     private boolean retrying;
 
-    private volatile boolean accepting = true;
-
-    BridgedWrites(
-            RlmmConfig config,
-            InFlightWrites permits,
-            Supplier<CompletableFuture<ClusterSnapshot>> nextPoll,
-            TopicManager topic,
-            MetadataService catalogue,
-            RlmmMetrics metrics) {
+    BridgedWrites(int brokerId, InFlightWrites permits, TopicManager topic, CataloguePlugin catalogue) {
         this.permits = permits;
-        this.nextPoll = nextPoll;
         this.topic = topic;
         this.catalogue = catalogue;
-        this.metrics = metrics;
-        this.wait = config.duration(RlmmConfig.MIGRATION_WRITE_WAIT_MS);
-        this.thread = new ScheduledThreadPoolExecutor(1, new PluginThreads(config.brokerId(), "bridge"));
+        this.thread = new PluginThreads(brokerId, "bridge").scheduler();
         // Not on the sending thread, which Kafka's producer may block.
-        this.deadlines = new ScheduledThreadPoolExecutor(1, new PluginThreads(config.brokerId(), "bridge-deadlines"));
-        this.deadlines.setRemoveOnCancelPolicy(true);
+        this.open = new OpenWrites(new PluginThreads(brokerId, "bridge-deadlines").scheduler(), this::whyOverdue);
     }
 
-    /** A report that is not done. Compared by identity. */
-    private static final class Pending {
-        private final BridgedWrite report;
-        private final Duration limit;
-        private final CompletableFuture<Void> future = new CompletableFuture<>();
-        private @Nullable SourceOfTruth written;
-
-        Pending(BridgedWrite report, Duration limit) {
-            this.report = report;
-            this.limit = limit;
-        }
-
-        void fail(String why, @Nullable Throwable cause) {
-            future.completeExceptionally(KafkaExceptions.notWritten(report + ": " + why, cause));
-        }
-    }
+    private record Written(Write write, SourceOfTruth where) {}
 
     /**
      * Queues a report. The future completes when the source of truth has the report, and fails if the report is refused
      * or its deadline passes.
      */
-    CompletableFuture<Void> submit(BridgedWrite report) {
-        return submit(report, wait);
+    CompletableFuture<Void> submit(Report report, Duration limit) {
+        return open.submit(report, limit, write -> thread.execute(() -> enqueue(write)));
     }
 
-    /** Same as {@link #submit(BridgedWrite)}, with a limit that may be shorter than the configured one. */
-    CompletableFuture<Void> submit(BridgedWrite report, Duration limit) {
-        Pending pending = new Pending(report, limit);
-        open.add(pending);
-        if (!accepting) {
-            // Check this only after adding the report to the open ones. If it is accepted now, close() finds it there.
-            pending.fail("the plugin is closed", null);
-        }
-        Future<?> timer = null;
-        try {
-            // Repeated until the future is done, because failing it can fail.
-            timer = deadlines.scheduleWithFixedDelay(
-                    () -> overdue(pending), limit.toMillis(), RETRY_MS, TimeUnit.MILLISECONDS);
-            thread.execute(() -> {
-                held.add(pending);
-                send();
-            });
-        } catch (RejectedExecutionException e) {
-            pending.fail("the plugin is closed", e);
-        } catch (RuntimeException | Error e) {
-            // For example an OutOfMemoryError. If it reached Kafka's task, the task would never run again.
-            pending.fail("not written, or the outcome is unknown: " + e, e);
-        }
-        Future<?> deadline = timer;
-        return pending.future.whenComplete((done, failure) -> {
-            open.remove(pending);
-            if (deadline != null) {
-                deadline.cancel(false);
-            }
-        });
+    private void enqueue(Write write) {
+        held.add(write);
+        send();
     }
 
-    private void overdue(Pending pending) {
-        try {
-            failOverdue(pending);
-        } catch (RuntimeException | Error e) {
-            tellOfTimer(e);
-        }
-    }
-
-    private static void tellOfTimer(Throwable failure) {
-        try {
-            LOG.error("Could not fail a write that is past its deadline; it will be tried again", failure);
-        } catch (RuntimeException | Error untold) {
-            // For example an OutOfMemoryError. An exception here would cancel the timer.
-        }
-    }
-
-    private void failOverdue(Pending pending) {
+    private String whyOverdue() {
         ClusterSnapshot snapshot = permits.snapshot();
         ClusterState state = snapshot.state();
         String why = state == null
                 ? "the cluster's state is not known: " + snapshot.reason()
                 : "the cluster is " + state + " since revision " + snapshot.revision()
                         + (state.draining() ? "; 'shelfmark state' shows the next step" : "");
-        pending.fail(
-                "not written within " + pending.limit.toMillis() + " ms (" + RlmmConfig.BROKER_PREFIX
-                        + RlmmConfig.MIGRATION_WRITE_WAIT_MS + "): " + why
-                        + ". The outcome is unknown; repeating the write is safe",
-                null);
+        return "(" + RlmmConfig.BROKER_PREFIX + RlmmConfig.MIGRATION_WRITE_WAIT_MS + "): " + why;
     }
 
     /** Returns the number of reports that are not done. */
@@ -180,11 +100,11 @@ final class BridgedWrites {
 
     /** Handles a poll: confirms reports and sends those that were waiting. */
     void observed(ClusterSnapshot snapshot) {
-        run(() -> {
-            List<Pending> again = List.copyOf(unconfirmed);
+        thread.execute(() -> {
+            List<Written> again = List.copyOf(unconfirmed);
             unconfirmed.clear();
             // Each was added after a poll that began after its write, and this poll began even later.
-            again.forEach(pending -> judge(pending, snapshot));
+            again.forEach(written -> judge(written, snapshot));
             send();
         });
     }
@@ -195,9 +115,9 @@ final class BridgedWrites {
      */
     private void send() {
         Set<TopicIdPartition> waiting = new HashSet<>();
-        for (Iterator<Pending> each = held.iterator(); each.hasNext(); ) {
-            Pending next = each.next();
-            if (next.future.isDone()) {
+        for (Iterator<Write> each = held.iterator(); each.hasNext(); ) {
+            Write next = each.next();
+            if (next.isDone()) {
                 each.remove();
             } else if (!waiting.contains(next.report.partition())) {
                 Optional<Permit> permit = permits.begin();
@@ -213,19 +133,19 @@ final class BridgedWrites {
     }
 
     /** Returns true if the report was sent or has failed, false if it must be tried again. */
-    private boolean send(Pending pending, Permit permit) {
+    private boolean send(Write pending, Permit permit) {
         CompletableFuture<Void> answer;
         try {
             if (permit.source() == SourceOfTruth.TOPIC) {
-                Optional<RemoteLogMetadataManager> manager = topic.current();
                 // A manager that has not read the partition yet would write the report, but then fail because it cannot
                 // read it back.
-                if (manager.isEmpty() || !TopicManager.hasRead(manager.get(), pending.report.partition())) {
+                Optional<RemoteLogMetadataManager> manager = topic.readyFor(pending.report.partition());
+                if (manager.isEmpty()) {
                     return notNow(permit);
                 }
-                answer = pending.report.to(manager.get());
+                answer = pending.report.toTopic().on(manager.get());
             } else {
-                answer = pending.report.to(catalogue);
+                answer = catalogue.write(pending.report);
             }
         } catch (IllegalStateException notStarted) {
             // Kafka's manager is starting or closing, and has sent nothing.
@@ -239,7 +159,7 @@ final class BridgedWrites {
         }
         CompletableFuture<Void> unused = answer.whenComplete((done, failure) -> {
             permits.end(permit);
-            run(() -> answered(pending, permit.source(), failure));
+            thread.execute(() -> answered(pending, permit.source(), failure));
         });
         return true;
     }
@@ -257,24 +177,26 @@ final class BridgedWrites {
                         TimeUnit.MILLISECONDS);
                 retrying = true;
             } catch (RuntimeException | Error e) {
-                // No memory, or the plugin is closing. The next poll sends the report too.
+                // No memory. The next poll sends the report too.
             }
         }
         return false;
     }
 
-    private void answered(Pending pending, SourceOfTruth where, @Nullable Throwable failure) {
+    private void answered(Write pending, SourceOfTruth where, @Nullable Throwable failure) {
         if (failure != null) {
             pending.fail("not written, or the outcome is unknown: " + failure.getMessage(), failure);
             return;
         }
-        pending.written = where;
-        CompletableFuture<ClusterSnapshot> unused = nextPoll.get()
-                .whenComplete((snapshot, unknown) -> run(() -> {
+        Written written = new Written(pending, where);
+        CompletableFuture<ClusterSnapshot> unused = catalogue
+                .watch()
+                .nextPoll()
+                .whenComplete((snapshot, unknown) -> thread.execute(() -> {
                     if (unknown != null) {
-                        unconfirmed.add(pending);
+                        unconfirmed.add(written);
                     } else {
-                        judge(pending, snapshot);
+                        judge(written, snapshot);
                     }
                 }));
     }
@@ -282,46 +204,34 @@ final class BridgedWrites {
     /**
      * Decides on a written report, given a poll that began after the write: confirms it, keeps it, or writes it again.
      */
-    private void judge(Pending pending, ClusterSnapshot snapshot) {
-        if (pending.future.isDone()) {
+    private void judge(Written written, ClusterSnapshot snapshot) {
+        Write pending = written.write();
+        if (pending.isDone()) {
             return;
         }
-        ClusterState state = snapshot.state();
-        if (state == null || state.draining() || state.sourceOfTruth() == SourceOfTruth.NOWHERE) {
-            unconfirmed.add(pending);
-        } else if (state.sourceOfTruth() == pending.written) {
-            pending.future.complete(null);
+        if (snapshot.writable() == SourceOfTruth.NOWHERE) {
+            unconfirmed.add(written);
+        } else if (snapshot.writable() == written.where()) {
+            pending.complete(null);
         } else {
-            metrics.happened(
-                    "bridge-writes-carried-over-total",
-                    "writes that were repeated because the source of truth had changed");
+            catalogue
+                    .metrics()
+                    .happened(
+                            "bridge-writes-carried-over-total",
+                            "writes that were repeated because the source of truth had changed");
             LOG.info(
                     "{} was written to the {} before the cluster was {} (revision {}): writing it to the {} too",
                     pending.report,
-                    pending.written,
-                    state,
+                    written.where(),
+                    snapshot.state(),
                     snapshot.revision(),
-                    state.sourceOfTruth());
-            held.add(pending);
-            send();
-        }
-    }
-
-    private void run(Runnable task) {
-        try {
-            thread.execute(task);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("Closing with reports left", e);
+                    snapshot.writable());
+            enqueue(pending);
         }
     }
 
     /** Accepts no more reports, waits for those under way until a deadline, and fails the rest. */
     void close(Deadline deadline) {
-        accepting = false;
-        deadline.await(open::isEmpty);
-        thread.shutdownNow();
-        deadlines.shutdownNow();
-        open.forEach(pending ->
-                pending.fail("the plugin was closed; the outcome is unknown; repeating the write is safe", null));
+        open.close(deadline, thread);
     }
 }

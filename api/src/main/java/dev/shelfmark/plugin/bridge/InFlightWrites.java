@@ -17,8 +17,7 @@ final class InFlightWrites {
 
     private final Duration lease;
     private final Map<Long, Integer> underWay = new TreeMap<>();
-    private ClusterSnapshot snapshot =
-            new ClusterSnapshot(null, "the store has not been reached yet", 0, System.nanoTime());
+    private ClusterSnapshot snapshot = ClusterSnapshot.beforeFirstPoll();
     private Acknowledgement acknowledged = Acknowledgement.NOTHING;
 
     InFlightWrites(Duration lease) {
@@ -47,14 +46,10 @@ final class InFlightWrites {
      * {@link #end}.
      */
     synchronized Optional<Permit> begin() {
-        ClusterState state = snapshot.state();
-        if (state == null
-                || state.draining()
-                || state.sourceOfTruth() == SourceOfTruth.NOWHERE
-                || snapshot.ageNanos() > lease.toNanos()) {
+        if (snapshot.writable() == SourceOfTruth.NOWHERE || snapshot.ageNanos() > lease.toNanos()) {
             return Optional.empty();
         }
-        Permit permit = new Permit(state.sourceOfTruth(), snapshot.revision());
+        Permit permit = new Permit(snapshot.writable(), snapshot.revision());
         underWay.merge(permit.revision(), 1, Integer::sum);
         return Optional.of(permit);
     }

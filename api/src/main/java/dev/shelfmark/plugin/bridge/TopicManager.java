@@ -1,26 +1,27 @@
 package dev.shelfmark.plugin.bridge;
 
+import dev.shelfmark.kafka.KafkaExceptions;
+import dev.shelfmark.kafka.TopicCall;
 import dev.shelfmark.plugin.config.PluginThreads;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
+import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * limit, it ends the process. So it is created only when the broker's listener accepts connections: from 4.2 on,
  * brokers notify Kafka's manager when they are ready, but not this plugin.
  */
-final class TopicManager implements AutoCloseable {
+public final class TopicManager {
 
     static final String CLASS =
             "org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager";
@@ -50,9 +51,12 @@ final class TopicManager implements AutoCloseable {
     private final ClassLoader loader;
     private final Runnable whenOpened;
     private final ScheduledExecutorService thread;
-    private final Object lock = new Object();
     private final Set<TopicIdPartition> partitions = new HashSet<>();
+    private long openings;
+
+    /** The number of the opening that counts, or 0 if no manager is wanted. */
     private long wanted;
+
     private boolean closed;
     private volatile @Nullable RemoteLogMetadataManager current;
 
@@ -68,10 +72,7 @@ final class TopicManager implements AutoCloseable {
         this.whenOpened = whenOpened;
         check();
         // A single thread, so that starts and closes stay in order.
-        ScheduledThreadPoolExecutor executor =
-                new ScheduledThreadPoolExecutor(1, new PluginThreads(config.brokerId(), "topic"));
-        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        this.thread = executor;
+        this.thread = new PluginThreads(config.brokerId(), "topic").scheduler();
     }
 
     private void check() {
@@ -98,90 +99,91 @@ final class TopicManager implements AutoCloseable {
         return Optional.ofNullable(current);
     }
 
-    /** Whether a manager has read a partition's events. That of Kafka 3.9 shows it only by refusing to list them. */
-    static boolean hasRead(RemoteLogMetadataManager manager, TopicIdPartition partition) {
-        if (HAS_IS_READY) {
-            return manager.isReady(partition);
+    /** Asks Kafka's manager. While it starts or closes, throws an exception that Kafka retries. */
+    public <T> T read(TopicCall<T> question) throws RemoteStorageException {
+        RemoteLogMetadataManager manager = current()
+                .orElseThrow(() -> KafkaExceptions.notReady("Kafka's own metadata manager is not started yet"));
+        try {
+            return question.on(manager);
+        } catch (IllegalStateException e) {
+            throw KafkaExceptions.notReady("Kafka's own metadata manager is starting or closing: " + e.getMessage());
+        } catch (RemoteResourceNotFoundException e) {
+            if (current == manager) {
+                throw e;
+            }
+            // The manager was closed during the call.
+            throw KafkaExceptions.notReady("the cluster is being cut over or rolled back");
+        }
+    }
+
+    /** Returns the manager if it has read a partition. That of Kafka 3.9 shows it only by refusing to list it. */
+    Optional<RemoteLogMetadataManager> readyFor(TopicIdPartition partition) {
+        Optional<RemoteLogMetadataManager> manager = current();
+        if (manager.isEmpty() || HAS_IS_READY) {
+            return manager.filter(started -> started.isReady(partition));
         }
         try {
-            manager.listRemoteLogSegments(partition);
-            return true;
+            manager.get().listRemoteLogSegments(partition);
+            return manager;
         } catch (ReplicaNotAvailableException | RemoteStorageException notYet) {
+            return Optional.empty();
+        }
+    }
+
+    boolean isReady(TopicIdPartition partition) {
+        try {
+            return readyFor(partition).isPresent();
+        } catch (RuntimeException | Error e) {
+            LOG.debug("Kafka's own metadata manager can't tell whether it is ready", e);
             return false;
         }
     }
 
     /** Starts a manager in the background, unless there is one or it is being started. */
-    void open() {
-        synchronized (lock) {
-            if (wanted == 0 && !closed) {
-                long opening = ++openings;
-                // Do this before setting the field, because it can fail, for example if no thread can be created. The
-                // next call must then try again.
-                run(() -> openWhenReachable(opening));
-                wanted = opening;
-            }
+    synchronized void open() {
+        if (wanted == 0 && !closed) {
+            openAfter(0);
         }
     }
 
-    private long openings;
+    private synchronized void openAfter(long delayMs) {
+        // Scheduling can fail, for example if no thread can be created. The next call of open() must then try again.
+        wanted = 0;
+        long opening = ++openings;
+        Future<?> unused = thread.schedule(() -> openWhenReachable(opening), delayMs, TimeUnit.MILLISECONDS);
+        wanted = opening;
+    }
 
     /** Stops using the manager and closes it in the background. */
-    void drop() {
-        synchronized (lock) {
-            wanted = 0;
-            RemoteLogMetadataManager old = current;
-            current = null;
-            if (old != null) {
-                run(() -> close(old));
-            }
-        }
+    synchronized void drop() {
+        wanted = 0;
+        take().ifPresent(old -> thread.execute(() -> close(old)));
     }
 
-    private void run(Runnable task) {
-        try {
-            thread.execute(task);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("Closing", e);
-        }
+    private synchronized Optional<RemoteLogMetadataManager> take() {
+        Optional<RemoteLogMetadataManager> old = current();
+        current = null;
+        return old;
     }
 
-    private boolean isWanted(long opening) {
-        synchronized (lock) {
-            return wanted == opening && !closed;
-        }
+    private synchronized boolean isWanted(long opening) {
+        return wanted == opening && !closed;
     }
 
     private void openWhenReachable(long opening) {
-        if (!isWanted(opening)) {
-            return;
-        }
         try {
-            if (reachable()) {
-                open(opening);
-                tellOpened();
-                return;
+            if (isWanted(opening) && reachable()) {
+                start(opening);
+                whenOpened.run();
             }
         } catch (ReflectiveOperationException | RuntimeException | Error e) {
-            // First, because logging the failure can fail too, and then nobody would try again.
-            tryAgain(opening);
             LOG.error("Kafka's own metadata manager can't be started; trying again", e);
-            return;
-        }
-        tryAgain(opening);
-    }
-
-    private void tryAgain(long opening) {
-        synchronized (lock) {
-            if (closed || wanted != opening || current != null) {
-                return;
-            }
-            try {
-                var unused = thread.schedule(() -> openWhenReachable(opening), RETRY_MS, TimeUnit.MILLISECONDS);
-            } catch (RuntimeException | Error e) {
-                // The next call of open() starts again.
-                wanted = 0;
-                throw e;
+        } finally {
+            // Also if logging the failure has failed.
+            synchronized (this) {
+                if (isWanted(opening) && current == null) {
+                    openAfter(RETRY_MS);
+                }
             }
         }
     }
@@ -191,11 +193,8 @@ final class TopicManager implements AutoCloseable {
      * error.
      */
     private boolean reachable() {
-        List<String> addresses = new ArrayList<>();
-        for (String address : settings.getOrDefault(BOOTSTRAP, "").toString().split(",", -1)) {
-            addresses.add(address.strip());
-        }
-        for (String address : addresses) {
+        for (String listed : settings.getOrDefault(BOOTSTRAP, "").toString().split(",", -1)) {
+            String address = listed.strip();
             int colon = address.lastIndexOf(':');
             try (Socket socket = new Socket()) {
                 String host = address.substring(0, colon).replaceAll("^\\[|]$", "");
@@ -210,64 +209,37 @@ final class TopicManager implements AutoCloseable {
         return false;
     }
 
-    private void tellOpened() {
-        try {
-            whenOpened.run();
-        } catch (RuntimeException | Error e) {
-            LOG.error("A callback failed after Kafka's own metadata manager had started", e);
-        }
-    }
-
-    private void open(long opening) throws ReflectiveOperationException {
+    private void start(long opening) throws ReflectiveOperationException {
         RemoteLogMetadataManager manager = Class.forName(CLASS, true, loader)
                 .asSubclass(RemoteLogMetadataManager.class)
                 .getConstructor()
                 .newInstance();
-        boolean open = false;
+        boolean inUse = false;
         try {
-            open = open(manager, opening);
+            manager.configure(settings);
+            Set<TopicIdPartition> assigned;
+            synchronized (this) {
+                if (!isWanted(opening)) {
+                    return;
+                }
+                assigned = Set.copyOf(partitions);
+                manager.onPartitionLeadershipChanges(assigned, Set.of());
+                current = manager;
+            }
+            try {
+                manager.getClass().getMethod("onBrokerReady").invoke(manager);
+            } catch (NoSuchMethodException before42) {
+                LOG.debug("Brokers before 4.2 start their manager when they configure it", before42);
+            }
+            LOG.info("Kafka's own metadata manager is started for {} partitions", assigned.size());
+            inUse = true;
         } finally {
-            if (!open) {
-                giveUp(manager);
+            if (!inUse) {
+                // It may already have a consumer, a producer and threads. No other can be current: only this thread
+                // starts one.
+                take();
+                close(manager);
             }
-        }
-    }
-
-    /** Returns true if the manager is in use, false if it is no longer wanted. */
-    private boolean open(RemoteLogMetadataManager manager, long opening) throws ReflectiveOperationException {
-        manager.configure(settings);
-        synchronized (lock) {
-            if (wanted != opening || closed) {
-                return false;
-            }
-            manager.onPartitionLeadershipChanges(Set.copyOf(partitions), Set.of());
-            current = manager;
-        }
-        try {
-            manager.getClass().getMethod("onBrokerReady").invoke(manager);
-        } catch (NoSuchMethodException before42) {
-            LOG.debug("Brokers before 4.2 start their manager when they configure it", before42);
-        }
-        LOG.info("Kafka's own metadata manager is started for {} partitions", partitionCount());
-        return true;
-    }
-
-    /**
-     * Closes a manager that could not be started. It may already have a consumer, a producer and threads, and another
-     * one will be created.
-     */
-    private void giveUp(RemoteLogMetadataManager manager) {
-        synchronized (lock) {
-            if (current == manager) {
-                current = null;
-            }
-        }
-        close(manager);
-    }
-
-    private int partitionCount() {
-        synchronized (lock) {
-            return partitions.size();
         }
     }
 
@@ -281,32 +253,24 @@ final class TopicManager implements AutoCloseable {
     }
 
     /** Kafka's manager treats leaders and followers alike, and has a partition until it is stopped. */
-    void leadershipChanged(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
-        synchronized (lock) {
-            partitions.addAll(leaders);
-            partitions.addAll(followers);
-            tell(manager -> manager.onPartitionLeadershipChanges(leaders, followers));
-        }
+    public synchronized void leadershipChanged(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
+        partitions.addAll(leaders);
+        partitions.addAll(followers);
+        tell(manager -> manager.onPartitionLeadershipChanges(leaders, followers));
     }
 
-    void stopped(Set<TopicIdPartition> stopped) {
-        synchronized (lock) {
-            partitions.removeAll(stopped);
-            tell(manager -> manager.onStopPartitions(stopped));
-        }
+    public synchronized void stopped(Set<TopicIdPartition> stopped) {
+        partitions.removeAll(stopped);
+        tell(manager -> manager.onStopPartitions(stopped));
     }
 
-    private void tell(java.util.function.Consumer<RemoteLogMetadataManager> callback) {
-        RemoteLogMetadataManager manager = current;
-        if (manager == null) {
-            return;
-        }
+    private void tell(Consumer<RemoteLogMetadataManager> callback) {
         try {
-            callback.accept(manager);
+            current().ifPresent(callback);
         } catch (RuntimeException | Error e) {
             // Kafka reports a change once, so this manager may never be ready for a partition, or never release it. Log
             // in the background, because logging can fail too, and the caller is the broker's metadata thread.
-            run(() ->
+            thread.execute(() ->
                     LOG.error("Kafka's own metadata manager failed in a leadership callback; it will be replaced", e));
             drop();
             open();
@@ -314,17 +278,13 @@ final class TopicManager implements AutoCloseable {
     }
 
     /** Closes the manager and waits for that. */
-    @Override
-    public void close() {
-        RemoteLogMetadataManager last;
-        synchronized (lock) {
+    void close() {
+        Optional<RemoteLogMetadataManager> last;
+        synchronized (this) {
             closed = true;
-            last = current;
-            current = null;
+            last = take();
         }
         thread.shutdown();
-        if (last != null) {
-            close(last);
-        }
+        last.ifPresent(TopicManager::close);
     }
 }

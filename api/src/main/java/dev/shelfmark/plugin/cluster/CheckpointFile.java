@@ -1,11 +1,8 @@
 package dev.shelfmark.plugin.cluster;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -30,10 +27,13 @@ final class CheckpointFile {
     private static final String END = "end";
 
     private final Path path;
+    private final boolean kept;
     private final List<String> header;
 
+    /** @param directory if it does not exist, nothing is read or written */
     CheckpointFile(Path directory, String name, String clusterId, int brokerId) {
         this.path = directory.resolve(name);
+        this.kept = Files.isDirectory(directory);
         this.header = List.of("version 1", "cluster " + clusterId, "broker " + brokerId);
     }
 
@@ -47,12 +47,10 @@ final class CheckpointFile {
      * @throws IOException if the file cannot be read, is damaged, or belongs to another broker; the message says which
      */
     Optional<List<String>> read() throws IOException {
-        List<String> lines;
-        try {
-            lines = Files.readAllLines(path);
-        } catch (NoSuchFileException e) {
+        if (!kept || Files.notExists(path)) {
             return Optional.empty();
         }
+        List<String> lines = Files.readAllLines(path);
         if (lines.size() <= header.size()
                 || !lines.get(0).equals(header.get(0))
                 || !lines.get(lines.size() - 1).equals(END)) {
@@ -69,16 +67,15 @@ final class CheckpointFile {
 
     /** Replaces the file atomically, so a crash leaves the old or the new one. */
     void write(List<String> content) throws IOException {
+        if (!kept) {
+            return;
+        }
         List<String> lines = new ArrayList<>(header);
         lines.addAll(content);
         lines.add(END);
         Path next = path.resolveSibling(path.getFileName() + ".tmp");
-        try (FileChannel channel = FileChannel.open(
-                next, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer bytes = ByteBuffer.wrap((String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
+        Files.write(next, lines);
+        try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
             channel.force(true);
         }
         Files.move(next, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

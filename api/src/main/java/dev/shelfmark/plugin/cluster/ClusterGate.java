@@ -23,8 +23,7 @@ public final class ClusterGate implements ClusterWatch.ClusterObserver {
     private final Duration trust;
     private final boolean bridge;
     private final Runnable whenChanged;
-    private volatile ClusterSnapshot snapshot =
-            new ClusterSnapshot(null, "the store has not been reached yet", 0, System.nanoTime());
+    private volatile ClusterSnapshot snapshot = ClusterSnapshot.beforeFirstPoll();
     private final QuietLog failures = new QuietLog(Duration.ofMinutes(10));
     private volatile boolean closed;
 
@@ -57,16 +56,14 @@ public final class ClusterGate implements ClusterWatch.ClusterObserver {
         if (!opens(seen)) {
             return Optional.of(reason(seen));
         }
-        long age = seen.ageNanos(now);
+        long age = now - seen.seenAtNanos();
         return age <= trust.toNanos()
                 ? Optional.empty()
                 : Optional.of("the store was last reached " + TimeUnit.NANOSECONDS.toSeconds(age) + " s ago");
     }
 
     private boolean opens(ClusterSnapshot seen) {
-        ClusterState state = seen.state();
-        return state == ClusterState.READY
-                || (bridge && state != null && state.sourceOfTruth() == ClusterState.SourceOfTruth.CATALOGUE);
+        return seen.state() == ClusterState.READY || (bridge && seen.source() == ClusterState.SourceOfTruth.CATALOGUE);
     }
 
     private String reason(ClusterSnapshot seen) {

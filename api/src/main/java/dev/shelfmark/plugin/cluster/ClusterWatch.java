@@ -9,6 +9,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,26 +35,27 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterWatch implements AutoCloseable {
 
+    /** This build's version. */
+    public static final String VERSION = Objects.requireNonNullElse(
+            ClusterWatch.class.getPackage().getImplementationVersion(), "(unpackaged build)");
+
     private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
     private static final Duration WHILE_CLOSED = Duration.ofSeconds(1);
     private static final Duration LEAVING = Duration.ofSeconds(1);
     private static final Duration BEAT_OF_A_BROKER_ON_ITS_CATALOGUE = Duration.ofSeconds(60);
 
     private final CatalogueStore store;
+    private final RlmmConfig config;
     private final String clusterId;
-    private final int brokerId;
     private final boolean bridge;
     private final Duration poll;
-    private final Duration lease;
     private final RegressionGuard guard;
     private volatile @Nullable ClusterObserver observer;
     /** The process's number and host, and something that no other start has. */
     private final String incarnation = ManagementFactory.getRuntimeMXBean().getName() + "/" + UUID.randomUUID();
 
     private final SoleProcess process;
-    private final String version;
     private final ScheduledExecutorService thread;
-    private final Object lock = new Object();
     private @Nullable CompletableFuture<ClusterSnapshot> asked;
     private boolean verified;
     private long beats;
@@ -64,27 +66,22 @@ public final class ClusterWatch implements AutoCloseable {
     private boolean failureTold;
     private volatile boolean closing;
     private volatile @Nullable String failure;
-    private volatile ClusterSnapshot snapshot =
-            new ClusterSnapshot(null, "the store has not been reached yet", 0, System.nanoTime());
+    private volatile ClusterSnapshot snapshot = ClusterSnapshot.beforeFirstPoll();
 
     /**
      * Creates the watch and connects to the store in the background. Polls begin with {@link #start}.
      *
      * @param versions what this broker sees of single partitions; kept across restarts
-     * @param lease how long this broker acts on a poll; published in its heartbeat
      */
-    public ClusterWatch(CatalogueStore store, RlmmConfig config, SeenVersions versions, Duration lease) {
+    public ClusterWatch(CatalogueStore store, RlmmConfig config, SeenVersions versions) {
+        this.config = config;
         this.store = store;
         this.clusterId = config.clusterId();
-        this.brokerId = config.brokerId();
         this.bridge = config.bridge();
         this.poll = config.clusterStatePoll();
-        this.lease = lease;
-        this.process = new SoleProcess(clusterId, brokerId, incarnation, poll);
-        this.guard = new RegressionGuard(clusterId, brokerId, versions, process, config.stateDirectory());
-        this.version = Optional.ofNullable(ClusterWatch.class.getPackage().getImplementationVersion())
-                .orElse("(unpackaged build)");
-        this.thread = Executors.newSingleThreadScheduledExecutor(new PluginThreads(brokerId, "watch"));
+        this.process = new SoleProcess(clusterId, config.brokerId(), incarnation, poll);
+        this.guard = new RegressionGuard(clusterId, config.brokerId(), versions, process, config.stateDirectory());
+        this.thread = Executors.newSingleThreadScheduledExecutor(new PluginThreads(config.brokerId(), "watch"));
         thread.execute(this::connect);
     }
 
@@ -108,14 +105,22 @@ public final class ClusterWatch implements AutoCloseable {
      */
     public record ClusterSnapshot(@Nullable ClusterState state, String reason, long revision, long seenAtNanos) {
 
-        /** Returns the age in nanoseconds. */
-        public long ageNanos() {
-            return ageNanos(System.nanoTime());
+        public static ClusterSnapshot beforeFirstPoll() {
+            return new ClusterSnapshot(null, "the store has not been reached yet", 0, System.nanoTime());
         }
 
-        /** Returns the age in nanoseconds at a given time. */
-        long ageNanos(long now) {
-            return now - seenAtNanos;
+        public long ageNanos() {
+            return System.nanoTime() - seenAtNanos;
+        }
+
+        /** Returns where every acknowledged change is: nowhere if the state is unknown. */
+        public SourceOfTruth source() {
+            return state == null ? SourceOfTruth.NOWHERE : state.sourceOfTruth();
+        }
+
+        /** Returns where writes may go: nowhere while the cluster drains. */
+        public SourceOfTruth writable() {
+            return state != null && state.draining() ? SourceOfTruth.NOWHERE : source();
         }
 
         /**
@@ -195,25 +200,21 @@ public final class ClusterWatch implements AutoCloseable {
      * Returns the result of a poll that begins after this call. Callers that arrive during a poll share the next one.
      * The future fails with a {@link StoreException} if the store cannot be read.
      */
-    public CompletableFuture<ClusterSnapshot> nextPoll() {
-        synchronized (lock) {
-            CompletableFuture<ClusterSnapshot> next = asked;
-            if (next == null) {
-                next = new CompletableFuture<>();
-                try {
-                    thread.execute(this::pollForThoseWhoAsked);
-                } catch (RejectedExecutionException e) {
-                    return CompletableFuture.failedFuture(new StoreException.Unavailable("the plugin is closed", e));
-                }
-                asked = next;
+    public synchronized CompletableFuture<ClusterSnapshot> nextPoll() {
+        if (asked == null) {
+            try {
+                thread.execute(this::pollForThoseWhoAsked);
+            } catch (RejectedExecutionException e) {
+                return CompletableFuture.failedFuture(new StoreException.Unavailable("the plugin is closed", e));
             }
-            return next;
+            asked = new CompletableFuture<>();
         }
+        return asked;
     }
 
     private void pollForThoseWhoAsked() {
         CompletableFuture<ClusterSnapshot> answer;
-        synchronized (lock) {
+        synchronized (this) {
             answer = asked;
             asked = null;
         }
@@ -275,29 +276,21 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     private ClusterSnapshot snapshotOf(@Nullable ClusterRecord cluster, long began) {
+        String reason;
         if (bridge && cluster != null && cluster.registeredAsNew()) {
-            return new ClusterSnapshot(
-                    null,
-                    "cluster " + clusterId + " was registered as new and never imported, so the catalogue lacks"
-                            + " what is in Kafka's metadata topic; run 'shelfmark migrate', or 'shelfmark rollback' if the"
-                            + " cluster is to leave the catalogue",
-                    0,
-                    began);
+            reason = "cluster " + clusterId + " was registered as new and never imported, so the catalogue lacks"
+                    + " what is in Kafka's metadata topic; run 'shelfmark migrate', or 'shelfmark rollback' if the"
+                    + " cluster is to leave the catalogue";
+        } else {
+            Optional<String> regression = guard.check(store, cluster);
+            if (cluster != null && regression.isEmpty()) {
+                return new ClusterSnapshot(cluster.state(), "", cluster.revision(), began);
+            }
+            reason = regression.orElse("cluster " + clusterId + " is not registered; run 'shelfmark init' for a"
+                    + " new cluster, 'shelfmark migrate' for one that has tiered data, or"
+                    + " 'shelfmark repair' if its catalogue was lost");
         }
-        Optional<String> regression = guard.check(store, cluster);
-        if (regression.isPresent()) {
-            return new ClusterSnapshot(null, regression.get(), 0, began);
-        }
-        return cluster == null
-                ? new ClusterSnapshot(
-                        null,
-                        "cluster " + clusterId
-                                + " is not registered; run 'shelfmark init' for a"
-                                + " new cluster, 'shelfmark migrate' for one that has tiered data, or"
-                                + " 'shelfmark repair' if its catalogue was lost",
-                        0,
-                        began)
-                : new ClusterSnapshot(cluster.state(), "", cluster.revision(), began);
+        return new ClusterSnapshot(null, reason, 0, began);
     }
 
     /**
@@ -364,14 +357,14 @@ public final class ClusterWatch implements AutoCloseable {
         try {
             store.heartbeat(new BrokerHeartbeat(
                     clusterId,
-                    brokerId,
+                    config.brokerId(),
                     incarnation,
                     beats + 1,
                     bridge ? BrokerHeartbeat.Mode.BRIDGE : BrokerHeartbeat.Mode.CATALOGUE,
-                    version,
+                    VERSION,
                     acknowledgement.state(),
                     acknowledgement.revision(),
-                    lease,
+                    config.lease(),
                     Instant.now(),
                     acknowledgement.waitingFor()));
             beats++;
@@ -394,7 +387,6 @@ public final class ClusterWatch implements AutoCloseable {
 
     /** Counts the last commits and gives this broker's place back. A silent store must not hold up the shutdown. */
     private void leave() {
-        closing = true;
         try {
             thread.submit(() -> {
                         count(snapshot);
@@ -408,25 +400,15 @@ public final class ClusterWatch implements AutoCloseable {
         }
     }
 
-    /** Returns this build's version. */
-    public String version() {
-        return version;
-    }
-
     @Override
     public void close() {
+        closing = true;
         if (failure == null && process.mayWrite()) {
             leave();
         }
         thread.shutdownNow();
         guard.close();
-        CompletableFuture<ClusterSnapshot> unanswered;
-        synchronized (lock) {
-            unanswered = asked;
-            asked = null;
-        }
-        if (unanswered != null) {
-            unanswered.completeExceptionally(new StoreException.Unavailable("the plugin is closed", null));
-        }
+        // This poll fails at once, which tells those who wait that the plugin is closed.
+        pollForThoseWhoAsked();
     }
 }

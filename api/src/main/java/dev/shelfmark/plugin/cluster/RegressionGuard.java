@@ -5,6 +5,7 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerProgress.Regression;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +33,7 @@ final class RegressionGuard {
 
     private final String clusterId;
     private final int brokerId;
-    private final @Nullable ProgressFile file;
+    private final CheckpointFile file;
     private final VersionsKeeper versions;
     private @Nullable SeenProgress seen;
     private boolean fileRead;
@@ -51,15 +53,12 @@ final class RegressionGuard {
         this.clusterId = clusterId;
         this.brokerId = brokerId;
         this.process = process;
-        if (Files.isDirectory(directory)) {
-            this.file = new ProgressFile(directory, clusterId, brokerId);
-            this.versions = new VersionsKeeper(
-                    versions,
-                    clusterId,
-                    new CheckpointFile(directory, "shelfmark-partitions-checkpoint", clusterId, brokerId));
-        } else {
-            this.file = null;
-            this.versions = new VersionsKeeper(versions, clusterId, null);
+        this.file = new CheckpointFile(directory, "shelfmark-catalogue-checkpoint", clusterId, brokerId);
+        this.versions = new VersionsKeeper(
+                versions,
+                clusterId,
+                new CheckpointFile(directory, "shelfmark-partitions-checkpoint", clusterId, brokerId));
+        if (!Files.isDirectory(directory)) {
             LOG.warn(
                     "Cluster {}: there is no directory {}, so this broker cannot notice a database that was restored "
                             + "to an earlier state while the broker was down; set rlmm.config.state.directory",
@@ -81,9 +80,14 @@ final class RegressionGuard {
      * @throws StoreException if the store cannot be read
      */
     Optional<String> check(CatalogueStore store, @Nullable ClusterRecord cluster) {
-        Optional<String> unreadable = readFile();
-        if (unreadable.isPresent()) {
-            return unreadable;
+        if (!fileRead) {
+            try {
+                Optional<List<String>> lines = file.read();
+                seen = lines.isPresent() ? SeenProgress.parse(lines.get()) : null;
+                fileRead = true;
+            } catch (IOException | RuntimeException e) {
+                return Optional.of(unusable(file.path().toString(), e));
+            }
         }
         SeenProgress trusted = trusted();
         if (cluster == null) {
@@ -106,8 +110,7 @@ final class RegressionGuard {
      * catalogue may be created anew.
      */
     private @Nullable SeenProgress trusted() {
-        SeenProgress before = seen;
-        return before != null && before.authoritative() ? before : null;
+        return seen != null && seen.authoritative() ? seen : null;
     }
 
     private Optional<String> check(CatalogueStore store, ClusterRecord cluster, boolean authoritative) {
@@ -119,7 +122,7 @@ final class RegressionGuard {
                     .filter(unused -> last.authoritative())
                     .or(() -> last.fellBack(progress, cluster));
             if (contradiction.isPresent()) {
-                warnOthers(store, progress, last.notice(brokerId, progress, contradiction.get()));
+                warnOthers(store, progress, new Regression(progress.catalogueId(), last.ids(), contradiction.get()));
                 return contradiction.map(reason -> reason + NEXT_STEP);
             }
         }
@@ -147,10 +150,8 @@ final class RegressionGuard {
         if (notAlone.isPresent()) {
             return notAlone;
         }
-        SeenProgress before = seen;
-        SeenProgress now = before == null
-                ? SeenProgress.of(progress, authoritative, cluster.revision(), store.address())
-                : before.then(progress, authoritative, cluster.revision(), store.address());
+        Set<String> earlier = last == null ? Set.of() : last.ids();
+        SeenProgress now = SeenProgress.of(progress, earlier, authoritative, cluster.revision(), store.address());
         try {
             versions.of(now.authoritative() ? now.catalogueId() : "");
             if (versions.exchange(progress) && process.mayWrite()) {
@@ -175,7 +176,7 @@ final class RegressionGuard {
             return Optional.empty();
         }
         long known = trusted == null ? 0 : trusted.counters().getOrDefault(brokerId, 0L);
-        long found = SeenProgress.counters(progress).getOrDefault(brokerId, 0L);
+        long found = progress.broker(brokerId).counter();
         if (found <= (trusted == null ? 0 : known + 1)) {
             return Optional.empty();
         }
@@ -189,7 +190,7 @@ final class RegressionGuard {
             return Optional.empty();
         }
         return Optional.of("broker " + brokerId + " has committed changes that these disks do not know (its counter is "
-                + found + ", and the file " + (file == null ? "" : file.path()) + " says " + known
+                + found + ", and the file " + file.path() + " says " + known
                 + "): another process runs as broker " + brokerId + " of cluster " + clusterId
                 + ", or the disks are an older copy. If this is a copy for tests, give it a catalogue of its own. If the disks"
                 + " were set back on purpose, remove the file");
@@ -234,15 +235,14 @@ final class RegressionGuard {
                         + broker.regression().reason());
     }
 
-    private void warnOthers(CatalogueStore store, CatalogueProgress progress, BrokerProgress notice) {
+    private void warnOthers(CatalogueStore store, CatalogueProgress progress, Regression notice) {
         // Asks the store, because a late write of this broker's counter may have replaced the notice.
-        if (progress.brokers().stream()
-                .anyMatch(broker -> broker.brokerId() == brokerId
-                        && broker.regression().catalogueId().equals(progress.catalogueId()))) {
+        BrokerProgress own = progress.broker(brokerId);
+        if (own.regression().catalogueId().equals(progress.catalogueId())) {
             return;
         }
         try {
-            store.putProgress(clusterId, notice);
+            store.putProgress(clusterId, new BrokerProgress(brokerId, own.counter(), notice));
         } catch (StoreException e) {
             LOG.debug("Cluster {}: the other brokers can't be warned yet", clusterId, e);
         }
@@ -250,10 +250,6 @@ final class RegressionGuard {
 
     private void remember(SeenProgress now) {
         SeenProgress before = seen;
-        if (now.equals(before)) {
-            save(versions::save);
-            return;
-        }
         if (before != null && !before.catalogueId().equals(now.catalogueId())) {
             LOG.info(
                     "Cluster {}: the catalogue {} was accepted in the place of {}",
@@ -262,13 +258,12 @@ final class RegressionGuard {
                     before.catalogueId());
         }
         seen = now;
-        ProgressFile own = file;
-        if (own != null) {
-            save(() -> {
-                own.write(now);
-                versions.save();
-            });
-        }
+        save(() -> {
+            if (!now.equals(before)) {
+                file.write(now.lines());
+            }
+            versions.save();
+        });
     }
 
     private interface Saving {
@@ -294,19 +289,6 @@ final class RegressionGuard {
     /** Saves what was seen, for the broker's next start. */
     void close() {
         save(versions::close);
-    }
-
-    private Optional<String> readFile() {
-        if (fileRead || file == null) {
-            return Optional.empty();
-        }
-        try {
-            seen = file.read().orElse(null);
-            fileRead = true;
-            return Optional.empty();
-        } catch (IOException | RuntimeException e) {
-            return Optional.of(unusable(file.path().toString(), e));
-        }
     }
 
     private static String unusable(String file, Exception e) {

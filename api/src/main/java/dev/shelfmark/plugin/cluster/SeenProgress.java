@@ -1,10 +1,12 @@
 package dev.shelfmark.plugin.cluster;
 
-import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -12,7 +14,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a broker has seen of its cluster's catalogue.
+ * What a broker has seen of its cluster's catalogue. It is saved across restarts in a {@link CheckpointFile}:
+ *
+ * <pre>
+ * catalogue xtzWWN4bTjitpL3kfd9s5g
+ * source-of-truth yes
+ * revision 3
+ * address db-1:5432/shelfmark
+ * replaced 3qPd4uKxSRSfVqfTVP6KrQ
+ * counter 1 470
+ * counter 3 500
+ * </pre>
  *
  * @param catalogueId the catalogue's id
  * @param replaced the ids of the catalogues that it replaced
@@ -34,16 +46,64 @@ record SeenProgress(
         counters = Collections.unmodifiableNavigableMap(new TreeMap<>(counters));
     }
 
-    /** Returns what a broker has seen after its first poll. */
-    static SeenProgress of(CatalogueProgress store, boolean authoritative, long revision, String address) {
-        return new SeenProgress(
-                store.catalogueId(), store.replaces(), authoritative, revision, address, counters(store));
+    /** Reads the content of the file. */
+    static SeenProgress parse(List<String> lines) throws IOException {
+        String catalogue = "";
+        boolean authoritative = false;
+        long revision = 0;
+        String address = "";
+        Set<String> replaced = new TreeSet<>();
+        NavigableMap<Integer, Long> counters = new TreeMap<>();
+        for (String line : lines) {
+            int space = line.indexOf(' ');
+            String key = space < 0 ? line : line.substring(0, space);
+            String value = space < 0 ? "" : line.substring(space + 1);
+            switch (key) {
+                case "catalogue" -> catalogue = value;
+                case "source-of-truth" -> authoritative = value.equals("yes");
+                case "revision" -> revision = Long.parseLong(value);
+                case "address" -> address = value;
+                case "replaced" -> replaced.add(value);
+                case "counter" -> counter(value, counters);
+                default -> throw new IOException("it has a line '" + key + "' that this build does not know");
+            }
+        }
+        if (catalogue.isEmpty()) {
+            throw new IOException("it names no catalogue");
+        }
+        return new SeenProgress(catalogue, replaced, authoritative, revision, address, counters);
     }
 
-    static NavigableMap<Integer, Long> counters(CatalogueProgress store) {
+    private static void counter(String value, NavigableMap<Integer, Long> counters) throws IOException {
+        int space = value.indexOf(' ');
+        try {
+            counters.put(Integer.parseInt(value.substring(0, space)), Long.parseLong(value.substring(space + 1)));
+        } catch (NumberFormatException | IndexOutOfBoundsException e) {
+            throw new IOException("it is damaged: its line 'counter " + value + "' holds no counter", e);
+        }
+    }
+
+    /** Returns the content of the file. */
+    List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        lines.add("catalogue " + catalogueId);
+        lines.add("source-of-truth " + (authoritative ? "yes" : "no"));
+        lines.add("revision " + revision);
+        lines.add("address " + address);
+        new TreeSet<>(replaced).forEach(id -> lines.add("replaced " + id));
+        counters.forEach((broker, counter) -> lines.add("counter " + broker + " " + counter));
+        return lines;
+    }
+
+    /** Returns what a broker has seen after a poll, given the ids of the catalogues that it had seen before. */
+    static SeenProgress of(
+            CatalogueProgress store, Set<String> earlier, boolean authoritative, long revision, String address) {
+        Set<String> replaced = new TreeSet<>(store.replaces());
+        replaced.addAll(earlier);
+        replaced.remove(store.catalogueId());
         NavigableMap<Integer, Long> counters = new TreeMap<>();
         store.brokers().forEach(broker -> counters.put(broker.brokerId(), broker.counter()));
-        return counters;
+        return new SeenProgress(store.catalogueId(), replaced, authoritative, revision, address, counters);
     }
 
     /** Returns the ids of all catalogues that were seen. */
@@ -51,14 +111,6 @@ record SeenProgress(
         Set<String> ids = new TreeSet<>(replaced);
         ids.add(catalogueId);
         return ids;
-    }
-
-    /** Returns what a broker has seen after a further poll, which did not contradict this. */
-    SeenProgress then(CatalogueProgress store, boolean nowAuthoritative, long nowRevision, String nowAt) {
-        Set<String> before = new TreeSet<>(store.replaces());
-        before.addAll(ids());
-        before.remove(store.catalogueId());
-        return new SeenProgress(store.catalogueId(), before, nowAuthoritative, nowRevision, nowAt, counters(store));
     }
 
     /** Returns the same with a new counter for this broker. */
@@ -76,12 +128,11 @@ record SeenProgress(
                     : Optional.of("the database holds the catalogue " + store.catalogueId()
                             + ", but this broker has worked with " + catalogueId);
         }
-        NavigableMap<Integer, Long> found = counters(store);
         return counters.entrySet().stream()
-                .filter(seen -> found.getOrDefault(seen.getKey(), 0L) < seen.getValue())
+                .filter(seen -> store.broker(seen.getKey()).counter() < seen.getValue())
                 .findFirst()
                 .map(seen -> "the database went back: broker " + seen.getKey() + "'s counter of changes is "
-                        + found.getOrDefault(seen.getKey(), 0L) + ", and this broker has seen it at "
+                        + store.broker(seen.getKey()).counter() + ", and this broker has seen it at "
                         + seen.getValue());
     }
 
@@ -96,11 +147,5 @@ record SeenProgress(
                 ? Optional.empty()
                 : Optional.of("the database went back: the cluster is " + cluster.state() + " at revision "
                         + cluster.revision() + ", and this broker has seen revision " + revision);
-    }
-
-    /** Returns the notice with which a broker warns the others about the store's catalogue. */
-    BrokerProgress notice(int brokerId, CatalogueProgress store, String reason) {
-        long counter = counters(store).getOrDefault(brokerId, 0L);
-        return new BrokerProgress(brokerId, counter, new BrokerProgress.Regression(store.catalogueId(), ids(), reason));
     }
 }

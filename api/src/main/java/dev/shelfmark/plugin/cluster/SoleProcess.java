@@ -63,7 +63,7 @@ final class SoleProcess {
      */
     Optional<String> check(CatalogueStore store, CatalogueProgress progress) {
         if (answers < ANSWERS_THAT_PROVE_A_TWIN) {
-            Presence found = presence(progress, brokerId);
+            Presence found = progress.broker(brokerId).presence();
             boolean unanswered = asking && found.asked();
             if (!found.running()
                     || found.process().equals(process)
@@ -109,7 +109,7 @@ final class SoleProcess {
      * process that works as this broker.
      */
     void report(CatalogueStore store, CatalogueProgress progress, Optional<String> refusal) {
-        Presence found = presence(progress, brokerId);
+        Presence found = progress.broker(brokerId).presence();
         if (found.asked() || (asking && answers < ANSWERS_THAT_PROVE_A_TWIN)) {
             // Replacing a question would answer it.
             return;
@@ -152,14 +152,6 @@ final class SoleProcess {
             }
         }
         return missing;
-    }
-
-    private static Presence presence(CatalogueProgress progress, int brokerId) {
-        return progress.brokers().stream()
-                .filter(broker -> broker.brokerId() == brokerId)
-                .findFirst()
-                .map(BrokerProgress::presence)
-                .orElse(Presence.NONE);
     }
 
     /** Gives this broker's place back, so that the next process need not ask. */

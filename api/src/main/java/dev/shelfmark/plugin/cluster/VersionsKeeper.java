@@ -41,13 +41,12 @@ final class VersionsKeeper {
 
     private final SeenVersions versions;
     private final String clusterId;
-    private final @Nullable CheckpointFile file;
+    private final CheckpointFile file;
     private @Nullable String catalogueId;
     private @Nullable Map<PartitionKey, Seen> written;
     private long writtenAtNanos;
 
-    /** @param file null if there is no place for it; restarts then forget everything */
-    VersionsKeeper(SeenVersions versions, String clusterId, @Nullable CheckpointFile file) {
+    VersionsKeeper(SeenVersions versions, String clusterId, CheckpointFile file) {
         this.versions = versions;
         this.clusterId = clusterId;
         this.file = file;
@@ -70,7 +69,7 @@ final class VersionsKeeper {
     }
 
     private Map<PartitionKey, Seen> read(String wanted) throws IOException {
-        if (file == null || wanted.isEmpty()) {
+        if (wanted.isEmpty()) {
             return Map.of();
         }
         Optional<List<String>> lines = file.read();
@@ -152,7 +151,7 @@ final class VersionsKeeper {
     }
 
     private void write(Map<PartitionKey, Seen> now) throws IOException {
-        if (file == null || catalogueId == null || now.equals(written)) {
+        if (catalogueId == null || now.equals(written)) {
             return;
         }
         List<String> lines = new ArrayList<>();

@@ -1,6 +1,8 @@
 package dev.shelfmark.plugin.config;
 
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -13,13 +15,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class PluginThreads implements ThreadFactory {
 
     private final String prefix;
-    private final ClassLoader loader;
     private final AtomicInteger made = new AtomicInteger();
 
     /** Creates a factory whose threads are named after the broker and the purpose. */
     public PluginThreads(int brokerId, String purpose) {
         this.prefix = "shelfmark-" + brokerId + "-" + purpose + "-";
-        this.loader = PluginThreads.class.getClassLoader();
     }
 
     /** Returns a pool of at most so many of these threads. A thread ends after a minute without work. */
@@ -30,11 +30,20 @@ public final class PluginThreads implements ThreadFactory {
         return pool;
     }
 
+    /** Returns a single thread for tasks and timers. After a shutdown it drops new and delayed ones. */
+    public ScheduledExecutorService scheduler() {
+        ScheduledThreadPoolExecutor thread =
+                new ScheduledThreadPoolExecutor(1, this, new ThreadPoolExecutor.DiscardPolicy());
+        thread.setRemoveOnCancelPolicy(true);
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        return thread;
+    }
+
     @Override
     public Thread newThread(Runnable task) {
         Thread thread = new Thread(task, prefix + made.incrementAndGet());
         thread.setDaemon(true);
-        thread.setContextClassLoader(loader);
+        thread.setContextClassLoader(PluginThreads.class.getClassLoader());
         return thread;
     }
 }

@@ -18,6 +18,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,6 @@ public final class RlmmConfig {
     public static final String CACHE_LEADER_MAX_STALENESS_MS = "cache.leader.max.staleness.ms";
     public static final String CACHE_FOLLOWER_MAX_STALENESS_MS = "cache.follower.max.staleness.ms";
     public static final String CACHE_OUTAGE_MAX_STALENESS_MS = "cache.outage.max.staleness.ms";
-    public static final String CACHE_LOAD_WAIT_MS = "cache.load.wait.ms";
     public static final String CLUSTER_STATE_POLL_MS = "cluster.state.poll.ms";
     public static final String STATE_DIRECTORY = "state.directory";
     public static final String MIGRATION_MODE = "migration.mode";
@@ -83,6 +83,12 @@ public final class RlmmConfig {
     private static final String BRIDGE = "bridge";
     private static final Duration BRIDGE_POLL = Duration.ofSeconds(1);
 
+    /**
+     * The gate must not close because a poll of the cluster's record and the heartbeat after it take as long as the
+     * store's time limits allow.
+     */
+    private static final Duration LEAST_LEASE = Duration.ofSeconds(30);
+
     private static final long DAY_MS = 24L * 60 * 60 * 1000;
     /** A hundred years. */
     private static final long LONGEST_MS = 36_500 * DAY_MS;
@@ -90,21 +96,24 @@ public final class RlmmConfig {
     private final AbstractConfig values;
     private final StoreProvider provider;
     private final Map<String, Object> storeValues;
-    private final Map<String, Object> topicBasedValues;
     private final String clusterId;
     private final int brokerId;
     private final Path stateDirectory;
 
-    private RlmmConfig(Map<String, ?> given, ClassLoader stores) {
+    /**
+     * Reads and checks the settings.
+     *
+     * @param given the settings that the broker passes to {@code configure}
+     * @param stores the class loader in which to look for stores
+     * @throws ConfigException if a setting is invalid; the message names it and says what is allowed
+     */
+    public RlmmConfig(Map<String, ?> given, ClassLoader stores) {
         OneBuild.require(stores);
         values = new AbstractConfig(configDef(), given, false);
         provider = provider(values.getString(STORE), stores);
-        Set<String> known = new TreeSet<>(configDef().names());
-        known.addAll(provider.configDef().names());
-        refuseUnknown(given, known, BRIDGE.equals(values.getString(MIGRATION_MODE)));
+        refuseUnknown(given.keySet());
         Placeholders.refuseUnresolved(given, BROKER_PREFIX);
         storeValues = provider.configDef().parse(given);
-        topicBasedValues = topicBased(given);
         clusterId = fromBroker(given, "cluster.id");
         brokerId = Integer.parseInt(fromBroker(given, given.containsKey("node.id") ? "node.id" : "broker.id"));
         stateDirectory = stateDirectory(values.getString(STATE_DIRECTORY), given);
@@ -172,14 +181,6 @@ public final class RlmmConfig {
                         "How long a partition that this broker leads is still answered from memory while the store "
                                 + "can't be reached, in milliseconds. After that, reads of tiered data fail with an "
                                 + "error that clients retry.")
-                .define(
-                        CACHE_LOAD_WAIT_MS,
-                        LONG,
-                        15_000L,
-                        fromMs(100),
-                        LOW,
-                        "How long a read waits while the store sends nothing, and for another thread that is reading the same"
-                                + " partition, in milliseconds. Threads that must not wait give up after 5 seconds or less.")
                 .define(
                         CLUSTER_STATE_POLL_MS,
                         LONG,
@@ -261,17 +262,6 @@ public final class RlmmConfig {
         return between(leastMs, LONGEST_MS);
     }
 
-    /**
-     * Reads and checks the settings.
-     *
-     * @param given the settings that the broker passes to {@code configure}
-     * @param stores the class loader in which to look for stores
-     * @throws ConfigException if a setting is invalid; the message names it and says what is allowed
-     */
-    public static RlmmConfig of(Map<String, ?> given, ClassLoader stores) {
-        return new RlmmConfig(given, stores);
-    }
-
     /** Returns the setting, or the broker's first log directory, or a directory that does not exist. */
     private static Path stateDirectory(String named, Map<String, ?> given) {
         Object logDirectory = given.get("log.dir");
@@ -300,29 +290,17 @@ public final class RlmmConfig {
                         : "the stores on the class path are: " + String.join(", ", found));
     }
 
-    /** Returns the settings for Kafka's own manager. The plugin's settings are left out, because it might log them. */
-    private static Map<String, Object> topicBased(Map<String, ?> given) {
-        Map<String, Object> values = new HashMap<>();
-        given.forEach((key, value) -> {
-            if (key.startsWith(TOPIC_BASED_PREFIX) || FROM_BROKER.contains(key)) {
-                values.put(key, value);
-            }
-        });
-        return Map.copyOf(values);
-    }
-
-    private static boolean knownToTopicBased(String key) {
-        return TOPIC_BASED.contains(key) || TOPIC_BASED_CLIENTS.stream().anyMatch(key::startsWith);
-    }
-
-    private static void refuseUnknown(Map<String, ?> given, Set<String> own, boolean bridge) {
-        Set<String> known = new TreeSet<>(own);
-        if (bridge) {
+    private void refuseUnknown(Set<String> given) {
+        Set<String> known = new TreeSet<>(values.values().keySet());
+        known.addAll(provider.configDef().names());
+        if (bridge()) {
             known.addAll(TOPIC_BASED);
         }
-        for (String key : new TreeSet<>(given.keySet())) {
-            boolean topicBased = bridge ? knownToTopicBased(key) : key.startsWith(TOPIC_BASED_PREFIX);
-            if (!known.contains(key) && !FROM_BROKER.contains(key) && !topicBased) {
+        Set<String> freePrefixes = bridge() ? TOPIC_BASED_CLIENTS : Set.of(TOPIC_BASED_PREFIX);
+        for (String key : new TreeSet<>(given)) {
+            if (!known.contains(key)
+                    && !FROM_BROKER.contains(key)
+                    && freePrefixes.stream().noneMatch(key::startsWith)) {
                 throw new ConfigException("Unknown setting " + BROKER_PREFIX + key + ": "
                         + NearestName.of(key, known)
                                 .map(nearest -> "the nearest that there is is " + BROKER_PREFIX + nearest)
@@ -348,9 +326,11 @@ public final class RlmmConfig {
         return storeValues;
     }
 
-    /** Returns the settings of Kafka's own manager, as a broker would pass them. */
+    /** Returns the settings for Kafka's own manager. The plugin's settings are left out, because it might log them. */
     public Map<String, Object> topicBasedValues() {
-        return topicBasedValues;
+        Map<String, Object> given = new HashMap<>(values.originals());
+        given.keySet().removeIf(key -> !key.startsWith(TOPIC_BASED_PREFIX) && !FROM_BROKER.contains(key));
+        return Map.copyOf(given);
     }
 
     /** Whether the broker is in bridge mode. */
@@ -365,6 +345,12 @@ public final class RlmmConfig {
     public Duration clusterStatePoll() {
         Duration poll = duration(CLUSTER_STATE_POLL_MS);
         return bridge() && poll.compareTo(BRIDGE_POLL) > 0 ? BRIDGE_POLL : poll;
+    }
+
+    /** Returns how long this broker acts on the cluster's state after it last read it. */
+    public Duration lease() {
+        Duration outage = Collections.max(List.of(duration(CACHE_OUTAGE_MAX_STALENESS_MS), LEAST_LEASE));
+        return bridge() ? duration(MIGRATION_LEASE_MS) : outage.plus(clusterStatePoll());
     }
 
     public String clusterId() {
@@ -400,6 +386,6 @@ public final class RlmmConfig {
                 duration(CACHE_LEADER_MAX_STALENESS_MS),
                 duration(CACHE_FOLLOWER_MAX_STALENESS_MS),
                 duration(CACHE_OUTAGE_MAX_STALENESS_MS),
-                duration(CACHE_LOAD_WAIT_MS));
+                CatalogueSettings.defaults().readTimeout());
     }
 }

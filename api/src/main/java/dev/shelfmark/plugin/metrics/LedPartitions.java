@@ -1,6 +1,5 @@
 package dev.shelfmark.plugin.metrics;
 
-import java.lang.management.ManagementFactory;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
@@ -8,30 +7,23 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import javax.management.JMException;
-import javax.management.ObjectName;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sizes and unfinished uploads of the partitions that this broker leads. It only watches Kafka's calls, and never asks
  * the store. A partition's figures go with its leadership, so a sum over all brokers counts each partition once.
  */
-public final class LedPartitions implements LedPartitionsMXBean, AutoCloseable {
+public final class LedPartitions implements LedPartitionsMXBean {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LedPartitions.class);
     private static final int MAX_TOPICS = 500;
     private static final int MAX_UPLOADS = 20;
     private static final long USUAL_UPLOAD_SECONDS = 20;
 
     private final Map<TopicIdPartition, Led> led = new ConcurrentHashMap<>();
     private final LongSupplier nanos;
-    private @Nullable ObjectName published;
-    private boolean closed;
 
     private static final class Led {
         /** -1 until Kafka has listed the partition. */
@@ -136,30 +128,5 @@ public final class LedPartitions implements LedPartitionsMXBean, AutoCloseable {
                 .limit(limit)
                 .forEach(entry -> largest.put(entry.getKey(), entry.getValue()));
         return largest;
-    }
-
-    /** Registers the bean. A failure is only logged. */
-    public synchronized void publish(int brokerId) {
-        try {
-            if (!closed) {
-                ObjectName name = new ObjectName("dev.shelfmark:type=partitions,broker=" + brokerId);
-                ManagementFactory.getPlatformMBeanServer().registerMBean(this, name);
-                published = name;
-            }
-        } catch (JMException e) {
-            LOG.warn("The metrics of partitions can't be published: {}", e.toString());
-        }
-    }
-
-    @Override
-    public synchronized void close() {
-        closed = true;
-        try {
-            if (published != null) {
-                ManagementFactory.getPlatformMBeanServer().unregisterMBean(published);
-            }
-        } catch (JMException e) {
-            LOG.warn("The metrics of partitions can't be withdrawn: {}", e.toString());
-        }
     }
 }

@@ -2,16 +2,16 @@ package dev.shelfmark.plugin.metrics;
 
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.store.StoreListener;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.DoubleAdder;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import javax.management.JMException;
+import javax.management.ObjectName;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.Gauge;
 import org.apache.kafka.common.metrics.JmxReporter;
@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The plugin's metrics. They are JMX beans named {@code dev.shelfmark:type=catalogue,broker=…}, and are also published
- * among the broker's own metrics if it supports that. Values are computed when they are read.
+ * The plugin's metrics. They are JMX beans named {@code dev.shelfmark:type=catalogue,broker=…}.
+ * Values are computed when they are read.
  */
 public final class RlmmMetrics implements StoreListener, CatalogueListener, AutoCloseable {
 
@@ -34,62 +34,35 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
 
     private final Map<String, LatencyHistogram> calls = new ConcurrentHashMap<>();
     private final Map<String, LatencyHistogram> others = new ConcurrentHashMap<>();
-    private final Map<String, LongAdder> counters = new ConcurrentHashMap<>();
-    private final Map<String, DoubleAdder> units = new ConcurrentHashMap<>();
-    private final List<Published> published = new ArrayList<>();
-    private final List<BiConsumer<Metric, Gauge<?>>> publishers = new ArrayList<>();
+    private final Map<String, DoubleAdder> counters = new ConcurrentHashMap<>();
+    private final LedPartitions led = new LedPartitions(System::nanoTime);
+
+    /** Publishes the metrics that were created before {@link #publishAsJmx}. */
+    private final List<Runnable> early = new ArrayList<>();
 
     private @Nullable Metrics jmx;
+    private @Nullable ObjectName ledBean;
     private boolean closed;
 
-    /**
-     * Publishes all metrics as JMX beans. Their names include the broker's id, because a JVM may run several brokers.
-     */
+    /** Publishes all current and future metrics. Their names have the broker's id, as a JVM may run several brokers. */
     public synchronized void publishAsJmx(int brokerId) {
         if (closed) {
             return;
         }
-        Metrics beans = new Metrics(
-                new MetricConfig(), List.of(new JmxReporter()), Time.SYSTEM, new KafkaMetricsContext("dev.shelfmark"));
-        jmx = beans;
-        publishTo((metric, gauge) -> {
-            Map<String, String> tags = new LinkedHashMap<>(Map.of("broker", Integer.toString(brokerId)));
-            tags.putAll(metric.tags());
-            beans.addMetric(new MetricName(metric.name(), GROUP, metric.description(), tags), null, gauge);
-        });
-    }
-
-    /**
-     * A metric.
-     *
-     * @param name its name
-     * @param description what it measures
-     * @param tags its tags, in order
-     */
-    public record Metric(String name, String description, LinkedHashMap<String, String> tags) {}
-
-    private record Published(Metric metric, Gauge<?> gauge) {}
-
-    /** Publishes all current and future metrics to {@code publisher} too. */
-    public synchronized void publishTo(BiConsumer<Metric, Gauge<?>> publisher) {
-        publishers.add(publisher);
-        published.forEach(each -> tell(publisher, each));
-    }
-
-    /**
-     * Publishes a metric. Never throws: metrics are created during reads and writes, which must not fail because of
-     * them.
-     */
-    private void tell(BiConsumer<Metric, Gauge<?>> publisher, Published each) {
-        if (closed) {
-            // Nobody would unregister it.
-            return;
-        }
+        MetricConfig config = new MetricConfig().tags(Map.of("broker", Integer.toString(brokerId)));
+        jmx = new Metrics(config, List.of(new JmxReporter()), Time.SYSTEM, new KafkaMetricsContext("dev.shelfmark"));
+        early.forEach(Runnable::run);
         try {
-            publisher.accept(each.metric(), each.gauge());
-        } catch (RuntimeException | Error e) {
-            LOG.warn("The metric {} can't be published", each.metric().name(), e);
+            ObjectName name = new ObjectName("dev.shelfmark:type=partitions,broker=" + brokerId);
+            ManagementFactory.getPlatformMBeanServer().registerMBean(led, name);
+            ledBean = name;
+        } catch (JMException e) {
+            LOG.warn("The metrics of partitions can't be published: {}", e.toString());
         }
+    }
+
+    public LedPartitions led() {
+        return led;
     }
 
     /** Publishes a value. */
@@ -97,14 +70,20 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
         publish(name, description, Map.of(), value);
     }
 
+    /** Never throws: metrics are created during reads and writes, which must not fail because of them. */
     private synchronized void publish(
             String name, String description, Map<String, String> tags, Supplier<? extends Number> value) {
-        // Sorted, so that a bean's name does not depend on the order of the map.
-        LinkedHashMap<String, String> ordered = new LinkedHashMap<>(new TreeMap<>(tags));
-        Published each =
-                new Published(new Metric(name, description, ordered), (Gauge<Number>) (config, nowMs) -> value.get());
-        published.add(each);
-        publishers.forEach(publisher -> tell(publisher, each));
+        try {
+            if (jmx == null) {
+                early.add(() -> publish(name, description, tags, value));
+            } else if (!closed) {
+                // Sorted, so that a bean's name does not depend on the order of the map.
+                MetricName metric = jmx.metricName(name, GROUP, description, new TreeMap<>(tags));
+                jmx.addMetric(metric, null, (Gauge<Number>) (config, nowMs) -> value.get());
+            }
+        } catch (RuntimeException | Error e) {
+            LOG.warn("The metric {} can't be published", name, e);
+        }
     }
 
     /** Returns the latencies of a call by the broker. */
@@ -135,9 +114,9 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
         count(name, description, Map.of(), 1);
     }
 
-    private void count(String name, String description, Map<String, String> tags, long by) {
-        LongAdder counter = counters.computeIfAbsent(tags.isEmpty() ? name : name + tags, unused -> {
-            LongAdder created = new LongAdder();
+    private void count(String name, String description, Map<String, String> tags, double by) {
+        DoubleAdder counter = counters.computeIfAbsent(tags.isEmpty() ? name : name + tags, unused -> {
+            DoubleAdder created = new DoubleAdder();
             publish(name, description, tags, created::sum);
             return created;
         });
@@ -147,23 +126,16 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     @Override
     public void requested(String operation, long rows, long nanos) {
         latency("store-request", Map.of("operation", operation)).record(nanos);
-        count("store-rows-total", "rows or items read or written", Map.of("operation", operation), rows);
+        count("store-rows-total", "rows or items read or written", Map.of("operation", operation), (double) rows);
     }
 
     @Override
     public void consumed(String operation, double readUnits, double writeUnits) {
-        bill("store-read-units-total", "read units billed", operation, readUnits);
-        bill("store-write-units-total", "write units billed", operation, writeUnits);
-    }
-
-    private void bill(String name, String description, String operation, double by) {
-        if (by > 0) {
-            units.computeIfAbsent(name + operation, unused -> {
-                        DoubleAdder adder = new DoubleAdder();
-                        publish(name, description, Map.of("operation", operation), adder::sum);
-                        return adder;
-                    })
-                    .add(by);
+        if (readUnits > 0) {
+            count("store-read-units-total", "read units billed", Map.of("operation", operation), readUnits);
+        }
+        if (writeUnits > 0) {
+            count("store-write-units-total", "write units billed", Map.of("operation", operation), writeUnits);
         }
     }
 
@@ -175,7 +147,7 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     @Override
     public void loaded(long segments, long nanos) {
         latency("partition-load", Map.of()).record(nanos);
-        count("loaded-segments-total", "segments read into memory", Map.of(), segments);
+        count("loaded-segments-total", "segments read into memory", Map.of(), (double) segments);
     }
 
     @Override
@@ -212,9 +184,15 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     @Override
     public synchronized void close() {
         closed = true;
-        Metrics beans = jmx;
-        if (beans != null) {
-            beans.close();
+        try {
+            if (ledBean != null) {
+                ManagementFactory.getPlatformMBeanServer().unregisterMBean(ledBean);
+            }
+        } catch (JMException e) {
+            LOG.warn("The metrics of partitions can't be withdrawn: {}", e.toString());
+        }
+        if (jmx != null) {
+            jmx.close();
         }
     }
 }

@@ -1,12 +1,12 @@
 package dev.shelfmark.plugin.writes;
 
 import dev.shelfmark.catalogue.SegmentCatalogue;
-import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.plugin.config.PluginThreads;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
+import dev.shelfmark.plugin.writes.OpenWrites.Write;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
@@ -16,16 +16,13 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,16 +36,17 @@ public final class WriteQueues {
     private static final Logger LOG = LoggerFactory.getLogger(WriteQueues.class);
 
     private static final long NOT_YET_MS = 100;
+    private static final String LIMIT =
+            "(" + RlmmConfig.BROKER_PREFIX + RlmmConfig.WRITE_TIMEOUT_MS + ", less for a deletion of a topic)";
 
     private final SegmentCatalogue catalogue;
     private final BooleanSupplier mayWrite;
     private final RlmmMetrics metrics;
     private final int maxBatch;
-    private final Map<PartitionKey, Deque<Pending>> queues = new ConcurrentHashMap<>();
-    private final Set<Pending> open;
+    private final Map<PartitionKey, Deque<Write>> queues = new ConcurrentHashMap<>();
+    private final OpenWrites open;
     private final ThreadPoolExecutor writers;
-    private final ScheduledThreadPoolExecutor deadlines;
-    private volatile boolean accepting = true;
+    private final ScheduledExecutorService deadlines;
 
     /** @param mayWrite whether events may be written yet; until then they wait */
     public WriteQueues(
@@ -57,86 +55,32 @@ public final class WriteQueues {
             int maxBatch,
             RlmmConfig config,
             RlmmMetrics metrics) {
-        this(catalogue, mayWrite, maxBatch, config, metrics, ConcurrentHashMap.newKeySet());
-    }
-
-    /** For tests: uses a given concurrent set for the calls that are not done. */
-    WriteQueues(
-            SegmentCatalogue catalogue,
-            BooleanSupplier mayWrite,
-            int maxBatch,
-            RlmmConfig config,
-            RlmmMetrics metrics,
-            Set<Pending> open) {
         this.mayWrite = mayWrite;
-        this.open = open;
         this.metrics = metrics;
         this.catalogue = catalogue;
         this.maxBatch = maxBatch;
         this.writers = new PluginThreads(config.brokerId(), "writer").pool(config.writeThreads(), Integer.MAX_VALUE);
-        this.deadlines = new ScheduledThreadPoolExecutor(1, new PluginThreads(config.brokerId(), "deadlines"));
-        this.deadlines.setRemoveOnCancelPolicy(true);
+        // After the close there is nothing to write: it fails what is left.
+        this.writers.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        this.deadlines = new PluginThreads(config.brokerId(), "deadlines").scheduler();
+        this.open = new OpenWrites(deadlines, () -> LIMIT);
     }
 
-    /** A call that is not done. Compared by identity. */
-    static final class Pending {
-        private final PartitionKey key;
-        private final String topicName;
-        private final MetadataEvent event;
-        private final Duration limit;
-        private final Deadline deadline;
-        private final CompletableFuture<Void> future = new CompletableFuture<>();
-
-        Pending(PartitionKey key, String topicName, MetadataEvent event, Duration limit) {
-            this.key = key;
-            this.topicName = topicName;
-            this.event = event;
-            this.limit = limit;
-            this.deadline = Deadline.in(limit);
-        }
-
-        void overdue() {
-            fail(
-                    "partition " + key + ": not written within " + limit.toMillis() + " ms ("
-                            + RlmmConfig.BROKER_PREFIX + RlmmConfig.WRITE_TIMEOUT_MS
-                            + ", less for a deletion of a topic); the outcome is unknown; repeating the write is safe",
-                    null);
-        }
-
-        void fail(String message, @Nullable Throwable cause) {
-            future.completeExceptionally(KafkaExceptions.notWritten(message, cause));
-        }
+    /** Queues a report. The future completes when it is durable, and fails if it is refused or the limit passes. */
+    public CompletableFuture<Void> submit(PartitionKey key, Report report, Duration limit) {
+        return open.submit(report, limit, write -> enqueue(key, write));
     }
 
-    /** Queues an event. The future completes when it is durable, and fails if it is refused or the limit passes. */
-    public CompletableFuture<Void> submit(PartitionKey key, String topicName, MetadataEvent event, Duration limit) {
-        Pending pending = new Pending(key, topicName, event, limit);
-        open.add(pending);
-        CompletableFuture<Void> told = pending.future.whenComplete((done, failure) -> open.remove(pending));
-        if (!accepting) {
-            // Check this only after adding the call to the open ones. If it is accepted now, close() finds it there.
-            pending.fail("the catalogue is closed", null);
-            return told;
-        }
-        try {
-            Future<?> timer = deadlines.schedule(pending::overdue, limit.toNanos(), TimeUnit.NANOSECONDS);
-            CompletableFuture<Void> unused = pending.future.whenComplete((done, failure) -> timer.cancel(false));
-            queues.compute(key, (partition, queue) -> {
-                if (queue != null) {
-                    queue.add(pending);
-                    return queue;
-                }
-                // No thread is writing this partition's events, so start one.
-                writers.execute(() -> drain(key));
-                return new ArrayDeque<>(List.of(pending));
-            });
-        } catch (RejectedExecutionException e) {
-            pending.fail("the catalogue is closed", e);
-        } catch (RuntimeException | Error e) {
-            // For example an OutOfMemoryError. Nobody would ever write the event.
-            pending.fail("not written: " + e, e);
-        }
-        return told;
+    private void enqueue(PartitionKey key, Write write) {
+        queues.compute(key, (partition, queue) -> {
+            if (queue != null) {
+                queue.add(write);
+                return queue;
+            }
+            // No thread is writing this partition's events, so start one.
+            drainLater(key);
+            return new ArrayDeque<>(List.of(write));
+        });
     }
 
     /** Returns the number of calls that are not done. */
@@ -146,22 +90,22 @@ public final class WriteQueues {
 
     /** Writes a partition's events until none are left, or until another partition waits for a thread. */
     private void drain(PartitionKey key) {
-        List<Pending> batch = List.of();
+        List<Write> batch = List.of();
         try {
             if (!mayWrite.getAsBoolean()) {
-                Future<?> unused = deadlines.schedule(() -> again(key), NOT_YET_MS, TimeUnit.MILLISECONDS);
+                Future<?> unused = deadlines.schedule(() -> drainLater(key), NOT_YET_MS, TimeUnit.MILLISECONDS);
                 return;
             }
             for (batch = take(key); !batch.isEmpty(); batch = take(key)) {
                 write(key, batch);
                 if (!writers.getQueue().isEmpty() || writers.isShutdown()) {
-                    again(key);
+                    drainLater(key);
                     return;
                 }
             }
         } catch (RuntimeException | Error e) {
             // Remove the queue first, so that the next call starts a new thread. Logging the failure can fail too.
-            Deque<Pending> left = queues.remove(key);
+            Deque<Write> left = queues.remove(key);
             LOG.error("Partition {}: writing failed unexpectedly", key, e);
             fail(batch, e);
             if (left != null) {
@@ -170,25 +114,21 @@ public final class WriteQueues {
         }
     }
 
-    private void again(PartitionKey key) {
-        try {
-            writers.execute(() -> drain(key));
-        } catch (RejectedExecutionException e) {
-            LOG.debug("Partition {}: closing with events left", key, e);
-        }
+    private void drainLater(PartitionKey key) {
+        writers.execute(() -> drain(key));
     }
 
     /**
      * Returns a partition's next events, in order. If there are none, removes the queue, so that the next call starts a
      * new thread.
      */
-    private List<Pending> take(PartitionKey key) {
-        List<Pending> batch = new ArrayList<>();
+    private List<Write> take(PartitionKey key) {
+        List<Write> batch = new ArrayList<>();
         queues.computeIfPresent(key, (partition, queue) -> {
             while (batch.size() < maxBatch && !queue.isEmpty()) {
-                Pending next = queue.poll();
+                Write next = queue.poll();
                 // The caller was already told that this one failed, so do not write it.
-                if (!next.future.isDone()) {
+                if (!next.isDone()) {
                     batch.add(next);
                 }
             }
@@ -197,15 +137,15 @@ public final class WriteQueues {
         return batch;
     }
 
-    private void write(PartitionKey key, List<Pending> batch) {
+    private void write(PartitionKey key, List<Write> batch) {
         try {
             List<WriteOutcome> outcomes = catalogue.write(
                     key,
-                    batch.get(batch.size() - 1).topicName,
-                    batch.stream().map(pending -> pending.event).toList(),
+                    batch.get(batch.size() - 1).report.partition().topic(),
+                    batch.stream().map(pending -> pending.report.event()).toList(),
                     batch.get(0).deadline);
             for (int i = 0; i < batch.size(); i++) {
-                complete(key, batch.get(i).future, outcomes.get(i));
+                complete(key, batch.get(i), outcomes.get(i));
             }
         } catch (StoreException.Unsupported e) {
             if (batch.size() == 1) {
@@ -222,9 +162,9 @@ public final class WriteQueues {
     }
 
     /** Fails the first event, whose deadline has passed. The others go back to the front of the queue. */
-    private void failOverdue(PartitionKey key, List<Pending> batch, StoreException failure) {
+    private void failOverdue(PartitionKey key, List<Write> batch, StoreException failure) {
         fail(List.of(batch.get(0)), failure);
-        List<Pending> left = batch.subList(1, batch.size());
+        List<Write> left = batch.subList(1, batch.size());
         queues.computeIfPresent(key, (partition, queue) -> {
             for (int i = left.size() - 1; i >= 0; i--) {
                 queue.addFirst(left.get(i));
@@ -247,18 +187,13 @@ public final class WriteQueues {
         future.complete(null);
     }
 
-    private static void fail(List<Pending> batch, Throwable failure) {
+    private static void fail(List<Write> batch, Throwable failure) {
         batch.forEach(pending -> pending.fail(
                 "the catalogue was not changed, or the outcome is unknown: " + failure.getMessage(), failure));
     }
 
     /** Accepts no more calls, waits until the deadline for those under way, and fails the rest. */
     public void close(Deadline deadline) {
-        accepting = false;
-        deadline.await(open::isEmpty);
-        writers.shutdownNow();
-        deadlines.shutdownNow();
-        open.forEach(pending ->
-                pending.fail("the catalogue was closed; the outcome is unknown; repeating the write is safe", null));
+        open.close(deadline, writers);
     }
 }

@@ -19,4 +19,12 @@ public record CatalogueProgress(String catalogueId, Set<String> replaces, List<B
         replaces = Set.copyOf(replaces);
         brokers = List.copyOf(brokers);
     }
+
+    /** Returns a broker's progress. If it has no record, its counter is 0, and it has neither notice nor presence. */
+    public BrokerProgress broker(int brokerId) {
+        return brokers.stream()
+                .filter(broker -> broker.brokerId() == brokerId)
+                .findFirst()
+                .orElse(new BrokerProgress(brokerId, 0, BrokerProgress.Regression.NONE));
+    }
 }

@@ -10,7 +10,6 @@ import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.bridge.SwitchableProvider.Server;
-import dev.shelfmark.plugin.config.FailingScheduler;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
@@ -739,28 +738,6 @@ final class BridgeTest {
         assertThat(futures).hasSize(1);
         assertThatThrownBy(() -> done(futures.get(0))).hasMessageContaining("unable to create native thread");
         done(broker.addRemoteLogSegmentMetadata(started(10)));
-    }
-
-    /** Such as a moment without memory. */
-    @Test
-    void anErrorAtTheDeadlineOfAReportDoesNotKeepItForEver() throws Exception {
-        start(ClusterState.DRAINING_TO_READY, "migration.write.wait.ms", "1000");
-        FailingScheduler.replace(broker, "plugin", "writes", "deadlines");
-        RemoteLogSegmentMetadata segment = started(0);
-        Runnable once = failingOnce();
-        RemoteLogSegmentMetadata named =
-                new RemoteLogSegmentMetadata(segment.remoteLogSegmentId(), 0, 9, 1, 1, 1, 1_024, Map.of(0, 0L)) {
-                    @Override
-                    public RemoteLogSegmentId remoteLogSegmentId() {
-                        if (Thread.currentThread().getName().contains("deadlines")) {
-                            once.run();
-                        }
-                        return super.remoteLogSegmentId();
-                    }
-                };
-
-        assertThatThrownBy(() -> done(broker.addRemoteLogSegmentMetadata(named)))
-                .hasMessageContaining("not written within 1000 ms");
     }
 
     @Test

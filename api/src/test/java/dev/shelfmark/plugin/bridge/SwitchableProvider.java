@@ -63,7 +63,7 @@ public final class SwitchableProvider implements StoreProvider {
         Map<String, Object> settings = new HashMap<>(
                 Map.of("store", "switchable", "switchable.server", "unused", "cluster.id", "lkc-1", "broker.id", 1));
         settings.putAll(more);
-        return RlmmConfig.of(settings, SwitchableProvider.class.getClassLoader());
+        return new RlmmConfig(settings, SwitchableProvider.class.getClassLoader());
     }
 
     @Override

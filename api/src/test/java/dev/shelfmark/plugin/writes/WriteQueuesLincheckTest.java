@@ -58,7 +58,10 @@ public class WriteQueuesLincheckTest {
     @Operation
     public void add() throws Exception {
         int number = NUMBERS.incrementAndGet();
-        QUEUES.submit(key, Segments.TOPIC, Segments.add(number, number * 10L, number * 10L + 9), Duration.ofSeconds(20))
+        QUEUES.submit(
+                        key,
+                        WriteQueuesTest.report(Segments.add(number, number * 10L, number * 10L + 9)),
+                        Duration.ofSeconds(20))
                 .get(20, TimeUnit.SECONDS);
     }
 

@@ -8,9 +8,10 @@ import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.plugin.bridge.SwitchableProvider;
+import dev.shelfmark.plugin.config.PluginThreads;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
-import dev.shelfmark.plugin.writes.WriteQueues.Pending;
+import dev.shelfmark.plugin.writes.OpenWrites.Write;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
@@ -33,8 +34,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -52,6 +58,9 @@ final class WriteQueuesTest {
     private final Open open = new Open();
     private final WriteQueues queues = queues();
 
+    @AutoClose("shutdownNow")
+    private final ScheduledExecutorService timer = new PluginThreads(1, "timer").scheduler();
+
     @AfterEach
     void close() {
         mayRead.countDown();
@@ -59,12 +68,12 @@ final class WriteQueuesTest {
     }
 
     /** The calls that are not done. */
-    private static final class Open extends AbstractSet<Pending> {
-        private final Set<Pending> calls = ConcurrentHashMap.newKeySet();
+    private static final class Open extends AbstractSet<Write> {
+        private final Set<Write> calls = ConcurrentHashMap.newKeySet();
         private volatile Runnable beforeAdd = () -> {};
 
         @Override
-        public boolean add(Pending call) {
+        public boolean add(Write call) {
             beforeAdd.run();
             return calls.add(call);
         }
@@ -75,7 +84,7 @@ final class WriteQueuesTest {
         }
 
         @Override
-        public Iterator<Pending> iterator() {
+        public Iterator<Write> iterator() {
             return calls.iterator();
         }
 
@@ -89,7 +98,7 @@ final class WriteQueuesTest {
         RlmmConfig config = SwitchableProvider.config(Map.of("write.threads", "1"));
         SegmentCatalogue catalogue = new SegmentCatalogue(
                 stuckInReads(), CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run);
-        return new WriteQueues(catalogue, () -> true, 10, config, new RlmmMetrics(), open);
+        return new WriteQueues(catalogue, () -> true, 10, config, new RlmmMetrics());
     }
 
     private CatalogueStore stuckInReads() {
@@ -129,8 +138,13 @@ final class WriteQueuesTest {
         }
     }
 
+    static Report report(MetadataEvent event) {
+        return new Report(
+                "test", new TopicIdPartition(new Uuid(1, 1), 0, "orders"), event, topic -> new CompletableFuture<>());
+    }
+
     private CompletableFuture<Void> submit() {
-        return queues.submit(key, "orders", EVENT, Duration.ofMillis(200));
+        return queues.submit(key, report(EVENT), Duration.ofMillis(200));
     }
 
     private static void fails(CompletableFuture<Void> future, String why) {
@@ -163,14 +177,38 @@ final class WriteQueuesTest {
         mayRead.countDown();
         fails(submit(), "not written within 200 ms");
 
-        assertThat(queues.submit(key, "orders", EVENT, Duration.ofMinutes(1))).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(queues.submit(key, report(EVENT), Duration.ofMinutes(1))).succeedsWithin(Duration.ofSeconds(10));
+    }
+
+    /** Such as a moment without memory. */
+    @Test
+    void anErrorAtTheDeadlineOfAWriteDoesNotKeepItForEver() {
+        AtomicInteger turns = new AtomicInteger();
+        OpenWrites writes = new OpenWrites(timer, () -> {
+            if (turns.incrementAndGet() == 1) {
+                throw new OutOfMemoryError("once");
+            }
+            return "";
+        });
+
+        fails(writes.submit(report(EVENT), Duration.ofMillis(1), write -> {}), "not written within 1 ms");
+    }
+
+    @Test
+    void closingFailsAWriteThatHangsAndTakesNoMore() throws Exception {
+        CompletableFuture<Void> before = queues.submit(key, report(EVENT), Duration.ofMinutes(1));
+        assertThat(reading.await(10, TimeUnit.SECONDS)).isTrue();
+        queues.close(Deadline.in(Duration.ZERO));
+
+        fails(before, "closed");
+        fails(submit(), "closed");
+        assertThat(queues.waiting()).isZero();
     }
 
     /** The caller's thread sleeps on its way into the queue, and finds there what the closing left. */
     @Test
     void whoComesWhileItIsBeingClosedIsTold() throws Exception {
-        CompletableFuture<Void> before = queues.submit(key, "orders", EVENT, Duration.ofMinutes(1));
-        assertThat(reading.await(10, TimeUnit.SECONDS)).isTrue();
+        OpenWrites writes = new OpenWrites(timer, () -> "", open);
         CountDownLatch mayCome = new CountDownLatch(1);
         CountDownLatch coming = new CountDownLatch(1);
         open.beforeAdd = () -> {
@@ -178,15 +216,14 @@ final class WriteQueuesTest {
             waitFor(mayCome);
         };
         List<CompletableFuture<Void>> during = new CopyOnWriteArrayList<>();
-        Thread caller = new Thread(() -> during.add(submit()));
+        Thread caller = new Thread(() -> during.add(writes.submit(report(EVENT), Duration.ofMinutes(1), write -> {})));
         caller.start();
         assertThat(coming.await(10, TimeUnit.SECONDS)).isTrue();
-        queues.close(Deadline.in(Duration.ZERO));
+        writes.close(Deadline.in(Duration.ZERO), timer);
         mayCome.countDown();
         caller.join();
 
-        fails(before, "closed");
         fails(during.get(0), "closed");
-        assertThat(queues.waiting()).isZero();
+        assertThat(writes.size()).isZero();
     }
 }

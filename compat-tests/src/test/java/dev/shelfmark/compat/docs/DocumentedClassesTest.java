@@ -35,7 +35,6 @@ final class DocumentedClassesTest {
             "ReplicaNotAvailableException",
             "TierStateMachine",
             "TopicBasedRemoteLogMetadataManager",
-            "Monitorable",
             "Describe",
             "TransactWriteItems");
 

@@ -36,7 +36,7 @@ class DocumentedSettingsTest {
                                 .toList());
                 if (settings.keySet().stream().anyMatch(key -> key.startsWith(PLUGIN))) {
                     examples++;
-                    assertThatCode(() -> RlmmConfig.of(
+                    assertThatCode(() -> new RlmmConfig(
                                     asTheBrokerPasses(settings), getClass().getClassLoader()))
                             .as("%s: %s", page, settings)
                             .doesNotThrowAnyException();

@@ -1,0 +1,102 @@
+package dev.shelfmark.plugin.writes;
+
+import dev.shelfmark.retry.Deadline;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
+import org.jspecify.annotations.Nullable;
+
+/** The writes that are not done. Kafka waits for them without a limit, so each ends by its deadline or at the close. */
+public final class OpenWrites {
+
+    private static final long RETRY_MS = 200;
+    private static final String UNKNOWN = "; the outcome is unknown; repeating the write is safe";
+
+    private final Set<Write> open;
+    private final ScheduledExecutorService deadlines;
+    private final Supplier<String> whyOverdue;
+    private volatile boolean accepting = true;
+
+    /**
+     * @param deadlines a thread that no write can block
+     * @param whyOverdue returns the setting of the limit, and what else is known about a write that exceeds it
+     */
+    public OpenWrites(ScheduledExecutorService deadlines, Supplier<String> whyOverdue) {
+        this(deadlines, whyOverdue, ConcurrentHashMap.newKeySet());
+    }
+
+    OpenWrites(ScheduledExecutorService deadlines, Supplier<String> whyOverdue, Set<Write> open) {
+        this.deadlines = deadlines;
+        this.whyOverdue = whyOverdue;
+        this.open = open;
+    }
+
+    /** A report and its outcome. */
+    public static final class Write extends CompletableFuture<Void> {
+        public final Report report;
+        final Deadline deadline;
+        private @Nullable Throwable timerFailure;
+
+        private Write(Report report, Duration limit) {
+            this.report = report;
+            this.deadline = Deadline.in(limit);
+        }
+
+        public void fail(String why, @Nullable Throwable cause) {
+            completeExceptionally(new RemoteStorageException(report + ": " + why, cause));
+        }
+    }
+
+    /** Starts a write's timer and passes the write to a queue. Failures are reported through the future. */
+    public CompletableFuture<Void> submit(Report report, Duration limit, Consumer<Write> queue) {
+        Write write = new Write(report, limit);
+        open.add(write);
+        CompletableFuture<Void> told = write.whenComplete((done, failure) -> open.remove(write));
+        if (!accepting) {
+            // Check this only after adding the write to the open ones. If it is accepted now, close() finds it there.
+            write.fail("the plugin is closed", null);
+            return told;
+        }
+        try {
+            Future<?> timer = deadlines.scheduleWithFixedDelay(
+                    () -> overdue(write, limit), limit.toMillis(), RETRY_MS, TimeUnit.MILLISECONDS);
+            Future<?> unused = write.whenComplete((done, failure) -> timer.cancel(false));
+            queue.accept(write);
+        } catch (RuntimeException | Error e) {
+            // For example an OutOfMemoryError. If it reached Kafka's task, the task would never run again.
+            write.fail("not written, or the outcome is unknown: " + e, e);
+        }
+        return told;
+    }
+
+    private void overdue(Write write, Duration limit) {
+        try {
+            write.fail(
+                    "not written within " + limit.toMillis() + " ms " + whyOverdue.get() + UNKNOWN, write.timerFailure);
+        } catch (RuntimeException | Error e) {
+            // Throwing would cancel the timer. Its next turn reports this as the cause.
+            write.timerFailure = e;
+        }
+    }
+
+    public int size() {
+        return open.size();
+    }
+
+    /** Accepts no more writes, waits until the deadline for those under way, stops their threads, and fails the rest. */
+    public void close(Deadline deadline, ExecutorService writers) {
+        accepting = false;
+        deadline.await(open::isEmpty);
+        writers.shutdownNow();
+        deadlines.shutdownNow();
+        open.forEach(write -> write.fail("the plugin was closed" + UNKNOWN, null));
+    }
+}

@@ -1,0 +1,29 @@
+package dev.shelfmark.plugin.writes;
+
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.kafka.TopicCall;
+import dev.shelfmark.store.TextualId;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicIdPartition;
+
+/**
+ * A broker's report, which can be written to the catalogue, to Kafka's metadata topic, or to both. Safe to repeat.
+ *
+ * @param call names the broker's call in metrics
+ * @param event what the catalogue takes
+ * @param toTopic writes the same to the topic
+ */
+public record Report(
+        String call, TopicIdPartition partition, MetadataEvent event, TopicCall<CompletableFuture<Void>> toTopic) {
+
+    @Override
+    public String toString() {
+        if (event instanceof MetadataEvent.AddSegment add) {
+            return "COPY_SEGMENT_STARTED of segment "
+                    + TextualId.of(add.segment().segmentId()) + " of " + partition;
+        }
+        return event instanceof MetadataEvent.UpdateSegment update
+                ? update.state() + " of segment " + TextualId.of(update.segmentId()) + " of " + partition
+                : ((MetadataEvent.DeletePartition) event).state() + " of " + partition;
+    }
+}
