@@ -3,7 +3,9 @@ package dev.shelfmark.tool.kafka;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.metadata.storage.RemoteLogMetadataTopicPartitioner;
 
 /**
  * The current state of the topic {@code __remote_log_metadata}.
@@ -15,6 +17,11 @@ public record MetadataTopic(Uuid id, List<Offsets> partitions, TopicInfo setting
 
     /** The topic's name, which is fixed in Kafka. */
     public static final String NAME = "__remote_log_metadata";
+
+    /** The partition in which Kafka keeps the events of a user partition. */
+    public int partitionOf(TopicIdPartition partition) {
+        return new RemoteLogMetadataTopicPartitioner(partitions.size()).metadataPartition(partition);
+    }
 
     /** The maximum number of records, because some offsets may have none. */
     public long records() {
@@ -31,7 +38,8 @@ public record MetadataTopic(Uuid id, List<Offsets> partitions, TopicInfo setting
     /** The topic as it will be when the records before these offsets are deleted. */
     public MetadataTopic from(Map<Integer, Long> starts) {
         List<Offsets> rest = partitions.stream()
-                .map(all -> new Offsets(all.partition(), starts.getOrDefault(all.partition(), all.start()), all.end()))
+                .map(all -> new Offsets(
+                        all.partition(), Math.max(all.start(), starts.getOrDefault(all.partition(), 0L)), all.end()))
                 .toList();
         return new MetadataTopic(id, rest, settings);
     }

@@ -2,7 +2,6 @@ package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerHeartbeat.Mode;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -10,7 +9,6 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.StateMeaning;
-import dev.shelfmark.tool.kafka.Brokers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,8 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
@@ -39,43 +35,19 @@ final class BrokerAcknowledgements {
 
     private static final Duration MARGIN = Duration.ofSeconds(2);
 
-    private final Brokers cluster;
-    private final StoreAdministration administration;
-    private final String clusterId;
-    private final Set<Integer> absent;
-    private final Consumer<String> lines;
-    private final BooleanSupplier stopped;
+    private final Migration run;
     private final Set<Integer> everSeen = new HashSet<>();
     private final Map<Integer, String> seenBefore = new HashMap<>();
     private final Map<Integer, Pulse> pulses = new HashMap<>();
     private final Map<Long, Long> knownSince = new HashMap<>();
 
-    /**
-     * Creates the check for one cluster.
-     *
-     * @param absent brokers that are down and that the operator vouches for: their processes have ended, and they return
-     *     with the plugin or not at all
-     * @param lines receives messages about what is waited for
-     * @param stopped true once the command was asked to stop
-     */
-    BrokerAcknowledgements(
-            Brokers cluster,
-            StoreAdministration administration,
-            String clusterId,
-            Set<Integer> absent,
-            Consumer<String> lines,
-            BooleanSupplier stopped) {
-        this.cluster = cluster;
-        this.administration = administration;
-        this.clusterId = clusterId;
-        this.absent = absent;
-        this.lines = lines;
-        this.stopped = stopped;
+    BrokerAcknowledgements(Migration run) {
+        this.run = run;
     }
 
     /** Remembers the current heartbeats. {@link #objections} and {@link #awaitStill} require newer ones. */
     void poll() {
-        administration.heartbeats(clusterId).forEach(beat -> seenBefore.put(beat.brokerId(), pulse(beat)));
+        run.administration.heartbeats(run.clusterId).forEach(beat -> seenBefore.put(beat.brokerId(), pulse(beat)));
     }
 
     /**
@@ -97,20 +69,20 @@ final class BrokerAcknowledgements {
         Map<Integer, BrokerHeartbeat> beats = beats();
         List<String> objections = new ArrayList<>();
         // Kafka 3.9 does not list brokers that are down.
-        Map<Integer, Boolean> known = new TreeMap<>(cluster.registeredBrokers());
+        Map<Integer, Boolean> known = new TreeMap<>(run.kafka.registeredBrokers());
         everSeen.addAll(known.keySet());
         everSeen.addAll(beats.keySet());
         everSeen.forEach(id -> known.putIfAbsent(id, false));
         known.forEach((id, serves) -> {
             BrokerHeartbeat beat = beats.get(id);
             if (!serves) {
-                if (!absent.contains(id)) {
+                if (!run.options.absent.contains(id)) {
                     objections.add("broker " + id
                             + " is down, so nobody knows with which settings it comes back. Start it in bridge mode,"
                             + " or confirm with --absent " + id);
                 }
             } else {
-                boolean still = beat != null && pulse(beat).equals(seenBefore.get(id));
+                boolean still = hasStoodStill(id, beat);
                 String objection = objection(id, beat, record, still);
                 if (!objection.isEmpty()) {
                     objections.add(objection);
@@ -155,7 +127,7 @@ final class BrokerAcknowledgements {
 
     private Map<Integer, BrokerHeartbeat> beats() {
         Map<Integer, BrokerHeartbeat> beats = new TreeMap<>();
-        administration.heartbeats(clusterId).forEach(beat -> {
+        run.administration.heartbeats(run.clusterId).forEach(beat -> {
             beats.put(beat.brokerId(), beat);
             String value = pulse(beat);
             pulses.compute(
@@ -227,10 +199,10 @@ final class BrokerAcknowledgements {
             List<String> names =
                     missing.stream().map(line -> line.replaceAll("\\d+ s$", "")).toList();
             if (!names.equals(told) && System.nanoTime() - began > USUAL_NANOS) {
-                missing.forEach(line -> lines.accept("waiting: " + line));
+                missing.forEach(line -> run.progress.line("waiting: " + line));
                 told = names;
             }
-            if (stopped.getAsBoolean()) {
+            if (run.stopped()) {
                 throw ToolFailure.refused("stopped while waiting: " + String.join("; ", missing));
             }
             if (deadline.passed()) {
@@ -238,7 +210,7 @@ final class BrokerAcknowledgements {
                 Exception unasked = found.get(0).unasked();
                 throw unasked == null ? ToolFailure.refused(passed) : ToolFailure.as(unasked, passed);
             }
-            Migration.pause();
+            Deadline.in(Migration.POLL).await(run::stopped);
         }
     }
 
@@ -282,7 +254,7 @@ final class BrokerAcknowledgements {
     private List<Missing> missing(ClusterRecord record, Question question, long waitedNanos) {
         try {
             Map<Integer, BrokerHeartbeat> beats = beats();
-            Map<Integer, Boolean> registered = cluster.registeredBrokers();
+            Map<Integer, Boolean> registered = run.kafka.registeredBrokers();
             List<Missing> missing = new ArrayList<>();
             registered.forEach((id, serves) -> {
                 BrokerHeartbeat beat = beats.get(id);
@@ -301,7 +273,7 @@ final class BrokerAcknowledgements {
                 long left = beat.lease().plus(MARGIN).toNanos() - waitedNanos;
                 if (question != Question.OF_THOSE_THAT_SERVE
                         && !serves
-                        && !absent.contains(beat.brokerId())
+                        && !run.options.absent.contains(beat.brokerId())
                         && beat.acknowledgedRevision() != record.revision()
                         && left > 0) {
                     String line = "broker " + beat.brokerId() + " is gone; its lease may last for another "

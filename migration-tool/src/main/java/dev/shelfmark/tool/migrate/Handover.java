@@ -7,7 +7,6 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.StateMeaning;
-import dev.shelfmark.tool.migrate.importing.TopicImport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -48,8 +47,7 @@ final class Handover {
     Handover(Migration run, Route route) {
         this.run = run;
         this.route = route;
-        this.brokers = new BrokerAcknowledgements(
-                run.kafka, run.administration, run.clusterId, run.options.absent, run.progress::line, run::stopped);
+        this.brokers = new BrokerAcknowledgements(run);
     }
 
     /** Waits until every broker runs in bridge mode, and says which do not. Returns whether any had to be named. */
@@ -80,18 +78,16 @@ final class Handover {
             brokers.poll();
             List<String> objections;
             do {
-                run.proceed();
-                Migration.pause();
+                run.pause(Migration.POLL);
                 run.ensureUnmoved();
                 objections = brokers.objections(run.record());
             } while (!objections.isEmpty() && !deadline.passed());
             return objections;
         } catch (StoreException | ToolFailure e) {
-            if (!TopicImport.passing(e)) {
+            if (!Migration.passing(e)) {
                 throw e;
             }
-            run.proceed();
-            Migration.pause();
+            run.pause(Migration.POLL);
             return List.of(String.valueOf(e.getMessage()));
         }
     }

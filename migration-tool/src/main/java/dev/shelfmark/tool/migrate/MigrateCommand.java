@@ -8,7 +8,6 @@ import dev.shelfmark.tool.cli.Target;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.Brokers;
-import dev.shelfmark.tool.migrate.importing.SkippedEvents;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
@@ -63,10 +62,9 @@ public final class MigrateCommand extends ToolCommand {
         CatalogueStore store = target.store();
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
             Migration run = new Migration(kafka, store, administration, options, progress(), context());
-            try (SkippedEvents skipped = new SkippedEvents(
-                    skippedEvents != null ? skippedEvents : SkippedEvents.defaultFile(run.clusterId))) {
-                migrate(run, new ToCatalogue(run, skipped, garbage));
-            }
+            Path standard = Path.of("shelfmark-skipped-" + run.clusterId.replaceAll("[^A-Za-z0-9_-]", "_") + ".jsonl");
+            SkippedEvents skipped = new SkippedEvents(skippedEvents != null ? skippedEvents : standard);
+            migrate(run, new ToCatalogue(run, skipped, garbage));
         }
     }
 

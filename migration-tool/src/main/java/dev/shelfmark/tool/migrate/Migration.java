@@ -1,8 +1,10 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -25,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +42,9 @@ final class Migration {
     /** Longer than any step of an import. A killed import blocks the next for this time. */
     private static final Duration CLAIM_TERM = Duration.ofSeconds(60);
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    /** The pause between two polls. */
+    static final Duration POLL = Duration.ofMillis(200);
+
     private static final Duration FOR_A_NEW_TOPIC = Duration.ofSeconds(30);
     private static final int MOST_REPLICAS = 3;
 
@@ -138,6 +143,10 @@ final class Migration {
                 && !store.listing().partitions(clusterId).iterator().hasNext();
     }
 
+    PartitionKey key(TopicIdPartition partition) {
+        return KafkaMapping.key(clusterId, partition);
+    }
+
     /** Limits what follows, calls to Kafka included. */
     Deadline endIn(Duration limit) {
         Deadline end = Deadline.in(limit);
@@ -147,7 +156,7 @@ final class Migration {
     }
 
     boolean stopped() {
-        return context.stopped().getAsBoolean();
+        return context.stopped().getAsBoolean() || Thread.currentThread().isInterrupted();
     }
 
     /** Fails if the command was asked to stop, or writes have waited for too long. */
@@ -160,11 +169,17 @@ final class Migration {
         }
     }
 
-    /** Sleeps between two polls. */
-    static void pause() {
-        if (!Backoff.sleep(LOOK_AGAIN)) {
-            throw ToolFailure.refused("interrupted");
-        }
+    /** Sleeps, and fails as soon as {@link #proceed} does. */
+    void pause(Duration length) {
+        Deadline.in(deadline == null ? length : deadline.left(length)).await(this::stopped);
+        proceed();
+    }
+
+    /** Whether a failure of the store or of Kafka may pass by itself. */
+    static boolean passing(RuntimeException failure) {
+        return failure instanceof StoreException.Unavailable
+                || failure instanceof StoreException.OutcomeUnknown
+                || failure.getCause() instanceof RetriableException;
     }
 
     /** Describes the metadata topic. Fails if it does not keep all records, because the fence must stay too. */
@@ -203,7 +218,7 @@ final class Migration {
                 Math.min(MOST_REPLICAS, kafka.registeredBrokers().size()));
         Deadline known = Deadline.in(FOR_A_NEW_TOPIC);
         while (kafka.metadataTopic().isEmpty() && !known.passed()) {
-            pause();
+            pause(POLL);
         }
     }
 
@@ -227,8 +242,7 @@ final class Migration {
                 throw ToolFailure.refused("another import of cluster " + clusterId + " is running, by " + held.holder()
                         + ": let it finish, or stop it and run this again");
             }
-            proceed();
-            pause();
+            pause(POLL);
         }
     }
 

@@ -4,15 +4,9 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.cli.console.ProgressListener;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
-import dev.shelfmark.tool.kafka.EventDecoder;
-import dev.shelfmark.tool.kafka.MetadataReader;
 import dev.shelfmark.tool.kafka.MetadataRecord;
 import dev.shelfmark.tool.kafka.MetadataTopic;
-import dev.shelfmark.tool.migrate.importing.SkippedEvents;
-import dev.shelfmark.tool.migrate.importing.TopicImport;
-import dev.shelfmark.tool.migrate.verify.Verification;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -67,7 +61,7 @@ final class ToCatalogue implements Handover.Work {
     /** Imports and checks everything, while brokers may write. Takes as long as it needs. */
     void prepare() {
         try (BulkLoader loader = run.claim()) {
-            MetadataTopic imported = catchUp(loader, run.progress);
+            MetadataTopic imported = catchUp(loader, true);
             skipped.summary().forEach(line -> run.progress.line("note     " + line));
             verify(loader, imported);
         }
@@ -86,7 +80,7 @@ final class ToCatalogue implements Handover.Work {
             run.requireCoverage(this::catchUp);
         }
         try (BulkLoader loader = run.claim()) {
-            MetadataTopic imported = catchUp(loader, ProgressListener.NONE);
+            MetadataTopic imported = catchUp(loader, false);
             if (verifying.multipliedBy(2).compareTo(run.options.deadline()) < 0) {
                 verify(loader, imported);
             } else {
@@ -120,28 +114,15 @@ final class ToCatalogue implements Handover.Work {
 
     private void catchUp() {
         try (BulkLoader loader = run.claim()) {
-            catchUp(loader, ProgressListener.NONE);
+            catchUp(loader, false);
         }
     }
 
     /** Imports up to the topic's present end offsets, and returns the topic with those. */
-    private MetadataTopic catchUp(BulkLoader loader, ProgressListener listener) {
+    private MetadataTopic catchUp(BulkLoader loader, boolean showProgress) {
         MetadataTopic topic = run.topic();
         requireSameHistory(loader, topic);
-        try (MetadataReader reader = run.kafka.reader()) {
-            new TopicImport(
-                            run.store,
-                            loader,
-                            run.clusterId,
-                            topic,
-                            reader,
-                            decoder,
-                            skipped,
-                            listener,
-                            run::proceed,
-                            TopicImport.Limits.DEFAULT)
-                    .run();
-        }
+        new TopicImport(run, loader, topic, decoder, skipped, TopicImport.Limits.DEFAULT).run(showProgress);
         return topic;
     }
 
@@ -178,14 +159,14 @@ final class ToCatalogue implements Handover.Work {
     private void verify(BulkLoader loader, MetadataTopic imported) {
         run.progress.line("comparing the catalogue with Kafka's own cache");
         long began = System.nanoTime();
-        Verification verification = new Verification(run.store, run.clusterId, decoder, run.progress, () -> {
+        Verification verification = new Verification(run, decoder, () -> {
             run.proceed();
             if (renewal.passed()) {
                 TopicImport.require(loader.renew());
                 renewal = Deadline.in(RENEWAL);
             }
         });
-        verification.compareAll(run.kafka, imported);
+        verification.compareAll(imported);
         run.progress.line("verified: " + verification.result(START_ANEW));
         verifying = Duration.ofNanos(System.nanoTime() - began);
     }

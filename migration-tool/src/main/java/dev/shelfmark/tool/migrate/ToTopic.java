@@ -1,14 +1,31 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
-import dev.shelfmark.tool.kafka.EventDecoder;
 import dev.shelfmark.tool.kafka.MetadataTopic;
-import dev.shelfmark.tool.migrate.exporting.CatalogueExport;
-import dev.shelfmark.tool.migrate.importing.TopicImport;
-import dev.shelfmark.tool.migrate.verify.Verification;
+import dev.shelfmark.tool.kafka.TopicInfo;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.metadata.storage.KafkaCache;
+import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the metadata topic complete. It writes the whole catalogue behind a new fence, and at the very end deletes
@@ -17,12 +34,17 @@ import java.util.Map;
 final class ToTopic implements Handover.Work {
     private static final int MOST_PASSES = 4;
 
+    /** How long a permission to write counts, so that a process that was suspended asks again. */
+    private static final Duration PERMISSION = Duration.ofMillis(200);
+
+    private final RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
     private final Migration run;
     private final Map<Integer, Long> afterFence;
     private Map<Integer, Long> compared = Map.of();
+    private boolean complete;
     private boolean lifted;
 
-    private ToTopic(Migration run, Map<Integer, Long> afterFence) {
+    ToTopic(Migration run, Map<Integer, Long> afterFence) {
         this.run = run;
         this.afterFence = afterFence;
     }
@@ -75,17 +97,66 @@ final class ToTopic implements Handover.Work {
             throw ToolFailure.refused("someone else has written to " + MetadataTopic.NAME + " (partition "
                     + unreadable.partition() + ", offset " + unreadable.offset() + "); run this again");
         });
-        return new Verification(run.store, run.clusterId, decoder, run.progress, run::proceed);
+        return new Verification(run, decoder, run::proceed);
     }
 
-    private boolean pass(Verification verification) {
+    /**
+     * Replays what follows the fence into Kafka's own cache, and writes the events that are missing. Where none are, it
+     * compares the answers of both. In memory are the caches of one metadata partition at a time.
+     *
+     * @return whether nothing was missing, and no partition changed meanwhile
+     */
+    boolean pass(Verification verification) {
         MetadataTopic topic = run.topic().from(afterFence);
         compared = topic.ends();
-        Runnable mayWrite = () -> {
-            run.proceed();
-            run.ensureUnmoved();
-        };
-        return new CatalogueExport(run.store, run.kafka, verification, mayWrite).pass(topic);
+        Map<Uuid, TopicInfo> topics = run.kafka.topics();
+        Map<Integer, List<TopicIdPartition>> partitions = new HashMap<>();
+        for (PartitionSummary summary : run.store.listing().partitions(run.clusterId)) {
+            // Kafka's cache tells partitions apart by the topic's name too, which the catalogue may not know.
+            Uuid id = KafkaMapping.uuid(summary.key().topicId());
+            String name = topics.containsKey(id) ? topics.get(id).name() : summary.topicName();
+            TopicIdPartition partition = new TopicIdPartition(id, summary.key().partition(), name);
+            partitions
+                    .computeIfAbsent(topic.partitionOf(partition), unused -> new ArrayList<>())
+                    .add(partition);
+        }
+        complete = true;
+        run.kafka.write(writer -> verification.replay(topic, (caches, target) -> {
+            for (TopicIdPartition partition : partitions.getOrDefault(target, List.of())) {
+                boolean exists = topics.containsKey(partition.topicId());
+                write(writer, target, missing(partition, exists, caches.remove(partition), verification));
+            }
+        }));
+        return complete;
+    }
+
+    /** @param cache null if the topic has no event of the partition */
+    private List<RemoteLogMetadata> missing(
+            TopicIdPartition partition, boolean exists, @Nullable KafkaCache cache, Verification verification) {
+        Map<UUID, SegmentRecord> rows = new LinkedHashMap<>();
+        PartitionHead head = run.store.read(
+                run.key(partition), new Selection.ChangedSince(0), row -> rows.put(row.segmentId(), row));
+        if (cache == null && head.liveSegments() == 0 && !exists) {
+            return List.of();
+        }
+        KafkaCache inTopic = cache == null ? new KafkaCache(partition) : cache;
+        List<RemoteLogMetadata> missing = new MissingEvents(partition, inTopic).find(head, rows.values());
+        complete &= missing.isEmpty()
+                && (cache == null ? head.liveSegments() == 0 : verification.compare(cache, partition, head));
+        return missing;
+    }
+
+    private void write(BiConsumer<Integer, byte[]> writer, int target, List<RemoteLogMetadata> events) {
+        Deadline permitted = null;
+        for (RemoteLogMetadata event : events) {
+            // Never between a segment's first event and the next: by itself, the first sets a finished segment back.
+            if (permitted == null || (permitted.passed() && event instanceof RemoteLogSegmentMetadata)) {
+                permitted = Deadline.in(PERMISSION);
+                run.proceed();
+                run.ensureUnmoved();
+            }
+            writer.accept(target, serde.serialize(event));
+        }
     }
 
     private void report(String label, Verification verification) {

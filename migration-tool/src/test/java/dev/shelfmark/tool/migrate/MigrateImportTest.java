@@ -127,7 +127,7 @@ class MigrateImportTest extends MigratingCluster {
         migrate("--import-only").exits(0);
 
         shell.topic(KafkaMapping.uuid(stranger.topicId()), "stranger", -1);
-        assertThat(migrate().exits(1).err()).contains("PARTITION of stranger-0");
+        assertThat(migrate().exits(1).err()).contains("stranger-0, which has 0 segments but no events");
 
         Tampering.deleted(shell.provider.database, Shell.CLUSTER, stranger);
         migrate("--import-only").exits(0);

@@ -9,8 +9,6 @@ import dev.shelfmark.tool.BridgedBrokers;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.Tampering;
-import dev.shelfmark.tool.kafka.EventDecoder;
-import dev.shelfmark.tool.migrate.importing.RandomHistory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -98,7 +96,7 @@ abstract class MigratingCluster {
             fenced.add(unreadable.partition());
             return true;
         });
-        shell.brokers.records().forEach(decoder::decode);
+        shell.brokers.records().forEach(record -> decoder.decode(record, reason -> {}));
         return fenced;
     }
 

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Shows a command's progress on a terminal, where it is redrawn in place. Elsewhere only messages are printed. */
-public final class ProgressDisplay implements ProgressListener {
+public final class ProgressDisplay {
 
     private static final int WIDTH = 30;
     private static final double NANOS = 1e9;
@@ -29,7 +29,7 @@ public final class ProgressDisplay implements ProgressListener {
         this.shownAt = startedAt;
     }
 
-    @Override
+    /** Begins a bar for this many records. */
     public void begins(long records) {
         total = records;
         done = 0;
@@ -38,7 +38,7 @@ public final class ProgressDisplay implements ProgressListener {
         line("reading " + Human.count(records) + " records");
     }
 
-    @Override
+    /** Counts records that were processed. */
     public void read(long records) {
         done += records;
         if (due() || (terminal && done == total)) {
@@ -62,11 +62,6 @@ public final class ProgressDisplay implements ProgressListener {
                 Human.count(total),
                 Human.count((long) rate),
                 left);
-    }
-
-    @Override
-    public void retries(String reason) {
-        line("no answer (" + reason + "); trying again");
     }
 
     /** Shows the progress of work of unknown length. Evaluates the text only when it is time to print. */

@@ -1,28 +1,23 @@
-package dev.shelfmark.tool.migrate.verify;
+package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.PartitionSummary;
-import dev.shelfmark.tool.cli.console.ProgressListener;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
-import dev.shelfmark.tool.kafka.Brokers;
-import dev.shelfmark.tool.kafka.EventDecoder;
 import dev.shelfmark.tool.kafka.MetadataReader;
+import dev.shelfmark.tool.kafka.MetadataRecord;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import dev.shelfmark.tool.kafka.MetadataTopic.Offsets;
-import dev.shelfmark.tool.migrate.verify.Difference.Kind;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -30,26 +25,22 @@ import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.ObjIntConsumer;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.server.log.remote.metadata.storage.KafkaCaches;
-import org.apache.kafka.server.log.remote.metadata.storage.RemoteLogMetadataTopicPartitioner;
+import org.apache.kafka.server.log.remote.metadata.storage.KafkaCache;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the catalogue with Kafka's own cache, which it rebuilds from the metadata topic, one metadata partition at a
  * time. It changes nothing, and collects the results of one pass over the topic.
  */
-public final class Verification {
-    private final CatalogueStore store;
+final class Verification {
+    private final Migration run;
     private final SegmentCatalogue catalogue;
-    private final String clusterId;
     private final EventDecoder decoder;
-    private final ProgressListener listener;
     private final Runnable proceed;
 
     /** The first unexpected difference of each partition. */
-    private final Map<PartitionKey, Difference> different = new LinkedHashMap<>();
+    private final Map<PartitionKey, String> different = new LinkedHashMap<>();
 
     /** Partitions with events in a metadata partition where Kafka does not read them. */
     private final Set<PartitionKey> misplaced = new HashSet<>();
@@ -57,51 +48,44 @@ public final class Verification {
     private long partitions;
     private long questions;
     private long holes;
-    private @Nullable Difference lastHole;
+    private @Nullable String lastHole;
 
     /** @param proceed called often; throws to end the comparison */
-    public Verification(
-            CatalogueStore store, String clusterId, EventDecoder decoder, ProgressListener listener, Runnable proceed) {
-        this.store = store;
+    Verification(Migration run, EventDecoder decoder, Runnable proceed) {
+        this.run = run;
         // The cached partition must stay valid during its comparison. Background loads are not needed.
         CatalogueSettings settings = new CatalogueSettings(
                 100_000, Duration.ofHours(1), Duration.ofHours(1), Duration.ZERO, Duration.ofMinutes(5));
-        this.catalogue = new SegmentCatalogue(store, settings, CatalogueListener.NONE, task -> {
+        this.catalogue = new SegmentCatalogue(run.store, settings, CatalogueListener.NONE, task -> {
             throw new RejectedExecutionException("nothing is read ahead of need");
         });
-        this.clusterId = clusterId;
         this.decoder = decoder;
-        this.listener = listener;
         this.proceed = proceed;
     }
 
     /** Compares every partition of either side. The catalogue must be imported exactly up to the topic's end offsets. */
-    public void compareAll(Brokers kafka, MetadataTopic topic) {
-        RemoteLogMetadataTopicPartitioner partitioner =
-                new RemoteLogMetadataTopicPartitioner(topic.partitions().size());
+    void compareAll(MetadataTopic topic) {
         Set<PartitionKey> seen = new HashSet<>();
-        replay(kafka, topic, (caches, source) -> {
-            for (TopicIdPartition partition : caches.partitions()) {
-                PartitionKey key = KafkaMapping.key(clusterId, partition);
+        replay(topic, (caches, source) -> {
+            caches.forEach((partition, cache) -> {
+                PartitionKey key = run.key(partition);
                 seen.add(key);
-                if (partitioner.metadataPartition(partition) != source) {
+                if (topic.partitionOf(partition) != source) {
                     misplaced.add(key);
-                } else if (!compare(caches, partition)) {
-                    different.put(
-                            key, new Difference(Kind.PARTITION, partition.topicPartition(), "writers", "none", "one"));
+                } else if (!compare(cache, partition, head(key))) {
+                    different.put(key, partition.topicPartition() + ", to which someone else writes");
                 }
-            }
+            });
         });
         different.keySet().removeAll(misplaced);
 
-        Set<Uuid> topics = kafka.topics().keySet();
-        for (PartitionSummary partition : store.listing().partitions(clusterId).beforeEachPage(proceed)) {
+        Set<Uuid> topics = run.kafka.topics().keySet();
+        for (PartitionSummary partition :
+                run.store.listing().partitions(run.clusterId).beforeEachPage(proceed)) {
             PartitionKey key = partition.key();
             if (!seen.contains(key) && matters(partition, topics)) {
-                TopicPartition name = new TopicPartition(partition.topicName(), key.partition());
-                different.put(
-                        key,
-                        new Difference(Kind.PARTITION, name, "events", "none", partition.liveSegments() + " segments"));
+                String name = partition.topicName() + "-" + key.partition();
+                different.put(key, name + ", which has " + partition.liveSegments() + " segments but no events");
             }
         }
     }
@@ -114,15 +98,20 @@ public final class Verification {
                         && !head(partition.key()).highestOffsets().isEmpty());
     }
 
-    /** Reads the topic, and passes on Kafka's cache of each metadata partition with that partition's number. */
-    public void replay(Brokers kafka, MetadataTopic topic, ObjIntConsumer<KafkaCaches> each) {
-        listener.begins(topic.records());
-        try (MetadataReader reader = kafka.reader()) {
+    /** Reads the topic, and passes on Kafka's caches of each metadata partition with that partition's number. */
+    void replay(MetadataTopic topic, ObjIntConsumer<Map<TopicIdPartition, KafkaCache>> each) {
+        run.progress.begins(topic.records());
+        try (MetadataReader reader = run.kafka.reader()) {
             for (Offsets offsets : topic.partitions()) {
-                KafkaCaches caches = new KafkaCaches();
+                Map<TopicIdPartition, KafkaCache> caches = new HashMap<>();
                 reader.read(offsets.partition(), offsets.start(), offsets.end(), (records, position) -> {
-                    records.forEach(record -> decoder.read(record).ifPresent(caches::handle));
-                    listener.read(records.size());
+                    for (MetadataRecord record : records) {
+                        decoder.decode(record, ignoredByKafka -> {}).ifPresent(read -> {
+                            TopicIdPartition partition = read.metadata().topicIdPartition();
+                            caches.computeIfAbsent(partition, KafkaCache::new).handle(read.metadata());
+                        });
+                    }
+                    run.progress.read(records.size());
                     proceed.run();
                 });
                 each.accept(caches, offsets.partition());
@@ -130,36 +119,28 @@ public final class Verification {
         }
     }
 
-    private boolean compare(KafkaCaches caches, TopicIdPartition partition) {
-        return compare(caches, partition, head(KafkaMapping.key(clusterId, partition)));
-    }
-
     /** Compares one partition. Returns false, and counts nothing, if it has changed since the head was read. */
-    public boolean compare(KafkaCaches caches, TopicIdPartition partition, PartitionHead head) {
+    boolean compare(KafkaCache cache, TopicIdPartition partition, PartitionHead head) {
         proceed.run();
-        PartitionKey key = KafkaMapping.key(clusterId, partition);
-        List<Difference> found = new ArrayList<>();
-        PartitionComparison comparison = new PartitionComparison(caches, catalogue, partition, key, found::add);
+        PartitionKey key = run.key(partition);
+        PartitionComparison comparison = new PartitionComparison(cache, catalogue, partition, key);
         comparison.compare(head);
         catalogue.forget();
         if (head(key).version() != head.version()) {
             return false;
         }
         partitions++;
-        questions += comparison.questions();
-        for (Difference difference : found) {
-            if (!difference.kind().expected()) {
-                different.putIfAbsent(key, difference);
-            } else if (difference.kind() == Kind.READ_HOLE_IN_KAFKA) {
-                holes++;
-                lastHole = difference;
-            }
+        questions += comparison.questions;
+        if (comparison.difference != null) {
+            different.putIfAbsent(key, comparison.difference);
         }
+        holes += comparison.readHoles.size();
+        comparison.readHoles.forEach(hole -> lastHole = hole);
         return true;
     }
 
     private PartitionHead head(PartitionKey key) {
-        return store.read(key, new Selection.HeadOnly(), segment -> {});
+        return run.store.read(key, new Selection.HeadOnly(), segment -> {});
     }
 
     /**
@@ -167,7 +148,7 @@ public final class Verification {
      *
      * @throws ToolFailure with the next step, if there was an unexpected difference
      */
-    public String result(String nextStep) {
+    String result(String nextStep) {
         if (!different.isEmpty()) {
             throw ToolFailure.refused(
                     "the catalogue differs from Kafka's cache in " + different.size() + " partitions, for example "
@@ -182,7 +163,7 @@ public final class Verification {
     }
 
     /** Describes the lookups that only the catalogue answers, if there are any. */
-    public Optional<String> readHoles() {
+    Optional<String> readHoles() {
         return Optional.ofNullable(lastHole).map(hole -> holes + " lookups, for example " + hole);
     }
 }

@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.migrate.importing;
+package dev.shelfmark.tool.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,7 +13,7 @@ import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
 import dev.shelfmark.tool.kafka.MetadataTopic.Offsets;
-import dev.shelfmark.tool.migrate.importing.ImportFixture.Kept;
+import dev.shelfmark.tool.migrate.ImportFixture.Kept;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.migrate.importing;
+package dev.shelfmark.tool.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

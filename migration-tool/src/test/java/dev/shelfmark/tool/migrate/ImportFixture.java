@@ -1,6 +1,7 @@
-package dev.shelfmark.tool.migrate.importing;
+package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
@@ -15,12 +16,12 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
-import dev.shelfmark.tool.cli.console.ProgressListener;
-import dev.shelfmark.tool.kafka.EventDecoder;
+import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.console.ProgressDisplay;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
-import dev.shelfmark.tool.kafka.MetadataReader;
 import dev.shelfmark.tool.kafka.MetadataTopic;
-import dev.shelfmark.tool.migrate.verify.Verification;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -34,18 +35,18 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicIdPartition;
 
 /** Brings a history in memory into a catalogue in memory. */
-public final class ImportFixture {
+final class ImportFixture {
 
-    public static final String CLUSTER = "cluster";
+    static final String CLUSTER = "cluster";
     private static final EventDecoder STRICT = new EventDecoder(unreadable -> false);
     private static final Duration TERM = Duration.ofSeconds(60);
 
     final Database database = new Database(Clock.systemUTC());
-    public final CatalogueStore store = new InMemoryCatalogueStore(database, Retention.NONE, StoreListener.NONE);
+    final CatalogueStore store = new InMemoryCatalogueStore(database, Retention.NONE, StoreListener.NONE);
     private final MemoryBrokers brokers;
     private final Path directory;
 
-    public ImportFixture(MemoryBrokers brokers, Path directory) {
+    ImportFixture(MemoryBrokers brokers, Path directory) {
         this.brokers = brokers;
         this.directory = directory;
         database.putCluster(new ClusterRecord(CLUSTER, ClusterState.IMPORTING, 1, Instant.EPOCH, "test", ""));
@@ -62,38 +63,37 @@ public final class ImportFixture {
 
     /** Imports up to the end of what the topic is said to hold. Returns what was skipped. */
     List<String> run(MetadataTopic topic, int window, UnaryOperator<BulkLoader> wrapped) {
-        try (BulkLoader loader = claim();
-                MetadataReader reader = brokers.reader();
-                SkippedEvents skipped = new SkippedEvents(directory.resolve("skipped.jsonl"))) {
-
-            TopicImport history = new TopicImport(
-                    store,
-                    wrapped.apply(loader),
-                    CLUSTER,
-                    topic,
-                    reader,
-                    STRICT,
-                    skipped,
-                    ProgressListener.NONE,
-                    () -> {},
-                    new TopicImport.Limits(window, Duration.ofMillis(1)));
-            history.run();
+        try (BulkLoader loader = claim()) {
+            SkippedEvents skipped = new SkippedEvents(directory.resolve("skipped.jsonl"));
+            var limits = new TopicImport.Limits(window, new Backoff(Duration.ofMillis(1), Duration.ofSeconds(1)));
+            new TopicImport(migration(brokers), wrapped.apply(loader), topic, STRICT, skipped, limits).run(true);
             return skipped.summary();
         }
     }
 
-    public List<String> runAll(int window) {
+    List<String> runAll(int window) {
         return run(brokers.upTo(Long.MAX_VALUE), window, UnaryOperator.identity());
     }
 
-    public Verification verification() {
-        return new Verification(store, CLUSTER, STRICT, ProgressListener.NONE, () -> {});
+    Migration migration(MemoryBrokers kafka) {
+        return new Migration(
+                kafka,
+                store,
+                new InMemoryAdministration(database),
+                new MigrationOptions(),
+                new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime),
+                new ToolContext(
+                        List.of(), connection -> kafka, Clock.systemUTC(), Map.of(), "test", false, () -> false));
+    }
+
+    Verification verification(MemoryBrokers kafka) {
+        return new Verification(migration(kafka), STRICT, () -> {});
     }
 
     /** Fails unless Kafka's cache of the topic answers as the catalogue does. */
     String verify() {
-        Verification verification = verification();
-        verification.compareAll(brokers, brokers.upTo(Long.MAX_VALUE));
+        Verification verification = verification(brokers);
+        verification.compareAll(brokers.upTo(Long.MAX_VALUE));
         return verification.result("");
     }
 

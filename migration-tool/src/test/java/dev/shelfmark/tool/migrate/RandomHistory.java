@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.migrate.importing;
+package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.tool.kafka.MemoryBrokers;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
  * A history as brokers, and accidents, write it: overlaps, several and empty leader epochs, repeats, finishes out of order, dangling
  * starts, deletions repeated and late, updates without a start, illegal transitions, tombstones.
  */
-public final class RandomHistory {
+final class RandomHistory {
 
     private static final List<RemoteLogSegmentState> UPDATES = List.of(
             RemoteLogSegmentState.COPY_SEGMENT_FINISHED,
@@ -36,7 +36,7 @@ public final class RandomHistory {
     private long clock = 1_000_000;
     private boolean repeatsAdds = true;
 
-    public RandomHistory(long seed, MemoryBrokers brokers, int topics, int partitionsPerTopic) {
+    RandomHistory(long seed, MemoryBrokers brokers, int topics, int partitionsPerTopic) {
         this.random = new Random(seed);
         this.brokers = brokers;
         for (int topic = 0; topic < topics; topic++) {
@@ -48,16 +48,16 @@ public final class RandomHistory {
     }
 
     /** From now on no segment is added twice, which sets it back to its beginning; no broker does so. */
-    public RandomHistory withoutRepeatedAdds() {
+    RandomHistory withoutRepeatedAdds() {
         repeatsAdds = false;
         return this;
     }
 
-    public List<TopicIdPartition> partitions() {
+    List<TopicIdPartition> partitions() {
         return partitions;
     }
 
-    public void write(int events) {
+    void write(int events) {
         for (int i = 0; i < events; i++) {
             TopicIdPartition partition = partitions.get(random.nextInt(partitions.size()));
             List<RemoteLogSegmentMetadata> known = segments.computeIfAbsent(partition, unused -> new ArrayList<>());

@@ -1,7 +1,9 @@
-package dev.shelfmark.tool.migrate.importing;
+package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.BulkLoader;
+import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.PartitionLoad;
 import java.util.List;
 import java.util.Map;

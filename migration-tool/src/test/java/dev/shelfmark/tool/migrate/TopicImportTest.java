@@ -1,14 +1,14 @@
-package dev.shelfmark.tool.migrate.importing;
+package dev.shelfmark.tool.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
+import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
-import dev.shelfmark.tool.kafka.SkipReason;
-import dev.shelfmark.tool.migrate.importing.ImportFixture.Kept;
+import dev.shelfmark.tool.migrate.ImportFixture.Kept;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,9 +171,9 @@ class TopicImportTest {
         Whole whole = new Whole(seed);
         assertThat(whole.skipped.toString())
                 .contains(
-                        SkipReason.TOMBSTONE.meaning(),
-                        SkipReason.FINISHED_WITHOUT_START.meaning(),
-                        SkipReason.ILLEGAL_TRANSITION.meaning(),
-                        SkipReason.DELETION_OF_UNKNOWN.meaning());
+                        SkippedEvents.Reason.TOMBSTONE.meaning,
+                        SkippedEvents.Reason.FINISHED_WITHOUT_START.meaning,
+                        SkippedEvents.Reason.ILLEGAL_TRANSITION.meaning,
+                        SkippedEvents.Reason.DELETION_OF_UNKNOWN.meaning);
     }
 }

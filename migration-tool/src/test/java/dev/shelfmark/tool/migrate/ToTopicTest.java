@@ -1,18 +1,16 @@
-package dev.shelfmark.tool.migrate.exporting;
+package dev.shelfmark.tool.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.tool.kafka.MemoryBrokers;
-import dev.shelfmark.tool.migrate.importing.ImportFixture;
-import dev.shelfmark.tool.migrate.importing.RandomHistory;
-import dev.shelfmark.tool.migrate.verify.Verification;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class CatalogueExportTest {
+class ToTopicTest {
     static LongStream seeds() {
         return LongStream.range(0, Integer.getInteger("shelfmark.seeds", 24));
     }
@@ -22,6 +20,7 @@ class CatalogueExportTest {
     void kafkasCacheFollowsACatalogueThatChangesBetweenPasses(long seed, @TempDir Path directory) {
         MemoryBrokers source = new MemoryBrokers(ImportFixture.CLUSTER, 3);
         MemoryBrokers topic = new MemoryBrokers(ImportFixture.CLUSTER, 3);
+        topic.createMetadataTopic(3, (short) 1);
         RandomHistory history = new RandomHistory(seed, source, 3, 2);
         ImportFixture catalogue = new ImportFixture(source, directory);
 
@@ -31,8 +30,8 @@ class CatalogueExportTest {
             catalogue.runAll(200);
             topic.topics.putAll(source.topics);
 
-            assertThat(pass(catalogue, topic, catalogue.verification())).isFalse();
-            Verification proof = catalogue.verification();
+            assertThat(pass(catalogue, topic, catalogue.verification(topic))).isFalse();
+            Verification proof = catalogue.verification(topic);
             assertThat(pass(catalogue, topic, proof))
                     .as("nothing was left to write")
                     .isTrue();
@@ -41,6 +40,6 @@ class CatalogueExportTest {
     }
 
     private static boolean pass(ImportFixture catalogue, MemoryBrokers topic, Verification verification) {
-        return new CatalogueExport(catalogue.store, topic, verification, () -> {}).pass(topic.upTo(Long.MAX_VALUE));
+        return new ToTopic(catalogue.migration(topic), Map.of()).pass(verification);
     }
 }

@@ -1,0 +1,63 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.kafka.MetadataRecord;
+import dev.shelfmark.tool.kafka.MetadataTopic;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
+import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
+
+/** Decodes records of the metadata topic with Kafka's own serde. */
+final class EventDecoder {
+
+    private final RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
+    private final Predicate<MetadataRecord> skip;
+
+    /** @param skip asked about each record that cannot be read, which is an error unless this returns true */
+    EventDecoder(Predicate<MetadataRecord> skip) {
+        this.skip = skip;
+    }
+
+    /** A change, in Kafka's form and in the catalogue's. */
+    record Decoded(RemoteLogMetadata metadata, MetadataEvent change) {}
+
+    /**
+     * Decodes a record; empty if it reports no change.
+     *
+     * @param ignored receives the reason if the record can be read, but names no partition
+     * @throws ToolFailure if the record cannot be read; the message names it
+     */
+    Optional<Decoded> decode(MetadataRecord record, Consumer<SkippedEvents.Reason> ignored) {
+        byte[] value = record.value();
+        try {
+            RemoteLogMetadata metadata = value == null ? null : serde.deserialize(value);
+            if (metadata instanceof RemoteLogSegmentMetadata added) {
+                return Optional.of(new Decoded(added, KafkaMapping.event(added)));
+            } else if (metadata instanceof RemoteLogSegmentMetadataUpdate update) {
+                return Optional.of(new Decoded(update, KafkaMapping.event(update)));
+            } else if (metadata instanceof RemotePartitionDeleteMetadata deletion) {
+                return Optional.of(new Decoded(deletion, KafkaMapping.event(deletion)));
+            }
+        } catch (RuntimeException e) {
+            // Kafka's serde throws various unchecked exceptions for unknown types, versions and contents.
+            if (skip.test(record)) {
+                return Optional.empty();
+            }
+            throw ToolFailure.kafka(
+                    "the record at partition " + record.partition() + ", offset " + record.offset() + " of "
+                            + MetadataTopic.NAME + " can't be read (" + e.getMessage()
+                            + "). If a newer Kafka wrote it, use a newer Shelfmark; if something else did, add --skip-record "
+                            + record.partition() + ":" + record.offset(),
+                    e);
+        }
+        ignored.accept(value == null ? SkippedEvents.Reason.TOMBSTONE : SkippedEvents.Reason.SNAPSHOT);
+        return Optional.empty();
+    }
+}

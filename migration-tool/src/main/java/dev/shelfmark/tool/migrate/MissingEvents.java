@@ -1,0 +1,154 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.metadata.storage.KafkaCache;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
+import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which events the topic lacks, so that Kafka's cache of a partition agrees with the catalogue. There are none
+ * if it already does, so a repeated export adds nothing.
+ *
+ * <ul>
+ *   <li>Segments that the cache lacks are added and brought to their state. Segments that are behind are updated. All
+ *       this happens in the order in which they were finished, because of two overlapping segments Kafka's cache keeps
+ *       the later one.
+ *   <li>Segments that the catalogue has deleted are deleted.
+ *   <li>A highest offset may be missing because its segment was added and deleted in the catalogue only. A marker
+ *       raises it: a segment of one offset, without objects, that is added, finished and deleted at once.
+ * </ul>
+ */
+final class MissingEvents {
+
+    private static final Comparator<SegmentRecord> AS_FINISHED = Comparator.comparingLong((SegmentRecord segment) ->
+                    segment.finishedVersion() > 0 ? segment.finishedVersion() : segment.version())
+            .thenComparingLong(SegmentRecord::version);
+
+    private final TopicIdPartition partition;
+    private final KafkaCache kafka;
+    private final List<RemoteLogMetadata> events = new ArrayList<>();
+
+    /**
+     * @param partition the partition, with the topic's name in Kafka
+     * @param kafka Kafka's cache of the topic's current content. The missing events are applied to it
+     */
+    MissingEvents(TopicIdPartition partition, KafkaCache kafka) {
+        this.partition = partition;
+        this.kafka = kafka;
+    }
+
+    /**
+     * Returns the missing events, in order. Call it once.
+     *
+     * @param records all records that the catalogue has of the partition, including deleted segments
+     * @throws ToolFailure if the topic has something that the catalogue lacks
+     */
+    List<RemoteLogMetadata> find(PartitionHead head, Collection<SegmentRecord> records) {
+        boolean over = head.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;
+        if (kafka.deleted()) {
+            if (!over) {
+                throw ahead("the partition as deleted");
+            }
+            return List.of();
+        }
+        Map<Uuid, RemoteLogSegmentMetadata> theirs = kafka.segments();
+        records.stream()
+                .sorted(AS_FINISHED)
+                .forEach(ours -> bring(ours, theirs.remove(KafkaMapping.uuid(ours.segmentId()))));
+        // The rest was deleted and purged since an earlier pass wrote it.
+        theirs.values().forEach(this::delete);
+        head.highestOffsets().forEach(this::raise);
+        if (over) {
+            add(new RemotePartitionDeleteMetadata(
+                    partition, RemotePartitionDeleteState.DELETE_PARTITION_FINISHED, 0, 0));
+        }
+        return events;
+    }
+
+    /** Takes a segment from its state in the topic to that in the catalogue. */
+    private void bring(SegmentRecord ours, @Nullable RemoteLogSegmentMetadata inTopic) {
+        if (ours.state() == SegmentState.DELETE_SEGMENT_FINISHED) {
+            if (inTopic != null) {
+                delete(inTopic);
+            }
+            return;
+        }
+        RemoteLogSegmentMetadata wanted = KafkaMapping.segment(partition, ours);
+        RemoteLogSegmentMetadata now = inTopic;
+        if (now == null) {
+            now = wanted.createWithUpdates(update(wanted, RemoteLogSegmentState.COPY_SEGMENT_STARTED));
+            add(now);
+        }
+        if (now.equals(wanted)) {
+            return;
+        }
+        Uuid id = now.remoteLogSegmentId().id();
+        if (!now.createWithUpdates(update(wanted, wanted.state())).equals(wanted)) {
+            throw ahead("segment " + id + " with other offsets, epochs or sizes");
+        } else if (now.state() != wanted.state()
+                && !RemoteLogSegmentState.isValidTransition(now.state(), wanted.state())) {
+            throw ahead("segment " + id + " as " + now.state());
+        }
+        boolean finishedMeanwhile =
+                now.state() == RemoteLogSegmentState.COPY_SEGMENT_STARTED && ours.finishedVersion() > 0;
+        if (finishedMeanwhile && ours.state() == SegmentState.DELETE_SEGMENT_STARTED) {
+            add(update(wanted, RemoteLogSegmentState.COPY_SEGMENT_FINISHED));
+        }
+        add(ours.state() == SegmentState.COPY_SEGMENT_STARTED ? wanted : update(wanted, wanted.state()));
+    }
+
+    private void delete(RemoteLogSegmentMetadata segment) {
+        if (segment.state() != RemoteLogSegmentState.DELETE_SEGMENT_STARTED) {
+            add(update(segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED));
+        }
+        add(update(segment, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED));
+    }
+
+    /** An update to a state, with all other fields that an update can change taken from this segment. */
+    private static RemoteLogSegmentMetadataUpdate update(RemoteLogSegmentMetadata like, RemoteLogSegmentState state) {
+        return new RemoteLogSegmentMetadataUpdate(
+                like.remoteLogSegmentId(), like.eventTimestampMs(), like.customMetadata(), state, like.brokerId());
+    }
+
+    private void add(RemoteLogMetadata event) {
+        events.add(event);
+        kafka.handle(event);
+    }
+
+    private void raise(int epoch, long highest) {
+        long stands = kafka.highestOffset(epoch).orElse(-1L);
+        if (stands > highest) {
+            throw ahead("offset " + stands + " as the highest of epoch " + epoch + ", the catalogue " + highest);
+        }
+        if (stands < highest) {
+            RemoteLogSegmentId id = RemoteLogSegmentId.generateNew(partition);
+            var marker = new RemoteLogSegmentMetadata(id, highest, highest, 0, 0, 0, 0, Map.of(epoch, highest), true);
+            add(marker);
+            add(update(marker, RemoteLogSegmentState.COPY_SEGMENT_FINISHED));
+            delete(marker);
+        }
+    }
+
+    private ToolFailure ahead(String what) {
+        return ToolFailure.refused("the topic has something for " + partition + " that the catalogue lacks: " + what
+                + ". Someone else writes to the topic; run this again");
+    }
+}

@@ -1,0 +1,164 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.log.remote.metadata.storage.KafkaCache;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares all answers about one partition in which Kafka's cache and the catalogue could differ. The differences that
+ * docs/differences.md explains do not count.
+ */
+final class PartitionComparison {
+
+    /** The first difference, if there is any. */
+    @Nullable
+    String difference;
+
+    /** The lookups for which Kafka's cache finds nothing, although a finished segment holds the offset. */
+    final List<String> readHoles = new ArrayList<>();
+
+    /** The number of answers compared. */
+    long questions;
+
+    private final KafkaCache kafka;
+    private final SegmentCatalogue catalogue;
+    private final TopicIdPartition partition;
+    private final PartitionKey key;
+
+    PartitionComparison(KafkaCache kafka, SegmentCatalogue catalogue, TopicIdPartition partition, PartitionKey key) {
+        this.kafka = kafka;
+        this.catalogue = catalogue;
+        this.partition = partition;
+        this.key = key;
+    }
+
+    void compare(PartitionHead head) {
+        boolean deleted = head.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;
+        if (deleted || kafka.deleted()) {
+            expectSame("deleted", kafka.deleted(), deleted);
+            return;
+        }
+        Map<Uuid, RemoteLogSegmentMetadata> theirs = kafka.segments();
+        Set<Integer> epochs = new TreeSet<>(head.highestOffsets().keySet());
+        catalogue.list(key, this::mapped).forEachRemaining(ours -> {
+            expectSame("a segment", theirs.remove(id(ours)), ours);
+            epochs.addAll(ours.segmentLeaderEpochs().keySet());
+            boundaries(ours);
+        });
+        theirs.values().forEach(missing -> expectSame("a segment", missing, null));
+        for (int epoch : epochs) {
+            expectSame(
+                    "highest offset of epoch " + epoch,
+                    kafka.highestOffset(epoch).orElse(null),
+                    catalogue.highestOffset(key, epoch).orElse(null));
+            lists(epoch);
+        }
+    }
+
+    /** The catalogue may list more, because Kafka's cache can lose a segment from an epoch's list. */
+    private void lists(int epoch) {
+        questions++;
+        String question = "list of epoch " + epoch;
+        Set<Uuid> listed = new HashSet<>();
+        long start = Long.MIN_VALUE;
+        for (RemoteLogSegmentMetadata ours : Utils.toList(catalogue.list(key, epoch, this::mapped))) {
+            if (ours.startOffset() < start) {
+                differ(question, "ascending", "not in order at " + id(ours));
+            }
+            start = ours.startOffset();
+            listed.add(id(ours));
+        }
+        for (RemoteLogSegmentMetadata theirs : kafka.list(epoch)) {
+            // Kafka's cache keeps a segment under the epochs of its first record, even if a repeated one names others.
+            if (!listed.contains(id(theirs)) && theirs.segmentLeaderEpochs().containsKey(epoch)) {
+                differ(question, id(theirs), "lacks it");
+            }
+        }
+    }
+
+    /**
+     * Looks up the offsets at which the answer can change: both ends of the segment's range in each epoch, and those
+     * next to them.
+     */
+    private void boundaries(RemoteLogSegmentMetadata segment) {
+        LeaderEpochs epochs = LeaderEpochs.of(segment.segmentLeaderEpochs());
+        for (int i = 0; i < epochs.size(); i++) {
+            long start = epochs.startOffset(i);
+            long end = epochs.endOffset(i, segment.endOffset());
+            for (long offset : new long[] {start - 1, start, end, end + 1}) {
+                if (offset >= 0) {
+                    lookup(epochs.epoch(i), offset);
+                }
+            }
+        }
+    }
+
+    /** Of several finished segments that hold the offset, each side may return another. */
+    private void lookup(int epoch, long offset) {
+        questions++;
+        RemoteLogSegmentMetadata theirs = kafka.lookup(epoch, offset).orElse(null);
+        RemoteLogSegmentMetadata ours =
+                catalogue.lookup(key, epoch, offset, this::mapped).orElse(null);
+        if (Objects.equals(theirs, ours)) {
+            return;
+        }
+        String question = "lookup of offset " + offset + " in epoch " + epoch;
+        if (ours == null
+                || !answers(ours, epoch, offset)
+                || (theirs != null && id(theirs).equals(id(ours)))) {
+            differ(question, theirs, ours);
+        } else if (theirs == null) {
+            readHoles.add(describe(question, null, "segment " + id(ours)));
+        }
+    }
+
+    private static boolean answers(RemoteLogSegmentMetadata segment, int epoch, long offset) {
+        LeaderEpochs epochs = LeaderEpochs.of(segment.segmentLeaderEpochs());
+        return segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED
+                && epochs.holds(epochs.position(epoch), offset, segment.endOffset());
+    }
+
+    private void expectSame(String question, @Nullable Object theirs, @Nullable Object ours) {
+        questions++;
+        if (!Objects.equals(theirs, ours)) {
+            differ(question, theirs, ours);
+        }
+    }
+
+    private void differ(String question, @Nullable Object theirs, @Nullable Object ours) {
+        if (difference == null) {
+            difference = describe(question, theirs, ours);
+        }
+    }
+
+    private String describe(String question, @Nullable Object theirs, @Nullable Object ours) {
+        return partition.topicPartition() + ", " + question + ": Kafka says " + Objects.toString(theirs, "none")
+                + ", the catalogue " + Objects.toString(ours, "none");
+    }
+
+    private RemoteLogSegmentMetadata mapped(SegmentRecord segment) {
+        return KafkaMapping.segment(partition, segment);
+    }
+
+    private static Uuid id(RemoteLogSegmentMetadata segment) {
+        return segment.remoteLogSegmentId().id();
+    }
+}

@@ -1,0 +1,99 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.tool.cli.console.Json;
+import dev.shelfmark.tool.cli.failure.FileErrors;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.kafka.MetadataRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicIdPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes skipped events to a file for review, one line of JSON each. The file is created with the first event. A
+ * resumed import appends to it, and may repeat events after a kill. Thread-safe.
+ */
+final class SkippedEvents {
+
+    /** Why an event was skipped. */
+    enum Reason {
+        DELETION_OF_UNKNOWN("deletes a segment that is deleted already, or whose beginning is not in the topic"),
+        /** The segment's first record had its offsets, so it cannot be imported. */
+        FINISHED_WITHOUT_START("finishes a segment whose beginning is not in the topic"),
+        ILLEGAL_TRANSITION("is a transition that Kafka drops too"),
+        TOMBSTONE("has no value"),
+        /** Kafka itself never writes one. */
+        SNAPSHOT("is a snapshot record, which names no partition");
+
+        /** Completes the sentence "The event ...". */
+        final String meaning;
+
+        Reason(String meaning) {
+            this.meaning = meaning;
+        }
+    }
+
+    private final Path file;
+    private final Map<Reason, Long> counts = new EnumMap<>(Reason.class);
+    private final List<String> unwritten = new ArrayList<>();
+
+    SkippedEvents(Path file) {
+        this.file = file;
+    }
+
+    synchronized void add(MetadataRecord record, @Nullable TopicIdPartition partition, Reason reason, String detail) {
+        Map<String, @Nullable Object> line = new LinkedHashMap<>();
+        line.put("metadataPartition", record.partition());
+        line.put("offset", record.offset());
+        line.put("written", Instant.ofEpochMilli(record.timestampMs()).toString());
+        line.put("reason", reason.name());
+        line.put("detail", detail);
+        if (partition != null) {
+            line.put("topic", partition.topic());
+            line.put("topicId", partition.topicId().toString());
+            line.put("partition", partition.partition());
+        }
+        byte[] value = record.value();
+        line.put("value", value == null ? null : Base64.getEncoder().encodeToString(value));
+        unwritten.add(Json.line(line));
+        counts.merge(reason, 1L, Long::sum);
+    }
+
+    /** Call this before loading what follows the skipped events, so that a kill cannot lose them. */
+    synchronized void flush() {
+        if (unwritten.isEmpty()) {
+            return;
+        }
+        try {
+            if (!Files.exists(file)) {
+                // Events hold the storage plugin's custom metadata, which may hold encryption keys.
+                Files.createFile(
+                        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            }
+            Files.write(file, unwritten, StandardOpenOption.APPEND);
+            unwritten.clear();
+        } catch (IOException e) {
+            throw ToolFailure.usage(
+                    "the skipped events can't be written to " + file + " (" + FileErrors.reason(e)
+                            + "); choose another place with --skipped-events and run the same command again",
+                    e);
+        }
+    }
+
+    /** Says what this run has skipped, one line per reason. */
+    synchronized List<String> summary() {
+        return counts.entrySet().stream()
+                .map(count -> count.getValue() + " skipped events are in " + file + "; each " + count.getKey().meaning)
+                .toList();
+    }
+}

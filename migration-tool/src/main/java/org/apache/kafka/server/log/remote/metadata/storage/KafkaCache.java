@@ -1,0 +1,73 @@
+package org.apache.kafka.server.log.remote.metadata.storage;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
+import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteState;
+
+/** Kafka's own metadata cache of one partition, filled from events and queried as on a broker. */
+public final class KafkaCache {
+
+    private final RemotePartitionMetadataStore store = new RemotePartitionMetadataStore();
+    private final TopicIdPartition partition;
+    private boolean deleted;
+
+    public KafkaCache(TopicIdPartition partition) {
+        this.partition = partition;
+        store.maybeLoadPartition(partition);
+        store.markInitialized(partition);
+    }
+
+    /** Applies an event as a broker does that has the partition assigned. */
+    public void handle(RemoteLogMetadata event) {
+        if (!deleted) {
+            store.handleRemoteLogMetadata(event);
+            deleted = event instanceof RemotePartitionDeleteMetadata deletion
+                    && deletion.state() == RemotePartitionDeleteState.DELETE_PARTITION_FINISHED;
+        }
+    }
+
+    /** Whether the partition's deletion has finished. Kafka's cache then has no data for it. */
+    public boolean deleted() {
+        return deleted;
+    }
+
+    /** Kafka's {@code remoteLogSegmentMetadata}. */
+    public Optional<RemoteLogSegmentMetadata> lookup(int epoch, long offset) {
+        return asked(() -> store.remoteLogSegmentMetadata(partition, offset, epoch));
+    }
+
+    /** Kafka's {@code highestOffsetForEpoch}. */
+    public Optional<Long> highestOffset(int epoch) {
+        return asked(() -> store.highestLogOffset(partition, epoch));
+    }
+
+    /** Kafka's {@code listRemoteLogSegments}, as a new map by segment id. */
+    public Map<Uuid, RemoteLogSegmentMetadata> segments() {
+        Map<Uuid, RemoteLogSegmentMetadata> byId = new HashMap<>();
+        asked(() -> store.listRemoteLogSegments(partition))
+                .forEachRemaining(each -> byId.put(each.remoteLogSegmentId().id(), each));
+        return byId;
+    }
+
+    /** Kafka's {@code listRemoteLogSegments} for one leader epoch. */
+    public List<RemoteLogSegmentMetadata> list(int epoch) {
+        return Utils.toList(asked(() -> store.listRemoteLogSegments(partition, epoch)));
+    }
+
+    private static <T> T asked(Callable<T> question) {
+        try {
+            return question.call();
+        } catch (Exception e) {
+            throw new IllegalStateException("Kafka's cache cannot answer", e);
+        }
+    }
+}
