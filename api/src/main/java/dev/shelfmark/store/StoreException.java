@@ -13,9 +13,19 @@ public abstract sealed class StoreException extends RuntimeException {
     }
 
     /** The store cannot be reached or is overloaded. Nothing was changed, and the same call may succeed later. */
-    public static final class Unavailable extends StoreException {
+    public static sealed class Unavailable extends StoreException {
         public Unavailable(String message, @Nullable Throwable cause) {
             super(message, cause);
+        }
+    }
+
+    /**
+     * The store answers, but shows only a part of a partition's last commit. If that lasts, it was restored to a moment
+     * in the middle of the commit.
+     */
+    public static final class PartialCommit extends Unavailable {
+        public PartialCommit(String message) {
+            super(message, null);
         }
     }
 

@@ -325,11 +325,9 @@ public final class PartitionReader {
     }
 
     private StoreException.Unavailable stillBeingApplied() {
-        return new StoreException.Unavailable(
-                "read of " + key + " in DynamoDB table " + table.name()
-                        + ": the last commit is visible in part only. It is still being applied, or the table was "
-                        + "restored to a moment in its middle; if it lasts, see \"Restoring\" in docs/dynamodb.md",
-                null);
+        return new StoreException.PartialCommit("read of " + key + " in DynamoDB table " + table.name()
+                + ": the last commit is visible in part only. It is still being applied, or the table was "
+                + "restored to a moment in its middle; if it lasts, see \"Restoring\" in docs/dynamodb.md");
     }
 
     private StoreException.Unavailable removedMeanwhile() {

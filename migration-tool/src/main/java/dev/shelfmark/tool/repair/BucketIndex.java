@@ -11,6 +11,7 @@ import dev.shelfmark.tool.bucket.SpillFiles;
 import dev.shelfmark.tool.bucket.StoredObject;
 import dev.shelfmark.tool.bucket.StoredSegment;
 import dev.shelfmark.tool.bucket.UnreadableSegmentException;
+import dev.shelfmark.tool.cli.Workers;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -23,11 +24,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
@@ -108,13 +106,13 @@ final class BucketIndex implements AutoCloseable {
 
     private final Bucket bucket;
     private final String clusterId;
-    private final Requests requests;
+    private final Workers requests;
     private final boolean readAll;
     private final SpillFiles<Segment> files;
     private final Set<PartitionKey> partitions = new HashSet<>();
 
     /** @param readAll whether to read even the segments whose rows look right */
-    BucketIndex(Bucket bucket, String clusterId, Requests requests, boolean readAll, Path workDirectory) {
+    BucketIndex(Bucket bucket, String clusterId, Workers requests, boolean readAll, Path workDirectory) {
         this.bucket = bucket;
         this.clusterId = clusterId;
         this.requests = requests;
@@ -133,17 +131,16 @@ final class BucketIndex implements AutoCloseable {
      * @param only whether to list only those
      * @param readNow selects the topics whose segments are read while the listing goes on
      */
-    void list(Map<UUID, String> names, boolean only, Predicate<UUID> readNow, LongConsumer progress) {
-        AtomicLong count = new AtomicLong();
+    void list(Map<UUID, String> names, boolean only, Predicate<UUID> readNow, Runnable step) {
         Consumer<StoredSegment> add = stored -> {
-            progress.accept(count.incrementAndGet());
+            step.run();
             String topic = names.get(stored.name().topicId());
             if (topic != null && !topic.isEmpty() && !bucket.inFolderOf(topic, stored)) {
                 return;
             }
             partitions.add(key(stored.name()));
             if (readNow.test(stored.name().topicId())) {
-                requests.start(() -> spill(read(listed(stored))));
+                requests.start(() -> read(listed(stored)), this::spill);
             } else {
                 spill(listed(stored));
             }
@@ -184,7 +181,7 @@ final class BucketIndex implements AutoCloseable {
         }
     }
 
-    private synchronized void spill(Segment segment) {
+    private void spill(Segment segment) {
         files.add(key(segment.stored().name()).hashCode(), segment);
     }
 
@@ -198,7 +195,7 @@ final class BucketIndex implements AutoCloseable {
         files.forEachPiece(piece -> {
             Map<PartitionKey, Map<UUID, Segment>> grouped = new TreeMap<>(Survey.ORDER);
             for (Segment segment : piece) {
-                grouped.computeIfAbsent(key(segment.stored().name()), key -> new ConcurrentSkipListMap<>())
+                grouped.computeIfAbsent(key(segment.stored().name()), key -> new TreeMap<>())
                         .merge(segment.id(), segment, this::genuine);
             }
             grouped.forEach(each);
@@ -224,27 +221,26 @@ final class BucketIndex implements AutoCloseable {
     /** Adds to the evidence what the objects say, wherever the rules need that. */
     void describe(Evidence evidence) {
         Map<UUID, Segment> segments = Objects.requireNonNull(evidence.objects());
-        List<UUID> candidates = segments.keySet().stream()
-                .filter(id -> SegmentRules.mayComeBack(evidence.rows().byId().get(id)))
-                .toList();
-        readEach(candidates.stream(), segments);
+        Predicate<Segment> mayComeBack =
+                segment -> SegmentRules.mayComeBack(evidence.rows().byId().get(segment.id()));
+        readEach(segments.values().stream().filter(mayComeBack), segments);
         // A segment is a duplicate only of others that are intact.
         RecordCover doubled = new RecordCover();
-        candidates.stream()
-                .map(segments::get)
+        segments.values().stream()
+                .filter(mayComeBack)
                 .flatMap(segment -> Stream.ofNullable(segment.row(evidence.now())))
                 .forEach(doubled::add);
         boolean fill = lacksCustomMetadata(evidence);
         Stream<SegmentRecord> compared = evidence.rows().in(COPY_SEGMENT_FINISHED).stream()
                 .filter(row -> !evidence.belowLogStart(row))
                 .filter(row -> readAll || (fill && row.customMetadata() == null) || doubled.touches(row));
-        readEach(compared.map(SegmentRecord::segmentId), segments);
+        readEach(compared.flatMap(row -> Stream.ofNullable(evidence.objectsOf(row))), segments);
     }
 
-    private void readEach(Stream<UUID> ids, Map<UUID, Segment> segments) {
-        ids.map(segments::get)
-                .filter(segment -> segment != null && unread(segment))
-                .forEach(segment -> requests.start(() -> segments.put(segment.id(), read(segment))));
+    private void readEach(Stream<Segment> wanted, Map<UUID, Segment> into) {
+        for (Segment segment : wanted.filter(BucketIndex::unread).toList()) {
+            requests.start(() -> read(segment), described -> into.put(segment.id(), described));
+        }
         requests.finish();
     }
 
@@ -268,17 +264,14 @@ final class BucketIndex implements AutoCloseable {
     /** Looks again for the objects of rows that seem lost. They may be newer than the listing, or below a former prefix. */
     void lookForLost(Evidence evidence) {
         Map<UUID, Segment> segments = Objects.requireNonNull(evidence.objects());
-        for (SegmentRecord row : evidence.rows().all()) {
-            if (evidence.lost(row)) {
-                SegmentName name =
-                        new SegmentName(evidence.key().topicId(), evidence.key().partition(), row.segmentId());
-                requests.start(() -> {
-                    StoredSegment found = bucket.find(name, evidence.topic().name(), row);
-                    if (!found.files().isEmpty()) {
-                        segments.put(row.segmentId(), listed(found));
-                    }
-                });
-            }
+        PartitionKey key = evidence.key();
+        for (SegmentRecord row : evidence.lost()) {
+            SegmentName name = new SegmentName(key.topicId(), key.partition(), row.segmentId());
+            requests.start(() -> bucket.find(name, evidence.topic().name(), row), found -> {
+                if (!found.files().isEmpty()) {
+                    segments.put(row.segmentId(), listed(found));
+                }
+            });
         }
         requests.finish();
     }

@@ -2,8 +2,9 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.bucket.Bucket;
-import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.console.Human;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -52,24 +53,28 @@ public final class CheckCommand extends SurveyCommand {
     }
 
     @Override
-    int run(List<Survey> surveys, @Nullable Bucket bucket) {
+    boolean run(List<Survey> surveys, @Nullable Bucket bucket) {
+        List<Survey.Run> runs = new ArrayList<>();
         FindingsTable table = table();
         try (table) {
             for (Survey survey : surveys) {
                 requireRightBucket(survey, bucket, survey.state() == ClusterState.RESTORING);
-                survey.check(findings -> show(findings, table));
+                runs.add(survey.check(findings -> show(findings, table)));
             }
-            table.complete();
+            table.complete(runs);
         }
-        surveys.forEach(this::warnOfDoubts);
+        if (bucket != null && brokerOptions.connection().isEmpty()) {
+            err().println("only with --bootstrap-server can it tell whether objects before the first row have expired");
+        }
         if (metrics != null) {
             metrics.write(context().now());
         }
         boolean well = table.counts().isEmpty();
-        err().println((well ? "no anomalies found: " : "checked ")
-                + surveys.stream().mapToLong(Survey::partitions).sum() + " partitions, "
-                + surveys.stream().mapToLong(Survey::segments).sum() + " segments");
-        return (well ? ExitCode.OK : ExitCode.REFUSED).code();
+        long partitions = runs.stream().mapToLong(run -> run.partitions).sum();
+        long segments = runs.stream().mapToLong(run -> run.segments).sum();
+        err().println((well ? "no anomalies found: " : "checked ") + Human.count(partitions, "partition") + ", "
+                + Human.count(segments, "segment"));
+        return well;
     }
 
     private void show(List<Finding> findings, FindingsTable table) {

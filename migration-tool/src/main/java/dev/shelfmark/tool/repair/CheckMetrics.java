@@ -1,12 +1,9 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.tool.cli.ResultFile;
-import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
-import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,7 +13,7 @@ final class CheckMetrics {
 
     private static final String SUFFIX = ".prom";
 
-    private final Path file;
+    private final ResultFile file;
     private final Map<String, Long> counts = new TreeMap<>();
     private final Map<String, Long> oldest = new TreeMap<>();
 
@@ -30,8 +27,7 @@ final class CheckMetrics {
             throw ToolFailure.usage("--metrics: the name of " + file + " must end in " + SUFFIX
                     + ", or node exporter would ignore the file");
         }
-        new ResultFile("--metrics", file);
-        this.file = file;
+        this.file = new ResultFile("--metrics", file);
     }
 
     void add(Finding finding) {
@@ -43,50 +39,21 @@ final class CheckMetrics {
         }
     }
 
-    /**
-     * Replaces the file atomically, so that the collector never reads a part of it.
-     *
-     * @param completed when the check ended
-     */
+    /** @param completed when the check ended */
     void write(Instant completed) {
-        StringBuilder text = new StringBuilder();
-        gauge(
-                text,
-                "shelfmark_check_completed_timestamp_seconds",
-                "When the last complete check ended.",
-                Map.of("", completed.getEpochSecond()));
-        long findings = counts.values().stream().mapToLong(Long::longValue).sum();
-        gauge(text, "shelfmark_check_findings", "Anomalies that the last check found.", Map.of("", findings));
-        gauge(text, "shelfmark_anomalies", "Anomalies that the last check found, by kind; absent: none.", counts);
-        gauge(
-                text,
-                "shelfmark_oldest_anomaly_timestamp_seconds",
-                "Since when the oldest anomaly of a kind has existed.",
-                oldest);
-        Path next = file.resolveSibling(
-                "." + file.getFileName() + "." + ProcessHandle.current().pid());
-        try {
-            try {
-                // Not Files.createTempFile: only its owner can read such a file, and node exporter runs as another
-                // user.
-                Files.writeString(next, text);
-                Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            } finally {
-                Files.deleteIfExists(next);
-            }
-        } catch (IOException e) {
-            throw ToolFailure.usage("--metrics: can't write " + file + ": " + FileErrors.reason(e), e);
-        }
+        Map<String, Long> ended = Map.of("", completed.getEpochSecond());
+        Map<String, Long> total = Map.of("", counts.values().stream().reduce(0L, Long::sum));
+        String text = gauge("shelfmark_check_completed_timestamp_seconds", "When the last complete check ended.", ended)
+                + gauge("shelfmark_check_findings", "Anomalies that the last check found.", total)
+                + gauge("shelfmark_anomalies", "Anomalies that the last check found, by kind; absent: none.", counts)
+                + gauge("shelfmark_oldest_anomaly_timestamp_seconds", "When the oldest of a kind began.", oldest);
+        file.write(out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    private static void gauge(StringBuilder text, String name, String help, Map<String, Long> samples) {
-        text.append("# HELP ").append(name).append(' ').append(help).append('\n');
-        text.append("# TYPE ").append(name).append(" gauge\n");
-        samples.forEach((labels, value) -> text.append(name)
-                .append(labels)
-                .append(' ')
-                .append(value.longValue())
-                .append('\n'));
+    private static String gauge(String name, String help, Map<String, Long> samples) {
+        StringBuilder text = new StringBuilder("# HELP " + name + " " + help + "\n# TYPE " + name + " gauge\n");
+        samples.forEach((labels, value) -> text.append(name + labels + " " + value + "\n"));
+        return text.toString();
     }
 
     private static String escaped(String label) {

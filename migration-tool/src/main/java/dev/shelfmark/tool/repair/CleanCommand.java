@@ -2,17 +2,20 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.cli.ResultFile;
-import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cli.Workers;
+import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.repair.Kind.Remedy;
 import java.nio.file.Path;
 import java.util.EnumSet;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,6 +41,9 @@ import picocli.CommandLine.Option;
         })
 public final class CleanCommand extends SurveyCommand {
 
+    private static final Set<Remedy> OF_OBJECTS = Set.of(Remedy.CLEAN, Remedy.CLEAN_IF_NAMED);
+    private static final Set<Kind> UNTRUSTED = Set.of(Kind.FOREIGN_BROKER, Kind.CLOSED_BROKER, Kind.UNREADABLE_ROW);
+
     @Option(
             names = "--plan",
             paramLabel = "FILE",
@@ -61,6 +67,9 @@ public final class CleanCommand extends SurveyCommand {
     private Predicate<Finding> wanted =
             finding -> finding.kind().remedy() == Remedy.CLEAN || include.contains(finding.kind());
 
+    private final LongSummaryStatistics sizes = new LongSummaryStatistics();
+    private long changed;
+
     @Override
     void validate() {
         if (!bucketOptions.given() || brokerOptions.connection().isEmpty()) {
@@ -75,73 +84,82 @@ public final class CleanCommand extends SurveyCommand {
         if (yes) {
             wanted = CleanPlan.approvedBy(planFile);
         } else {
+            // Fails now, and not after the listing.
             new ResultFile("--plan", planFile);
         }
     }
 
     @Override
-    int run(List<Survey> surveys, @Nullable Bucket bucket) {
+    boolean run(List<Survey> surveys, @Nullable Bucket bucket) {
         Survey survey = single(surveys);
-        try (Requests pool = new Requests(requests, context().stopped());
-                CleanPlan plan = new CleanPlan(bucketOptions.workDirectory())) {
+        try (Workers pool = new Workers(requests, requests, context().stopped())) {
             Cleaner cleaner = new Cleaner(survey.sources(), Objects.requireNonNull(bucket), pool);
-            survey.ofCluster().forEach(CleanCommand::requireTrust);
+            survey.ofCluster().forEach(this::requireTrust);
             cleaner.requireWholeCatalogue();
             requireRightBucket(survey, bucket, false);
-            // The plan is complete before anything is deleted, because any partition may show that the catalogue is
-            // old.
-            plan(survey, plan);
             if (!yes) {
-                plan.saveAs(planFile);
-                err().println("would delete " + plan + " in " + bucket + "; the plan is " + planFile
+                new ResultFile("--plan", planFile)
+                        .write(out -> requireAllGaps(forEachPartition(survey, "planned", new CleanPlan(out)::add)));
+                err().println("would delete " + total() + " in " + bucket + "; the plan is " + planFile
                         + ", and --yes applies it");
-                return ExitCode.OK.code();
+                return true;
             }
+            // Everything is judged before anything is deleted: any partition may show that the catalogue is old.
+            requireAllGaps(survey.run(false, findings -> findings.forEach(this::requireTrust)));
             try {
-                plan.forEachBatch(batch -> {
-                    cleaner.delete(batch);
-                    progress().soFar(cleaner::toString);
-                });
+                forEachPartition(survey, FindingsTable.DELETED, cleaner::delete);
             } finally {
-                progress().line(cleaner.toString());
+                String left = changed > 0 ? "; " + Human.count(changed, "segment") + " had changed: plan again" : "";
+                progress().line("deleted " + total() + left);
             }
-            return (cleaner.keptSome() ? ExitCode.REFUSED : ExitCode.OK).code();
+            return changed == 0;
         }
     }
 
-    private void plan(Survey survey, CleanPlan plan) {
+    /** @param work gets a partition's findings whose objects are to go, and passes on each that it has dealt with */
+    private Survey.Run forEachPartition(
+            Survey survey, String result, BiConsumer<List<Finding>, Consumer<Finding>> work) {
         try (FindingsTable table = table()) {
-            survey.run(false, findings -> {
-                findings.forEach(CleanCommand::requireTrust);
-                List<Finding> ofObjects = findings.stream()
-                        .filter(finding -> finding.kind().remedy() == Remedy.CLEAN
-                                || finding.kind().remedy() == Remedy.CLEAN_IF_NAMED)
+            Survey.Run run = survey.run(false, all -> {
+                all.forEach(this::requireTrust);
+                List<Finding> findings = all.stream()
+                        .filter(finding -> OF_OBJECTS.contains(finding.kind().remedy()))
                         .toList();
-                Set<Finding> planned = ofObjects.stream()
+                List<Finding> chosen = findings.stream()
                         .filter(finding -> finding.action() != null && wanted.test(finding))
-                        .collect(Collectors.toCollection(LinkedHashSet::new));
-                planned.forEach(plan::add);
-                table.add(ofObjects, finding -> planned.contains(finding) ? "planned" : "left");
+                        .toList();
+                Set<Finding> done = new HashSet<>();
+                work.accept(chosen, finding -> {
+                    done.add(finding);
+                    finding.objects().files().values().forEach(object -> sizes.accept(object.size()));
+                    progress().soFar(() -> result + " " + total());
+                });
+                changed += chosen.size() - done.size();
+                table.add(findings, finding -> done.contains(finding) ? result : "left");
             });
-            table.complete();
-        }
-        warnOfDoubts(survey);
-        if (!survey.sawAllGaps()) {
-            throw ToolFailure.refused(
-                    "objects may be the last copy of records that brokers miss, so nothing is deleted; run this again when every partition has a leader");
+            table.complete(List.of(run));
+            return run;
         }
     }
 
-    private static void requireTrust(Finding finding) {
-        Kind kind = finding.kind();
-        if (kind.remedy() == Remedy.RECOVER
-                || kind == Kind.FOREIGN_BROKER
-                || kind == Kind.CLOSED_BROKER
-                || kind == Kind.UNREADABLE_ROW) {
+    private String total() {
+        return Human.count(sizes.getCount(), "object") + " of " + Human.bytes(sizes.getSum());
+    }
+
+    private static void requireAllGaps(Survey.Run run) {
+        if (!run.sawAllGaps) {
+            throw ToolFailure.refused(String.join("; ", run.doubts()) + ". Objects may be the last copy of records that"
+                    + " brokers miss, so nothing is deleted; run this again when every partition has a leader");
+        }
+    }
+
+    private void requireTrust(Finding finding) {
+        if (finding.needsRecovery() || UNTRUSTED.contains(finding.kind())) {
             throw refusal(
                     finding,
-                    "This catalogue may not know every object that is needed, so nothing is deleted. Is it"
-                            + " the one that the brokers use? 'shelfmark check' names the next step");
+                    "This catalogue may not know every object that is needed, so nothing "
+                            + (yes && sizes.getCount() > 0 ? "more " : "")
+                            + "is deleted. Is it the one that the brokers use? 'shelfmark check' names the next step");
         }
     }
 }

@@ -6,26 +6,27 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.bucket.SegmentName;
-import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.Workers;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** Deletes the objects of a plan. Right before, it looks again at the clusters, at each segment's rows and at its objects. */
 final class Cleaner {
 
+    /** After so many segments it looks at the clusters again. */
+    private static final int BATCH = 200;
+
     private final Survey.Sources sources;
     private final Bucket bucket;
-    private final Requests requests;
-    private final AtomicLong objects = new AtomicLong();
-    private final AtomicLong bytes = new AtomicLong();
-    private final AtomicLong kept = new AtomicLong();
+    private final Workers requests;
 
-    Cleaner(Survey.Sources sources, Bucket bucket, Requests requests) {
+    Cleaner(Survey.Sources sources, Bucket bucket, Workers requests) {
         this.sources = sources;
         this.bucket = bucket;
         this.requests = requests;
@@ -61,18 +62,18 @@ final class Cleaner {
                         + " needs, and nothing more is deleted; 'shelfmark check' names the next step");
     }
 
-    void delete(List<CleanPlan.Item> batch) {
-        List<String> clusters = readyClusters();
-        for (CleanPlan.Item item : batch) {
-            String key = item.objects().get(0).key();
-            SegmentName name = bucket.name(key).orElseThrow().segment();
-            if (clusters.stream().anyMatch(cluster -> hasLiveRow(cluster, name))) {
-                kept.incrementAndGet();
-            } else {
-                requests.start(() -> deleteUnchanged(key, item));
+    /** Deletes the objects of findings, and passes on each of which it has done so. The others had changed. */
+    void delete(List<Finding> findings, Consumer<Finding> deleted) {
+        for (int from = 0; from < findings.size(); from += BATCH) {
+            List<String> clusters = readyClusters();
+            for (Finding finding : findings.subList(from, Math.min(findings.size(), from + BATCH))) {
+                SegmentName name = finding.objects().name();
+                if (clusters.stream().noneMatch(cluster -> hasLiveRow(cluster, name))) {
+                    requests.start(() -> deleteUnchanged(finding), done -> done.ifPresent(deleted));
+                }
             }
+            requests.finish();
         }
-        requests.finish();
     }
 
     private boolean hasLiveRow(String cluster, SegmentName name) {
@@ -86,29 +87,14 @@ final class Cleaner {
     }
 
     /** A new or rewritten object means that somebody is uploading or restoring the segment. */
-    private void deleteUnchanged(String key, CleanPlan.Item item) {
-        List<CleanPlan.Entry> now = CleanPlan.Entry.of(bucket.segmentOf(key));
-        if (!item.objects().containsAll(now)) {
-            kept.incrementAndGet();
-            return;
+    private Optional<Finding> deleteUnchanged(Finding finding) {
+        List<CleanPlan.Entry> judged = CleanPlan.Entry.of(finding.objects());
+        List<CleanPlan.Entry> now =
+                CleanPlan.Entry.of(bucket.segmentOf(judged.get(0).key()));
+        if (!judged.containsAll(now)) {
+            return Optional.empty();
         }
-        for (CleanPlan.Entry object : now) {
-            bucket.delete(object.key());
-            objects.incrementAndGet();
-            bytes.addAndGet(object.size());
-        }
-    }
-
-    /** Whether segments had changed since they were judged. */
-    boolean keptSome() {
-        return kept.get() > 0;
-    }
-
-    @Override
-    public String toString() {
-        return "deleted " + Human.count(objects.get()) + " objects of " + Human.bytes(bytes.get())
-                + (keptSome()
-                        ? "; " + Human.count(kept.get()) + " segments had changed and were left: plan again"
-                        : "");
+        now.forEach(object -> bucket.delete(object.key()));
+        return Optional.of(finding);
     }
 }

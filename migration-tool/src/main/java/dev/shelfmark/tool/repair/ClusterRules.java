@@ -8,6 +8,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cluster.ForeignBrokers;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.kafka.Brokers;
+import dev.shelfmark.tool.kafka.MetadataTopic;
 import dev.shelfmark.tool.kafka.TopicInfo;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +31,7 @@ final class ClusterRules {
 
     private ClusterRules(Survey.Sources sources) {
         this.sources = sources;
-        this.place = Finding.Place.ofCluster(sources.clusterId());
+        this.place = new Finding.Place(sources.clusterId(), "", "", null);
     }
 
     static List<Finding> judge(Survey.Sources sources, Topics topics, Instant now) {
@@ -43,7 +44,9 @@ final class ClusterRules {
             for (int broker : ForeignBrokers.find(sources.administration(), brokers, now)) {
                 rules.found(Kind.FOREIGN_BROKER, "broker " + broker + " is not registered with this Kafka cluster");
             }
-            if (inUse && topics.hasMetadataTopic()) {
+            boolean migrated =
+                    topics.all().values().stream().map(Topics.Topic::name).anyMatch(MetadataTopic.NAME::equals);
+            if (inUse && migrated) {
                 rules.silentBrokers(brokers, now);
             }
         }

@@ -10,6 +10,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.cluster.Actor;
 import dev.shelfmark.tool.kafka.LogRange;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.apache.kafka.common.TopicIdPartition;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * What the catalogue, the brokers and the bucket say about one partition. The rules decide on nothing else.
  *
  * @param log where the brokers' log begins and ends; {@link LogRange#UNKNOWN} if no leader has said it
- * @param localStart the first offset on the brokers' disks, asked before the rows were read; 0 if unknown
+ * @param localStart the first offset on the brokers' disks, asked before the rows were read; 0 if they were not
+ *     asked, -1 if they did not answer
  * @param objects the segments in the bucket, listed before the rows were read; null if no bucket was named
  * @param closed whether the catalogue is being recovered. No broker's work is in progress then
  */
@@ -34,8 +36,8 @@ record Evidence(
         Instant now,
         SurveyOptions options) {
 
-    Evidence with(LogRange newer) {
-        return new Evidence(key, topic, rows, newer, localStart, objects, closed, now, options);
+    Evidence with(Rows newRows, LogRange newLog) {
+        return new Evidence(key, topic, newRows, newLog, localStart, objects, closed, now, options);
     }
 
     TopicIdPartition partition() {
@@ -76,7 +78,15 @@ record Evidence(
                 && topic.standing() != Topics.Standing.DELETED
                 && lacksObjects(row)
                 && !belowLogStart(row)
-                && !inFlight(row);
+                && (topic.standing().exists() || !inFlight(row));
+    }
+
+    List<SegmentRecord> lost() {
+        return rows.all().stream().filter(this::lost).toList();
+    }
+
+    boolean leaderless() {
+        return topic.standing() == Topics.Standing.PRESENT && log.start() < 0;
     }
 
     /** The action that takes a row out of the catalogue, and leaves its objects. */

@@ -44,10 +44,6 @@ public record Finding(
             return new Place(key.clusterId(), topic, TextualId.of(key.topicId()), key.partition());
         }
 
-        static Place ofCluster(String clusterId) {
-            return new Place(clusterId, "", "", null);
-        }
-
         /** The key of a place that is a partition. */
         public PartitionKey key() {
             return new PartitionKey(clusterId, TextualId.parse(topicId), Objects.requireNonNull(partition));
@@ -97,6 +93,15 @@ public record Finding(
 
     Finding mendedBy(@Nullable Action mending) {
         return new Finding(kind, place, segmentId, startOffset, endOffset, epoch, since, detail, mending);
+    }
+
+    /** The objects of a finding that is mended by deleting them. */
+    StoredSegment objects() {
+        return ((DeleteObjects) Objects.requireNonNull(action)).objects();
+    }
+
+    boolean needsRecovery() {
+        return kind.remedy() == Kind.Remedy.RECOVER;
     }
 
     /** A key that is equal for the same finding in another read of the partition. */

@@ -11,11 +11,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +56,9 @@ final class FindingsTable implements AutoCloseable {
         }
     }
 
+    static final String MENDED = "mended";
+    static final String DELETED = "deleted";
+
     private static final int MAX_RESETS = 20;
 
     private final Table<Row> rows;
@@ -60,6 +66,8 @@ final class FindingsTable implements AutoCloseable {
     private final boolean each;
     private final ProgressDisplay messages;
     private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
+    private final Set<Kind> unmended = EnumSet.noneOf(Kind.class);
+    private final Set<String> doubts = new TreeSet<>();
     private final List<String> resets = new ArrayList<>();
 
     /** @param each whether every segment gets a row of its own */
@@ -87,6 +95,9 @@ final class FindingsTable implements AutoCloseable {
     }
 
     private void print(List<Finding> same, String result) {
+        if (!result.equals(MENDED) && !result.equals(DELETED)) {
+            unmended.add(same.get(0).kind());
+        }
         messages.end();
         rows.add(new Row(
                 same.get(0),
@@ -122,8 +133,9 @@ final class FindingsTable implements AutoCloseable {
         return counts;
     }
 
-    /** Says that every finding was added. */
-    void complete() {
+    /** Says that every finding of these runs was added. */
+    void complete(List<Survey.Run> runs) {
+        runs.forEach(run -> doubts.addAll(run.doubts()));
         if (!text || rows.rows() > 0) {
             rows.complete();
         }
@@ -134,12 +146,15 @@ final class FindingsTable implements AutoCloseable {
         rows.close();
         counts.forEach((kind, count) -> {
             messages.line(Human.count(count) + " x " + kind + ": " + kind.meaning());
-            messages.line("    " + (kind.command().isEmpty() ? "" : kind.command() + ": ") + kind.advice());
+            if (unmended.contains(kind)) {
+                messages.line("    " + (kind.command().isEmpty() ? "" : kind.command() + ": ") + kind.advice());
+            }
         });
         if (!resets.isEmpty()) {
             messages.line(
                     "If a gap stays, stop each consumer group that has reached it, and move it on (--wide shows all commands):");
             resets.forEach(command -> messages.line("    " + command));
         }
+        doubts.forEach(doubt -> messages.line("warning: " + doubt));
     }
 }

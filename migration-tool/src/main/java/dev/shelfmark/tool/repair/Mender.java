@@ -56,10 +56,11 @@ final class Mender {
     }
 
     /** Carries out the actions of one partition's findings, heads first. Returns those that did not apply. */
-    Set<Finding> mend(Finding.Place place, List<Finding> findings) {
+    Set<Finding> mend(List<Finding> findings) {
         Set<Finding> failed = new HashSet<>();
         List<Finding> rows = new ArrayList<>();
         for (Finding finding : findings) {
+            Finding.Place place = finding.place();
             if (finding.action() instanceof Finding.PutHead put) {
                 if (!putHead(place.key(), put)) {
                     return Set.copyOf(findings);
@@ -72,7 +73,7 @@ final class Mender {
         }
         int most = store.maxSegmentsPerCommit();
         for (int from = 0; from < rows.size(); from += most) {
-            putRows(place, rows.subList(from, Math.min(rows.size(), from + most)), failed);
+            putRows(rows.subList(from, Math.min(rows.size(), from + most)), failed);
         }
         return failed;
     }
@@ -85,12 +86,12 @@ final class Mender {
         PartitionHead head = put.head();
         retry(key, () -> {
             store.commit(key, new PartitionCommit(put.expectedVersion(), head, put.rows(), List.of()));
-            commit(key, head.version(), next(head, Map.of()));
+            advance(key, head, Map.of());
             return true;
         });
         try {
             return head(key).version() > head.version();
-        } catch (StoreException.Corrupt | StoreException.Unavailable e) {
+        } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
             // The partition is still damaged, and is reported. The others go on.
             return false;
         }
@@ -99,29 +100,27 @@ final class Mender {
     private boolean raise(PartitionKey key, Finding.RaiseHighestOffset raise) {
         PartitionHead head = head(key);
         return head.highestOffsets().getOrDefault(raise.epoch(), -1L) >= raise.offset()
-                || commit(key, head.version(), next(head, Map.of(raise.epoch(), raise.offset())));
+                || advance(key, head, Map.of(raise.epoch(), raise.offset()));
     }
 
     private PartitionHead head(PartitionKey key) {
         return store.read(key, new Selection.ById(Set.of()), unused -> {});
     }
 
-    private static PartitionHead next(PartitionHead head, Map<Integer, Long> raised) {
-        return new PartitionHead(
+    private boolean advance(PartitionKey key, PartitionHead head, Map<Integer, Long> raised) {
+        PartitionHead next = new PartitionHead(
                 head.version() + 1,
                 head.topicName(),
                 head.liveSegments(),
                 head.maxOffsetSpan(),
                 head.deletion(),
                 new TreeMap<>(raised));
-    }
-
-    private boolean commit(PartitionKey key, long expected, PartitionHead head) {
-        return store.commit(key, new PartitionCommit(expected, head, List.of(), List.of()))
+        return store.commit(key, new PartitionCommit(head.version(), next, List.of(), List.of()))
                 instanceof CommitResult.Committed;
     }
 
-    private void putRows(Finding.Place place, List<Finding> batch, Set<Finding> failed) {
+    private void putRows(List<Finding> batch, Set<Finding> failed) {
+        Finding.Place place = batch.get(0).place();
         try {
             retry(place.key(), () -> tryRows(place, batch, failed));
         } catch (StoreException.Unsupported e) {
@@ -129,7 +128,7 @@ final class Mender {
             if (batch.size() == 1) {
                 failed.addAll(batch);
             } else {
-                batch.forEach(finding -> putRows(place, List.of(finding), failed));
+                batch.forEach(finding -> putRows(List.of(finding), failed));
             }
         }
     }

@@ -13,7 +13,6 @@ import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.kafka.Brokers;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -41,51 +40,37 @@ final class Recovery implements AutoCloseable {
     private final StoreAdministration administration;
     private final ClusterRecords records;
     private final BulkLoader claim;
-    private final ScheduledExecutorService renewals;
+    private final ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor();
     private ClusterRecord cluster;
     private Deadline checkAgain = Deadline.in(Duration.ZERO);
 
-    private Recovery(
-            StoreAdministration administration, ClusterRecords records, ClusterRecord cluster, BulkLoader claim) {
+    /** Closes a cluster's catalogue. Registers the cluster if it is unknown. */
+    Recovery(
+            StoreAdministration administration,
+            ClusterRecords records,
+            String clusterId,
+            String user,
+            Duration renewal) {
         this.administration = administration;
         this.records = records;
-        this.cluster = cluster;
-        this.claim = claim;
-        this.renewals = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, "shelfmark-claim");
-            thread.setDaemon(true);
-            return thread;
-        });
-    }
-
-    /** Closes a cluster's catalogue. Registers the cluster if it is unknown. */
-    static Recovery begin(
-            StoreAdministration administration, String clusterId, Clock clock, String user, Duration renewal) {
-        ClusterRecords records = new ClusterRecords(administration, clock, user);
         records.registerIfUnknown(clusterId, ClusterState.RESTORING, StateMeaning.REPAIR_UNFINISHED);
-        ClusterRecord cluster = records.find(clusterId).orElseThrow();
-        LoadClaim claim = administration.claimLoad(clusterId, ClusterState.RESTORING, user, TERM);
-        if (claim instanceof LoadClaim.Held held) {
+        cluster = records.get(clusterId);
+        LoadClaim answer = administration.claimLoad(clusterId, ClusterState.RESTORING, user, TERM);
+        if (answer instanceof LoadClaim.Held held) {
             throw ToolFailure.refused("another migration or repair of cluster " + clusterId + " is running, by "
                     + held.holder() + ", or was killed less than " + TERM.toSeconds() + " s ago; run this again after "
                     + held.until());
         }
-        Recovery recovery = new Recovery(administration, records, cluster, ((LoadClaim.Granted) claim).loader());
+        claim = ((LoadClaim.Granted) answer).loader();
         try {
-            recovery.set(ClusterState.RESTORING, StateMeaning.REPAIR_UNFINISHED);
+            cluster = records.move(cluster, ClusterState.RESTORING, StateMeaning.REPAIR_UNFINISHED);
         } catch (RuntimeException e) {
-            recovery.close();
+            close();
             throw e;
         }
         // Nothing is written while a large partition is read from the bucket.
         long ms = renewal.toMillis();
-        Future<?> unused = recovery.renewals.scheduleWithFixedDelay(recovery::renew, ms, ms, TimeUnit.MILLISECONDS);
-        return recovery;
-    }
-
-    private void set(ClusterState state, String note) {
-        cluster = records.put(cluster.clusterId(), state, cluster.revision() + 1, note)
-                .orElseThrow(this::overtaken);
+        Future<?> unused = renewals.scheduleWithFixedDelay(this::renew, ms, ms, TimeUnit.MILLISECONDS);
     }
 
     private ToolFailure overtaken() {
@@ -139,7 +124,7 @@ final class Recovery implements AutoCloseable {
 
     /** Records that the catalogue agrees with the bucket, and leaves it closed. */
     void endClosed() {
-        set(ClusterState.RESTORING, StateMeaning.RECONCILED);
+        cluster = records.move(cluster, ClusterState.RESTORING, StateMeaning.RECONCILED);
     }
 
     /** Gives the catalogue a new id, by which brokers forget what they have seen of the old one, and lets them use it. */
@@ -156,7 +141,7 @@ final class Recovery implements AutoCloseable {
                 throw overtaken();
             }
         });
-        set(ClusterState.READY, StateMeaning.RECONCILED);
+        cluster = records.move(cluster, ClusterState.READY, StateMeaning.RECONCILED);
     }
 
     @Override

@@ -1,12 +1,11 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.bucket.Bucket;
+import dev.shelfmark.tool.cli.Workers;
 import dev.shelfmark.tool.cli.console.Human;
-import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.cluster.Refusals;
@@ -20,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -36,7 +34,8 @@ import picocli.CommandLine.Option;
             "If the catalogue is lost, older than the bucket, or refused by brokers, it closes the catalogue, adds what is"
                     + " missing, proves that the brokers' logs are covered, and opens it. That needs --bootstrap-server"
                     + " and --bucket; see docs/restore.md.",
-            "If a run was stopped, run it again. Needs the owner's rights. Exit code 1 if something needs your decision."
+            "If a run was stopped, run it again. Needs the owner's rights. Exit code 1 if something needs your decision,"
+                    + " or if records still cannot be read."
         },
         footer = {
             "",
@@ -48,7 +47,11 @@ import picocli.CommandLine.Option;
         })
 public final class RepairCommand extends SurveyCommand {
 
-    private static final Set<Remedy> OF_ROWS = Set.of(Remedy.REPAIR, Remedy.RECOVER, Remedy.RETIRE);
+    /** How many partitions are written while the next one is read. */
+    private static final int WRITERS = 4;
+
+    /** A partition with more findings is written before the next one is read, to limit the memory. */
+    private static final int MOST_WAITING = 10_000;
 
     @Option(names = "--yes", description = "Do it.")
     private boolean yes;
@@ -94,11 +97,12 @@ public final class RepairCommand extends SurveyCommand {
                     "How long to wait for the brokers to see that the catalogue is closed. The default is ${DEFAULT-VALUE}.")
     private Duration wait = Duration.ofSeconds(30);
 
+    private String clusterId = "";
     private long mended;
     private long failed;
     private final Set<String> toRetire = new TreeSet<>();
     private final Set<Kind> losses = EnumSet.noneOf(Kind.class);
-    private boolean lostRowsStay;
+    private @Nullable Finding reasonToRecover;
 
     @Override
     protected CatalogueListing openListing() {
@@ -122,34 +126,46 @@ public final class RepairCommand extends SurveyCommand {
     }
 
     @Override
-    int run(List<Survey> surveys, @Nullable Bucket bucket) {
+    boolean run(List<Survey> surveys, @Nullable Bucket bucket) {
         Survey survey = single(surveys);
+        clusterId = survey.sources().clusterId();
         List<Finding> ofCluster = survey.ofCluster();
         requireRepairable(survey, ofCluster);
-        Optional<Finding> closed = reasonToRecover(ofCluster);
-        Optional<Finding> reason = closed.or(() -> reasonToRecover(survey));
-        requireRightBucket(survey, bucket, reason.isPresent());
-        if (reason.isEmpty()) {
+        note(ofCluster, true);
+        boolean inUse = reasonToRecover == null;
+        // Looks at everything first: a catalogue that has lost something must not be changed while brokers use it.
+        Survey.Run preview = inUse ? survey.run(false, findings -> note(findings, true)) : null;
+        Finding reason = reasonToRecover;
+        requireRightBucket(survey, bucket, reason != null);
+        if (reason == null) {
             mend(survey, bucket, false, () -> requireReady(survey));
-            return (failed == 0 && toRetire.isEmpty() ? ExitCode.OK : ExitCode.REFUSED).code();
+            return failed == 0 && toRetire.isEmpty() && (losses.isEmpty() || loseHistoryOf != null);
         }
         // Without brokers it could not open what it has closed.
-        boolean mayClose = survey.sources().brokers() != null || unknownTopics;
-        if ((bucket == null && !noBucketCheck) || (!mayClose && survey.state() != ClusterState.RESTORING)) {
+        Brokers brokers = survey.sources().brokers();
+        boolean mayClose = brokers != null || unknownTopics || survey.state() == ClusterState.RESTORING;
+        if (!mayClose || (bucket == null && !noBucketCheck)) {
             throw refusal(
-                    reason.get(),
-                    "A recovery needs --bootstrap-server and --bucket (docs/restore.md). Nothing was changed");
+                    reason, "A recovery needs --bootstrap-server and --bucket (docs/restore.md). Nothing was changed");
         }
-        if (yes && closed.isEmpty()) {
-            requireThatItWouldOpen(survey, reason.get());
+        if (brokers != null) {
+            SharedTopics.requireNone(
+                    survey.sources().listing(), clusterId, brokers.topics().keySet());
+            if (yes && preview != null) {
+                requireThatItWouldOpen(preview, brokers, reason);
+            }
         }
-        // What has closed the catalogue before may concern any topic.
-        recover(survey, bucket, narrowed() && closed.isPresent());
-        return ExitCode.OK.code();
+        if (yes) {
+            recover(survey, bucket, inUse);
+        } else {
+            Survey.Run run = mend(survey, bucket, true, () -> {});
+            err().println("with --yes the catalogue is closed meanwhile: brokers neither upload nor read tiered data");
+            requireComplete(run, inUse);
+        }
+        return true;
     }
 
     private void requireRepairable(Survey survey, List<Finding> ofCluster) {
-        String clusterId = survey.sources().clusterId();
         if (loseHistoryOf != null && !loseHistoryOf.equals(clusterId)) {
             throw ToolFailure.usage("--yes-lose-history-of: the cluster is " + clusterId + ", not " + loseHistoryOf);
         }
@@ -166,96 +182,71 @@ public final class RepairCommand extends SurveyCommand {
         }
     }
 
-    private static void requireReady(Survey survey) {
+    private void requireReady(Survey survey) {
         ClusterState state = survey.state();
         if (state != ClusterState.READY) {
-            throw ToolFailure.refused("cluster " + survey.sources().clusterId() + " is " + StateMeaning.name(state)
+            throw ToolFailure.refused("cluster " + clusterId + " is " + StateMeaning.name(state)
                     + ", so its rows are not changed; 'shelfmark state' names the next step");
         }
     }
 
-    private Optional<Finding> reasonToRecover(List<Finding> findings) {
-        return findings.stream()
-                .filter(finding -> finding.kind().remedy() == Remedy.RECOVER || rewrites(finding))
-                .findFirst();
-    }
-
-    private boolean rewrites(Finding finding) {
-        return rewrite && finding.kind().remedy() == Remedy.REWRITE && finding.action() != null;
-    }
-
-    /** Looks at everything first: a catalogue that has lost something must not be changed while brokers use it. */
-    private Optional<Finding> reasonToRecover(Survey survey) {
-        List<Finding> reasons = new ArrayList<>();
-        survey.run(false, findings -> {
-            reasonToRecover(findings).ifPresent(reasons::add);
-            noteLosses(findings, true);
-        });
-        return reasons.stream().findFirst();
-    }
-
     /** Brokers use the catalogue, and one partition must not cost them all the others without a warning. */
-    private void requireThatItWouldOpen(Survey survey, Finding reason) {
-        Brokers brokers = survey.sources().brokers();
-        if (brokers == null) {
-            return;
-        }
+    private void requireThatItWouldOpen(Survey.Run preview, Brokers brokers, Finding reason) {
         if (narrowed()
                 && Coverage.gaps(brokers, target().recordingStore()).stream()
                         .map(Coverage.Gap::partition)
-                        .anyMatch(other ->
-                                !filter().passes(KafkaMapping.key(brokers.clusterId(), other), other.topic()))) {
+                        .anyMatch(other -> !filter().passes(KafkaMapping.key(clusterId, other), other.topic()))) {
             losses.add(Kind.GAP);
         }
-        obstacle(survey).ifPresent(why -> {
+        String why = obstacle(preview);
+        if (why != null) {
             throw refusal(
                     reason,
                     "To mend it the catalogue must be closed, and it would stay closed: " + why
                             + ". Nothing was changed; to close it all the same, follow docs/restore.md");
-        });
+        }
     }
 
-    private void recover(Survey survey, @Nullable Bucket bucket, boolean partial) {
+    /** Closes the catalogue, mends it, proves that it covers the logs, and opens it. */
+    private void recover(Survey survey, @Nullable Bucket bucket, boolean wasInUse) {
         Brokers brokers = survey.sources().brokers();
-        if (brokers != null) {
-            SharedTopics.requireNone(
-                    survey.sources().listing(),
-                    survey.sources().clusterId(),
-                    brokers.topics().keySet());
-        }
-        if (!yes) {
-            mend(survey, bucket, true, () -> {});
-            err().println("with --yes the catalogue is closed meanwhile: brokers neither upload nor read tiered data");
-            requireComplete(survey, partial);
-            return;
-        }
-        try (Recovery recovery = Recovery.begin(
-                survey.sources().administration(),
-                survey.sources().clusterId(),
-                context().clock(),
+        try (Recovery recovery = new Recovery(
+                target().administration(),
+                target().clusters(),
+                clusterId,
                 context().user(),
                 Recovery.RENEWAL)) {
-            progress().line("the catalogue of cluster " + survey.sources().clusterId() + " is closed");
+            progress().line("the catalogue of cluster " + clusterId + " is closed");
             if (brokers != null && !recovery.awaitBrokers(brokers, wait)) {
                 if (brokers.metadataTopic().isPresent()) {
                     throw staysClosed(
                             "not every broker uses this database, and some may still write to Kafka's metadata topic."
                                     + " Restart them with the plugin. If the cluster was never migrated, set it to importing and run 'shelfmark migrate'");
                 }
-                progress()
-                        .line("warning: not every broker has shown that it uses this database. If one refuses the"
-                                + " catalogue later, run this again");
+                err().println("warning: not every broker has shown that it uses this database. If one refuses the"
+                        + " catalogue later, run this again");
             }
             if (rewrite) {
                 retireWrongRows(survey, new Mender(target().recordingStore(), recovery::check));
             }
-            mend(survey, bucket, true, recovery::check);
-            requireComplete(survey, partial);
+            requireComplete(mend(survey, bucket, true, recovery::check), wasInUse);
             if (brokers == null) {
                 recovery.endClosed();
                 err().println("the catalogue stays closed, because no broker was asked; see docs/restore.md");
-            } else {
-                open(recovery, brokers);
+                return;
+            }
+            // The findings say what should be there now. This asks the store as a broker would.
+            List<Coverage.Gap> gaps =
+                    loseHistoryOf == null ? Coverage.gaps(brokers, target().recordingStore()) : List.of();
+            if (!gaps.isEmpty()) {
+                throw staysClosed(
+                        "it has no segment for " + Coverage.describe(gaps) + "; run this again for all topics");
+            }
+            recovery.open();
+            err().println("cluster " + clusterId + " is ready: brokers use the catalogue within seconds");
+            if (brokers.metadataTopic().isPresent()) {
+                err().println(
+                                "next: 'shelfmark migrate' makes sure that no broker can return to Kafka's metadata topic");
             }
         }
     }
@@ -263,64 +254,41 @@ public final class RepairCommand extends SurveyCommand {
     /** The next pass brings them back from their objects, or reports what is left. */
     private void retireWrongRows(Survey survey, Mender mender) {
         survey.run(true, findings -> {
-            List<Finding> wrong = findings.stream()
-                    .filter(finding -> rewrites(finding) || finding.action() instanceof Finding.PutHead)
-                    .toList();
-            if (wrong.stream().anyMatch(this::rewrites)) {
-                mender.mend(wrong.get(0).place(), wrong);
+            if (findings.stream().anyMatch(this::rewrites)) {
+                mender.mend(findings.stream()
+                        .filter(finding -> rewrites(finding) || finding.action() instanceof Finding.PutHead)
+                        .toList());
             }
         });
     }
 
-    private void open(Recovery recovery, Brokers brokers) {
-        // The findings say what should be there now. This asks the store as a broker would.
-        CatalogueStore store = target().recordingStore();
-        List<Coverage.Gap> gaps = loseHistoryOf == null ? Coverage.gaps(brokers, store) : List.of();
-        if (!gaps.isEmpty()) {
-            throw staysClosed("it has no segment for " + Coverage.describe(gaps) + "; run this again for all topics");
-        }
-        recovery.open();
-        err().println("cluster " + brokers.clusterId() + " is ready: brokers use the catalogue within seconds");
-        if (brokers.metadataTopic().isPresent()) {
-            err().println("next: 'shelfmark migrate' makes sure that no broker can return to Kafka's metadata topic");
+    private void requireComplete(Survey.Run run, boolean wasInUse) {
+        // What has closed the catalogue before may concern any topic.
+        String why = narrowed() && !wasInUse
+                ? "only " + filter() + " was looked at; run this again for all topics"
+                : obstacle(run);
+        if (why != null) {
+            throw staysClosed(why);
         }
     }
 
-    private void requireComplete(Survey survey, boolean partial) {
-        if (partial) {
-            throw staysClosed("only " + filter() + " was looked at; run this again for all topics");
-        }
-        Optional<String> obstacle = obstacle(survey);
-        if (obstacle.isPresent()) {
-            throw staysClosed(obstacle.get());
-        } else if (loseHistoryOf == null && failed > 0) {
-            throw staysClosed(Human.count(failed) + " changes did not apply; run this again" + accept(survey));
-        }
-    }
-
-    /** Says why the catalogue must not open after the last pass. */
-    private Optional<String> obstacle(Survey survey) {
-        String doubts = String.join("; ", survey.doubts());
-        if (lostRowsStay) {
-            return Optional.of(
-                    "consumers would get stuck at rows that they cannot read; restore what is missing, or add --retire");
-        } else if (survey.skippedSome()) {
-            return Optional.of(doubts);
+    /** Says why the catalogue must not open after a pass; null if it may. */
+    private @Nullable String obstacle(Survey.Run run) {
+        String doubts = String.join("; ", run.doubts());
+        String accept = ". To give up what is missing for good, add --yes-lose-history-of " + clusterId;
+        if (losses.stream().anyMatch(kind -> kind.remedy() == Remedy.RETIRE)) {
+            return "consumers would get stuck at rows that they cannot read; restore what is missing, or add --retire";
+        } else if (run.skippedSome) {
+            return doubts;
         } else if (loseHistoryOf != null) {
-            return Optional.empty();
-        } else if (!survey.sawAllGaps()) {
-            return Optional.of(doubts + accept(survey));
+            return null;
+        } else if (!run.sawAllGaps) {
+            return doubts + accept;
+        } else if (!losses.isEmpty()) {
+            return "records cannot be read: 'shelfmark check' shows " + losses
+                    + ". Make sure that --bucket names the brokers' own bucket, and no copy of it" + accept;
         }
-        return losses.isEmpty()
-                ? Optional.empty()
-                : Optional.of("records cannot be read: 'shelfmark check' shows " + losses
-                        + ". Make sure that --bucket names the brokers' own bucket, and no copy of it"
-                        + accept(survey));
-    }
-
-    private static String accept(Survey survey) {
-        return ". To give up what is missing for good, add --yes-lose-history-of "
-                + survey.sources().clusterId();
+        return failed > 0 ? "not all changes applied; run this again" + accept : null;
     }
 
     private ToolFailure staysClosed(String why) {
@@ -328,18 +296,32 @@ public final class RepairCommand extends SurveyCommand {
     }
 
     /** @param permission throws if rows may no longer be changed */
-    private void mend(Survey survey, @Nullable Bucket bucket, boolean closed, Runnable permission) {
+    private Survey.Run mend(Survey survey, @Nullable Bucket bucket, boolean closed, Runnable permission) {
         toRetire.clear();
         losses.clear();
-        lostRowsStay = false;
+        Mender mender = new Mender(target().recordingStore(), permission);
         FindingsTable table = table();
-        CatalogueStore store = target().recordingStore();
-        try (table) {
-            Mender mender = new Mender(store, permission);
-            survey.run(closed, findings -> mendPartition(findings, closed, mender, table));
-            table.complete();
+        Survey.Run run;
+        try (table;
+                Workers writers = new Workers(WRITERS, WRITERS, context().stopped())) {
+            run = survey.run(closed, findings -> {
+                note(findings, !yes);
+                Predicate<Finding> chosen = chosen(findings, closed);
+                List<Finding> planned = findings.stream().filter(chosen).toList();
+                writers.start(() -> yes ? mender.mend(planned) : Set.<Finding>of(), refused -> {
+                    mended += planned.size() - refused.size();
+                    failed += refused.size();
+                    table.add(findings, finding -> refused.contains(finding) ? "not applied" : result(finding, chosen));
+                });
+                // The survey ends by looking for heads that are still unreadable.
+                if (findings.size() > MOST_WAITING
+                        || planned.stream().anyMatch(finding -> finding.kind() == Kind.HEAD_MISMATCH)) {
+                    writers.finish();
+                }
+            });
+            writers.finish();
+            table.complete(List.of(run));
         }
-        warnOfDoubts(survey);
         if (bucket != null && table.counts().containsKey(Kind.MISSING_ROW)) {
             bucket.customMetadataWarning().ifPresent(warning -> err().println("warning: " + warning));
         }
@@ -352,53 +334,59 @@ public final class RepairCommand extends SurveyCommand {
                         ? "; " + Human.count(failed) + " had changed meanwhile, or exceed the store's limits"
                         : "")
                 + (yes ? "" : "; nothing was changed without --yes"));
+        return run;
     }
 
-    private void mendPartition(List<Finding> findings, boolean closed, Mender mender, FindingsTable table) {
+    /** Decides which of a partition's findings are mended. */
+    private Predicate<Finding> chosen(List<Finding> findings, boolean closed) {
         // The store changes nothing in a partition that it cannot read.
         boolean readable = findings.stream().noneMatch(finding -> finding.kind() == Kind.UNREADABLE_ROW);
-        Predicate<Finding> mendable = finding -> readable
-                && finding.action() != null
-                && OF_ROWS.contains(finding.kind().remedy())
-                && (closed || finding.kind().remedy() != Remedy.RECOVER)
-                && !needsNaming(finding);
-        Predicate<Finding> chosen = mendable.or(finding -> !yes && rewrites(finding));
-        List<Finding> planned = findings.stream().filter(chosen).toList();
-        Set<Finding> refused =
-                yes && !planned.isEmpty() ? mender.mend(planned.get(0).place(), planned) : Set.of();
-        mended += planned.size() - refused.size();
-        failed += refused.size();
-        noteLosses(findings, !yes);
-        table.add(findings, finding -> {
-            if (!chosen.test(finding)) {
-                return needsNaming(finding) ? "needs --retire" : "left";
-            }
-            return refused.contains(finding) ? "not applied" : yes ? "mended" : "would mend";
-        });
+        return finding -> finding.action() != null
+                && switch (finding.kind().remedy()) {
+                    case REPAIR -> readable;
+                    case RECOVER -> readable && closed;
+                    case RETIRE -> readable && !needsNaming(finding);
+                    // With --yes, retireWrongRows has dealt with it.
+                    case REWRITE -> rewrite && !yes;
+                    case CLEAN, CLEAN_IF_NAMED, BY_HAND -> false;
+                };
+    }
+
+    private String result(Finding finding, Predicate<Finding> chosen) {
+        if (chosen.test(finding)) {
+            return yes ? FindingsTable.MENDED : "would mend";
+        }
+        return needsNaming(finding) ? "needs --retire" : "left";
     }
 
     /** @param preview whether unreadable rows are yet to be written anew, so that their gaps mean nothing */
-    private void noteLosses(List<Finding> findings, boolean preview) {
-        if (preview
-                && findings.stream().anyMatch(finding -> finding.kind() == Kind.UNREADABLE_ROW && rewrites(finding))) {
-            return;
-        }
+    private void note(List<Finding> findings, boolean preview) {
         for (Finding finding : findings) {
-            boolean loss = finding.kind().severity() == Severity.LOSS;
+            Kind kind = finding.kind();
+            if (reasonToRecover == null && (finding.needsRecovery() || rewrites(finding))) {
+                reasonToRecover = finding;
+            }
+            if (preview && kind == Kind.UNREADABLE_ROW && rewrites(finding)) {
+                return;
+            }
             if (needsNaming(finding)) {
                 toRetire.add(finding.place().topic());
-                lostRowsStay |= loss;
-            } else if (loss && finding.kind().remedy() != Remedy.RETIRE) {
-                losses.add(finding.kind());
+            }
+            if (kind.severity() == Severity.LOSS && (kind.remedy() != Remedy.RETIRE || needsNaming(finding))) {
+                losses.add(kind);
             }
         }
+    }
+
+    private boolean rewrites(Finding finding) {
+        return rewrite && finding.kind().remedy() == Remedy.REWRITE && finding.action() != null;
     }
 
     private boolean needsNaming(Finding finding) {
         Finding.Place place = finding.place();
         return finding.kind().remedy() == Remedy.RETIRE
                 && retire.stream()
-                        .noneMatch(
-                                topic -> new PartitionFilter(null, topic, Set.of()).passes(place.key(), place.topic()));
+                        .map(topic -> new PartitionFilter(null, topic, Set.of()))
+                        .noneMatch(named -> named.passes(place.key(), place.topic()));
     }
 }

@@ -6,9 +6,14 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.bucket.ObjectName;
+import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cluster.Coverage;
+import dev.shelfmark.tool.inspect.UploadProgress;
+import dev.shelfmark.tool.kafka.Brokers;
+import dev.shelfmark.tool.kafka.PartitionLog;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -170,10 +175,31 @@ final class RowRules {
                 .filter(deletedMs -> deletedMs < dueMs)
                 .summaryStatistics();
         if (due.getCount() > 0) {
-            findings.add(Finding.of(
-                            Kind.PURGE_BACKLOG, place, due.getCount() + " records of deleted segments are still there")
-                    .since(Instant.ofEpochMilli(due.getMin())));
+            String detail = "not purged: " + Human.count(due.getCount(), "record") + " of deleted segments";
+            findings.add(Finding.of(Kind.PURGE_BACKLOG, place, detail).since(Instant.ofEpochMilli(due.getMin())));
         }
+    }
+
+    /** Puts one finding for stalled uploads in the place of those for the unfinished rows that they have left. */
+    static void addStall(
+            Evidence evidence, @Nullable PartitionLog log, @Nullable Brokers brokers, List<Finding> findings) {
+        if (!evidence.topic().standing().exists() || findings.stream().anyMatch(Finding::needsRecovery)) {
+            return;
+        }
+        UploadProgress uploads = new UploadProgress(evidence.rows().head(), log);
+        evidence.rows().all().forEach(uploads::add);
+        uploads.stall(evidence.now(), evidence.options().stalledAfter, brokers).ifPresent(stall -> {
+            Set<String> attempts = evidence.rows().in(SegmentState.COPY_SEGMENT_STARTED).stream()
+                    .filter(uploads::awaited)
+                    .map(row -> TextualId.of(row.segmentId()))
+                    .collect(Collectors.toSet());
+            String left = attempts.size() > 1 ? "; " + Human.count(attempts.size()) + " attempts are unfinished" : "";
+            findings.removeIf(
+                    finding -> finding.kind() == Kind.DANGLING_COPY && attempts.contains(finding.segmentId()));
+            findings.add(
+                    Finding.of(Kind.STALLED_UPLOAD, evidence.place(), stall.detail() + left + ". " + stall.advice())
+                            .since(stall.since()));
+        });
     }
 
     /**

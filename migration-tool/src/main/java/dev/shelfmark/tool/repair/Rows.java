@@ -49,13 +49,11 @@ record Rows(
         int live = unreadable.size();
         read.accept(Kept.DELETED);
         String failure = null;
-        // Twice, so that one lost connection does not pass for damage.
+        // Twice, so that a commit that is being applied does not pass for damage.
         for (int attempt = 0; attempt < 2; attempt++) {
             try {
                 return new Rows(listing.head(key), null, rows, unreadable, live);
-            } catch (StoreException.Corrupt | StoreException.Unavailable e) {
-                // Fails if it is not only this partition that cannot be read.
-                listing.verify();
+            } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
                 failure = String.valueOf(e.getMessage());
             }
         }

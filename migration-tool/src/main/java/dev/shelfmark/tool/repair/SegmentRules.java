@@ -48,7 +48,7 @@ final class SegmentRules {
     private final Map<UUID, SegmentRecord> readable = new LinkedHashMap<>();
 
     private final RecordCover cover = new RecordCover();
-    private boolean hasGaps;
+    private boolean mayHaveGaps;
 
     private SegmentRules(Evidence evidence) {
         this.evidence = evidence;
@@ -74,7 +74,7 @@ final class SegmentRules {
             }
             List<SegmentRecord> byOffset = new ArrayList<>(readable.values());
             byOffset.sort(Comparator.comparingLong(SegmentRecord::startOffset));
-            hasGaps = findings.addAll(RowRules.gaps(evidence, byOffset));
+            mayHaveGaps = findings.addAll(RowRules.gaps(evidence, byOffset)) || evidence.localStart() < 0;
             if (!evidence.closed()) {
                 dangling(Kind.DANGLING_COPY, COPY_SEGMENT_STARTED, Set.of(COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED));
                 dangling(
@@ -90,12 +90,10 @@ final class SegmentRules {
     /** The objects that may be added or deleted at all: none if another cluster may own them, or facts are missing. */
     private List<BucketIndex.Segment> ownObjects() {
         Map<UUID, BucketIndex.Segment> objects = evidence.objects();
-        boolean leaderless =
-                standing == Topics.Standing.PRESENT && evidence.log().start() < 0;
         if (objects == null
                 || evidence.topic().shared()
                 || standing == Topics.Standing.UNCERTAIN
-                || leaderless
+                || evidence.leaderless()
                 || !rows.unreadable().isEmpty()) {
             return List.of();
         }
@@ -110,7 +108,7 @@ final class SegmentRules {
             boolean gone = evidence.objects() != null && objects == null;
             SegmentState to = gone ? DELETE_SEGMENT_FINISHED : DELETE_SEGMENT_STARTED;
             found(Kind.EXPIRED_ROW, row, "the log starts at " + evidence.log().start(), evidence.move(row, to));
-        } else if (evidence.lost(row)) {
+        } else if (evidence.lost(row) && !evidence.inFlight(row)) {
             String detail = objects == null ? "none of its objects is there" : objects.problem();
             found(Kind.ROW_WITHOUT_OBJECT, row, detail, evidence.retire(row));
         } else if (outside != null && !evidence.inFlight(row)) {
@@ -204,9 +202,11 @@ final class SegmentRules {
                 .mapToLong(SegmentRecord::eventTimestampMs)
                 .max()
                 .orElse(-1);
+        long firstOffset = firstOffsetWorthAdding();
         for (SegmentRecord segment : candidates) {
             // Even a duplicate may have a row in a newer catalogue, unless this one has seen later uploads.
             if (!rows.byId().containsKey(segment.segmentId())
+                    && segment.endOffset() >= firstOffset
                     && (evidence.closed() || segment.eventTimestampMs() >= lastUploadMs || !covered(segment))) {
                 comesBack(segment);
             }
@@ -239,6 +239,17 @@ final class SegmentRules {
                 found(Kind.MISSING_ROW, back, detail, new Finding.PutRow(row, back));
             }
         }
+    }
+
+    /** Without brokers, a catalogue in use shows how far retention has come. A closed one may lack its first rows. */
+    private long firstOffsetWorthAdding() {
+        if (evidence.closed() || standing == Topics.Standing.PRESENT) {
+            return 0;
+        }
+        Map.Entry<Integer, Long> highest = rows.head().highestOffsets().lastEntry();
+        List<SegmentRecord> finished = rows.in(COPY_SEGMENT_FINISHED);
+        long next = highest == null ? 0 : highest.getValue() + 1;
+        return finished.isEmpty() ? next : finished.get(0).startOffset();
     }
 
     private void comesBack(SegmentRecord segment) {
@@ -318,7 +329,7 @@ final class SegmentRules {
             deletable(Kind.OUTSIDE_LOG, objects, outside);
         } else if (segment != null && covered(segment)) {
             deletable(Kind.ORPHAN, objects, "other segments have all its records");
-        } else if (!objects.complete() && !hasGaps && (row == null || row.finishedVersion() == 0)) {
+        } else if (!objects.complete() && !mayHaveGaps && (row == null || row.finishedVersion() == 0)) {
             deletable(Kind.ORPHAN, objects, "an upload or deletion did not end; " + objects.problem());
         } else if (described == null) {
             deletable(Kind.UNREADABLE_SEGMENT, objects, objects.problem());

@@ -1,12 +1,13 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.bucket.BucketOptions;
 import dev.shelfmark.tool.bucket.S3Bucket;
 import dev.shelfmark.tool.cli.BrokerOptions;
+import dev.shelfmark.tool.cli.Workers;
 import dev.shelfmark.tool.cli.console.OutputOption;
+import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.inspect.InspectCommand;
 import dev.shelfmark.tool.kafka.Brokers;
@@ -17,6 +18,9 @@ import picocli.CommandLine.Option;
 
 /** The options that {@code check}, {@code repair} and {@code clean} share, and the survey that follows from them. */
 abstract class SurveyCommand extends InspectCommand {
+
+    /** Enough segments to keep all requests busy while the next page of the listing is awaited. */
+    private static final int READ_AHEAD = 1_000;
 
     @Mixin
     final BrokerOptions brokerOptions = new BrokerOptions();
@@ -56,11 +60,11 @@ abstract class SurveyCommand extends InspectCommand {
     abstract void validate();
 
     /**
-     * Does the work and returns the exit code.
+     * Does the work and returns whether nothing is left for the operator to do.
      *
      * @param surveys one for each selected cluster; exactly one if there is a bucket
      */
-    abstract int run(List<Survey> surveys, @Nullable Bucket bucket);
+    abstract boolean run(List<Survey> surveys, @Nullable Bucket bucket);
 
     @Override
     protected final void run(CatalogueListing listing) {
@@ -69,11 +73,10 @@ abstract class SurveyCommand extends InspectCommand {
         }
         output.require(FindingsTable.COLUMNS);
         validate();
-        StoreAdministration administration = target().administration();
-        try (Brokers brokers =
-                brokerOptions.connection().map(context().brokers()::connect).orElse(null)) {
+
+        try (Brokers brokers = brokerOptions.connect(context(), filter().cluster())) {
             List<Survey> surveys = clusters(listing, brokers).stream()
-                    .map(id -> new Survey.Sources(id, filter(), listing, administration, brokers))
+                    .map(id -> new Survey.Sources(id, filter(), listing, target().administration(), brokers))
                     .map(sources -> new Survey(sources, options, context(), progress()))
                     .toList();
             if (narrowed() && surveys.stream().noneMatch(Survey::selectsSomething)) {
@@ -81,23 +84,20 @@ abstract class SurveyCommand extends InspectCommand {
                 partitions(listing);
                 throw ToolFailure.refused("no partition matches " + filter());
             }
-            exitWith(bucketOptions.given() ? runWithBucket(single(surveys)) : run(surveys, null));
+            boolean well = bucketOptions.given() ? runWithBucket(single(surveys)) : run(surveys, null);
+            exitWith((well ? ExitCode.OK : ExitCode.REFUSED).code());
         }
     }
 
     private List<String> clusters(CatalogueListing listing, @Nullable Brokers brokers) {
-        String named = filter().cluster();
-        if (brokers == null) {
-            return named != null && allTopicsAreOurs() ? List.of(named) : filter().clusters(listing);
-        } else if (named != null && !named.equals(brokers.clusterId())) {
-            throw ToolFailure.refused("the brokers form the cluster " + brokers.clusterId() + ", not " + named);
-        }
-        return List.of(brokers.clusterId());
+        String id = brokers == null ? filter().cluster() : brokers.clusterId();
+        // A lost catalogue does not know its cluster.
+        return id != null && (brokers != null || allTopicsAreOurs()) ? List.of(id) : filter().clusters(listing);
     }
 
-    private int runWithBucket(Survey survey) {
+    private boolean runWithBucket(Survey survey) {
         try (Bucket bucket = bucketOptions.open();
-                Requests pool = new Requests(requests, context().stopped());
+                Workers pool = new Workers(requests, READ_AHEAD, context().stopped());
                 BucketIndex index = new BucketIndex(
                         bucket, survey.sources().clusterId(), pool, compare, bucketOptions.workDirectory())) {
             survey.list(index, allTopicsAreOurs());
@@ -142,9 +142,5 @@ abstract class SurveyCommand extends InspectCommand {
 
     final FindingsTable table() {
         return new FindingsTable(output, out(), each, progress());
-    }
-
-    final void warnOfDoubts(Survey survey) {
-        survey.doubts().forEach(doubt -> progress().line("warning: " + doubt));
     }
 }

@@ -12,7 +12,6 @@ import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.Actor;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.LogRange;
-import dev.shelfmark.tool.kafka.MetadataTopic;
 import dev.shelfmark.tool.kafka.TopicInfo;
 import dev.shelfmark.tool.kafka.TopicStatus;
 import dev.shelfmark.tool.kafka.TopicStatus.Presence;
@@ -20,6 +19,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -43,7 +43,11 @@ final class Topics {
         /** The brokers do not list it, but they hide it from this login, or some broker still writes to it. */
         UNCERTAIN,
         /** Only the bucket has it. */
-        UNKNOWN
+        UNKNOWN;
+
+        boolean exists() {
+            return this == PRESENT || this == ASSUMED;
+        }
     }
 
     /**
@@ -57,8 +61,7 @@ final class Topics {
     record Topic(
             String name, Standing standing, @Nullable TopicInfo info, Map<Integer, Integer> leaders, boolean shared) {}
 
-    private final String clusterId;
-    private final CatalogueListing listing;
+    private final Survey.Sources sources;
     private final @Nullable Brokers brokers;
     private final Map<UUID, Topic> topics = new HashMap<>();
     private final Map<PartitionKey, PartitionSummary> partitions = new HashMap<>();
@@ -70,14 +73,14 @@ final class Topics {
      *
      * @param lately a topic that a broker has written to since then is not deleted
      */
-    Topics(String clusterId, CatalogueListing listing, @Nullable Brokers brokers, Instant lately) {
-        this.clusterId = clusterId;
-        this.listing = listing;
-        this.brokers = brokers;
+    Topics(Survey.Sources sources, Instant lately) {
+        this.sources = sources;
+        this.brokers = sources.brokers();
+        CatalogueListing listing = sources.listing();
         for (ClusterRecord cluster : listing.clusters()) {
             for (PartitionSummary partition :
                     listing.partitions(cluster.clusterId()).onUnreadable(reportedLater -> {})) {
-                if (cluster.clusterId().equals(clusterId)) {
+                if (cluster.clusterId().equals(sources.clusterId())) {
                     partitions.put(partition.key(), partition);
                 } else {
                     ofOthers.add(partition.key().topicId());
@@ -128,7 +131,7 @@ final class Topics {
             return;
         }
         for (Kept kept : Kept.values()) {
-            for (SegmentRecord row : listing.segments(key, kept).onUnreadable(reportedLater -> {})) {
+            for (SegmentRecord row : sources.listing().segments(key, kept).onUnreadable(reportedLater -> {})) {
                 if (!Actor.isRepair(row.brokerId()) && row.eventTimestampMs() >= lately.toEpochMilli()) {
                     put(key.topicId(), topic.name(), Standing.UNCERTAIN);
                     return;
@@ -175,20 +178,27 @@ final class Topics {
         return partitions;
     }
 
-    /** Those, and the partitions of tiered topics that the catalogue may have lost. */
-    Set<PartitionKey> expected() {
+    /** The name of a partition's topic; empty if it is not known. */
+    String name(PartitionKey key) {
+        Topic topic = topics.get(key.topicId());
+        return topic == null ? "" : topic.name();
+    }
+
+    boolean selected(PartitionKey key) {
+        return !foreign(key.topicId()) && sources.filter().passes(key, name(key));
+    }
+
+    /** The selected partitions that the catalogue lists, or that are tiered, so that it may have lost them. */
+    List<PartitionKey> selected() {
         Set<PartitionKey> keys = new HashSet<>(partitions.keySet());
         topics.forEach((id, topic) -> {
             if (topic.info() != null && topic.info().tiered()) {
-                topic.leaders().keySet().forEach(number -> keys.add(new PartitionKey(clusterId, id, number)));
+                for (int number : topic.leaders().keySet()) {
+                    keys.add(new PartitionKey(sources.clusterId(), id, number));
+                }
             }
         });
-        return keys;
-    }
-
-    /** Whether the cluster has ever run Kafka's own metadata manager. */
-    boolean hasMetadataTopic() {
-        return topics.values().stream().anyMatch(topic -> topic.name().equals(MetadataTopic.NAME));
+        return keys.stream().filter(this::selected).toList();
     }
 
     /** The names of topics that this login may not describe. */

@@ -70,8 +70,9 @@ public final class ReportCommand extends InspectCommand {
                         options,
                         context(),
                         progress());
-                survey.check(findings -> findings.forEach(finding -> add(finding, page)));
-                survey.doubts().forEach(doubt -> err().println("warning: " + doubt));
+                survey.check(findings -> findings.forEach(finding -> add(finding, page)))
+                        .doubts()
+                        .forEach(doubt -> err().println("warning: " + doubt));
             }
         }
     }

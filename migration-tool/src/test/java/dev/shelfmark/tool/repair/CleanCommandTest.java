@@ -8,6 +8,7 @@ import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
@@ -19,6 +20,8 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code shelfmark clean} deletes, and above all what it does not. */
 final class CleanCommandTest extends TieredCluster {
@@ -209,5 +212,45 @@ final class CleanCommandTest extends TieredCluster {
         upload(segment(100, 199));
 
         assertThat(clean("").exits(1).err()).contains("MISSING_ROW", "nothing is deleted");
+    }
+
+    @Test
+    void itSaysWhatItHasDeleted() {
+        assertThat(clean(" --output csv").out()).contains(",planned,");
+
+        assertThat(clean(" --output csv --yes").exits(0).terminal())
+                .contains(",deleted,")
+                .doesNotContain("planned", Kind.ORPHAN.advice());
+    }
+
+    @Test
+    void nothingIsDeletedWhileABrokerTakesTheDatabaseForACopy() {
+        clean("").exits(0);
+        shell.store().begin(Shell.CLUSTER, "catalogue");
+        shell.store().putPresence(Shell.CLUSTER, 1, Presence.refusing("first", Shell.NOW, "the database has moved"));
+
+        assertThat(clean(" --yes").exits(1).err()).contains("CLOSED_BROKER", "nothing is deleted");
+        assertThat(exists(orphan)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 8})
+    void aMissingRowInAnyOtherPartitionKeepsAllObjects(int partition) {
+        clean("").exits(0);
+        upload(AuditFixture.of(shell.store(), TOPIC, partition), segment(0, 99));
+
+        assertThat(clean(" --yes").exits(1).err()).contains("MISSING_ROW");
+        assertThat(exists(orphan)).isTrue();
+    }
+
+    @Test
+    void damagedObjectsAreDeletedOnlyIfNamed() {
+        SegmentRecord damaged = upload(segment(300, 399));
+        write(object(orders, damaged, "rsm-manifest"), new byte[0], MONTH_AGO);
+
+        planAndApply("");
+        assertThat(exists(damaged)).isTrue();
+        planAndApply(" --include UNREADABLE_SEGMENT");
+        assertThat(exists(damaged)).isFalse();
     }
 }

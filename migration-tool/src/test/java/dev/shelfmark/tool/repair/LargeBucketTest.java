@@ -12,6 +12,7 @@ import dev.shelfmark.tool.bucket.ObjectStorage;
 import dev.shelfmark.tool.bucket.SegmentName;
 import dev.shelfmark.tool.bucket.StoredObject;
 import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.Workers;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
 import dev.shelfmark.tool.inspect.PartitionFilter;
 import java.io.ByteArrayInputStream;
@@ -65,7 +66,7 @@ final class LargeBucketTest extends TieredCluster implements ObjectStorage {
                         List.of(), connection -> shell.brokers, Clock.systemUTC(), Map.of(), "ada", false, () -> false),
                 new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime));
         AtomicLong missing = new AtomicLong();
-        try (Requests requests = new Requests(32, () -> false);
+        try (Workers requests = new Workers(32, 100, () -> false);
                 BucketIndex index = new BucketIndex(
                         new Bucket(this, "", new AivenLayout(), null, null),
                         Shell.CLUSTER,

@@ -18,6 +18,7 @@ import dev.shelfmark.tool.bucket.AivenCustomMetadata;
 import dev.shelfmark.tool.bucket.AivenLayout;
 import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.Workers;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
 import dev.shelfmark.tool.inspect.PartitionFilter;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
@@ -98,7 +99,7 @@ final class RandomHistoryTest {
                 null);
         Mender mender = new Mender(into, () -> {});
         Set<Kind> kinds = EnumSet.noneOf(Kind.class);
-        try (Requests requests = new Requests(4, () -> false);
+        try (Workers requests = new Workers(4, 100, () -> false);
                 BucketIndex index = new BucketIndex(bucket, RandomHistory.CLUSTER, requests, true, directory)) {
             survey.list(index, true);
             survey.run(
@@ -106,8 +107,7 @@ final class RandomHistoryTest {
                     findings -> findings.forEach(finding -> {
                         kinds.add(finding.kind());
                         if (finding.kind().remedy() == Remedy.RECOVER) {
-                            assertThat(mender.mend(finding.place(), List.of(finding)))
-                                    .isEmpty();
+                            assertThat(mender.mend(List.of(finding))).isEmpty();
                         }
                     }));
         }

@@ -15,6 +15,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -387,7 +388,8 @@ final class RecoveryTest extends TieredCluster {
     }
 
     private Recovery begin(Duration renewal) {
-        return Recovery.begin(shell.provider.administration(), Shell.CLUSTER, Clock.systemUTC(), "ada", renewal);
+        ClusterRecords records = new ClusterRecords(shell.provider.administration(), Clock.systemUTC(), "ada");
+        return new Recovery(shell.provider.administration(), records, Shell.CLUSTER, "ada", renewal);
     }
 
     private LoadClaim rival() {

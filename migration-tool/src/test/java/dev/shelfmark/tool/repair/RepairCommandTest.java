@@ -5,16 +5,20 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,10 +65,10 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(repair(" --yes --retire others").exits(1).err())
                 .contains("1 x ROW_WITHOUT_OBJECT", "--retire orders")
                 .contains("kafka-consumer-groups.sh", "--topic orders:7 --reset-offsets --to-offset 200");
-        repair(" --retire orders").exits(0);
+        repair(" --retire orders").exits(1);
         assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
 
-        repair(" --yes --retire orders").exits(0);
+        repair(" --yes --retire orders").exits(1);
         assertThat(kinds()).containsExactly("GAP");
 
         upload(lost);
@@ -104,7 +108,7 @@ final class RepairCommandTest extends TieredCluster {
         shell.registered("other");
         new AuditFixture(shell.store(), new PartitionKey("other", UUID.randomUUID(), 0), "theirs").put(segment(0, 99));
 
-        offline("check --cluster " + Shell.CLUSTER).exits(0);
+        assertThat(offline("check --cluster " + Shell.CLUSTER).exits(0).err()).contains("1 partition, 1 segment\n");
         assertThat(offline("check").exits(2).err()).contains("several clusters");
         assertThat(offline("check --cluster other").exits(1).terminal())
                 .contains("has no segment of cluster other", "another bucket")
@@ -134,7 +138,7 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(retired.get()).containsExactly(overtaken, deletion, last);
 
         assertThat(object(orders, overtaken, "log")).exists();
-        assertThat(clean("").exits(0).err()).contains("would delete 1 objects");
+        assertThat(clean("").exits(0).err()).contains("would delete 1 object of");
     }
 
     @Test
@@ -214,7 +218,9 @@ final class RepairCommandTest extends TieredCluster {
     void youngRowsAreNeverRetiredBecauseAReplicaOfTheBucketMayLag() {
         SegmentRecord young = row(at(Shell.NOW.minusSeconds(3600), segment(100, 199)));
 
-        repair(" --yes --retire * --trust-bucket").exits(0);
+        assertThat(repair(" --yes --retire *").exits(1).err()).contains("lacks the newest segment", "old copy");
+        assertThat(repair(" --yes --retire * --trust-bucket").exits(0).err())
+                .contains("warning: the bucket lacks objects of rows that are younger than --age");
 
         assertThat(state(young)).isEqualTo(COPY_SEGMENT_FINISHED);
     }
@@ -292,5 +298,63 @@ final class RepairCommandTest extends TieredCluster {
         shell.brokers.onLogRanges = () -> shell.brokers.onLogRanges = () -> shell.logStart(TOPIC, 7, 200, 2);
 
         assertThat(repair(" --yes").exits(0).err()).doesNotContain("closed");
+    }
+
+    @Test
+    void anUploadAfterTheListingDoesNotMakeTheBucketAnOldCopy() {
+        SegmentRecord late = row(at(Shell.NOW, segment(100, 199)));
+        shell.brokers.onRegistered = () -> upload(late);
+
+        assertThat(repair(" --yes").exits(0).err()).doesNotContain("lacks");
+    }
+
+    @Test
+    void whatRetiringLeavesUncoveredIsNoSuccessAndAloneGetsAdvice() {
+        row(segment(100, 199));
+        localStart(200);
+
+        assertThat(repair(" --yes --retire orders --trust-bucket").exits(1).err())
+                .contains("mended 1", "1 x ROW_WITHOUT_OBJECT", Kind.NOT_COVERED.advice())
+                .doesNotContain(Kind.ROW_WITHOUT_OBJECT.advice());
+        repair(" --yes" + LOSE).exits(0);
+    }
+
+    @Test
+    void withoutBrokersWhatRetentionHasPassedIsNoMissingRow() {
+        AuditFixture other = AuditFixture.of(shell.store(), "other", 0);
+        upload(other, segment(0, 99));
+        other.put(upload(other, segment(100, 199)));
+        AuditFixture emptied = AuditFixture.of(shell.store(), "emptied", 0);
+        upload(emptied, segment(0, 99));
+        emptied.put(at(Shell.NOW, in(DELETE_SEGMENT_FINISHED, segment(100, 199))));
+        emptied.headOf(0, 99, Map.of(2, 199L));
+
+        assertThat(offline("check").exits(0).err()).contains("only with --bootstrap-server");
+
+        upload(other, segment(200, 299));
+        upload(emptied, segment(200, 299));
+        assertThat(offline("check").exits(1).err()).contains("2 x MISSING_ROW");
+        shell.registered(ClusterState.RESTORING);
+        assertThat(offline("check").exits(1).err()).contains("4 x MISSING_ROW");
+    }
+
+    @Test
+    void anOutageIsNoFindingButHalfACommitIs() {
+        StoreException outage = new StoreException.Unavailable("throttled", null);
+
+        assertThatThrownBy(() -> readWhileHeadsFail(outage)).isSameAs(outage);
+        assertThat(readWhileHeadsFail(new StoreException.PartialCommit("half")).torn())
+                .isEqualTo("half");
+    }
+
+    private Rows readWhileHeadsFail(StoreException failure) {
+        CatalogueListing listing = (CatalogueListing) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {CatalogueListing.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("head")) {
+                        throw failure;
+                    }
+                    return method.invoke(shell.store().listing(), arguments);
+                });
+        return Rows.read(listing, orders.key(), 1, () -> {});
     }
 }
