@@ -91,8 +91,7 @@ public final class KafkaBrokers implements Brokers {
 
     @Override
     public Map<Uuid, TopicInfo> topics() {
-        Map<String, TopicListing> listed =
-                kafka.get("list the topics", admin.listTopics().namesToListings());
+        Map<String, TopicListing> listed = kafka.topics();
         Function<String, TopicInfo> settings = kafka.settings(listed.keySet());
         Map<Uuid, TopicInfo> topics = new HashMap<>();
         listed.forEach((name, topic) -> topics.put(topic.topicId(), settings.apply(name)));

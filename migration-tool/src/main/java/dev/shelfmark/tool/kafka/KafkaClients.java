@@ -24,6 +24,7 @@ import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
@@ -131,6 +132,11 @@ public final class KafkaClients implements AutoCloseable {
 
     public String clusterId() {
         return get("read the cluster's id", admin.describeCluster().clusterId());
+    }
+
+    /** The topics that this login may see, by name. */
+    public Map<String, TopicListing> topics() {
+        return get("list the topics", admin.listTopics().namesToListings());
     }
 
     /** Describes those of the topics that exist. */

@@ -54,10 +54,4 @@ final class Fence {
         });
         return run.topic().ends();
     }
-
-    /** Deletes the records before these offsets: the fence, and the outdated history before it. */
-    static void lift(Migration run, Map<Integer, Long> after) {
-        run.ensureUnmoved();
-        run.kafka.deleteBefore(after);
-    }
 }

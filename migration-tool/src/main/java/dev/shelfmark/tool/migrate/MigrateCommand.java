@@ -4,7 +4,6 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.ResultFile;
-import dev.shelfmark.tool.cli.Target;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.Brokers;
@@ -57,9 +56,8 @@ public final class MigrateCommand extends ToolCommand {
             new ResultFile("--skipped-events", skippedEvents);
         }
         options.validate();
-        Target target = target();
-        StoreAdministration administration = target.administration();
-        CatalogueStore store = target.store();
+        StoreAdministration administration = target().administration();
+        CatalogueStore store = target().store();
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
             Migration run = new Migration(kafka, store, administration, options, progress(), context());
             Path standard = Path.of("shelfmark-skipped-" + run.clusterId.replaceAll("[^A-Za-z0-9_-]", "_") + ".jsonl");

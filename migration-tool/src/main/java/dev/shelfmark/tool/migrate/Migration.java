@@ -99,14 +99,9 @@ final class Migration {
     /** The cluster's record as this run first read it, or last wrote it. */
     ClusterRecord record() {
         if (record == null) {
-            record = current();
+            record = records.get(clusterId);
         }
         return record;
-    }
-
-    private ClusterRecord current() {
-        return records.find(clusterId)
-                .orElseThrow(() -> ClusterRecords.notRegistered(clusterId, administration.clusters()));
     }
 
     /** Writes the record's next revision, unless someone else has. */
@@ -116,14 +111,14 @@ final class Migration {
 
     /** Fails if someone else has changed the record. Call it before each write to the topic. */
     void ensureUnmoved() {
-        if (current().revision() != record().revision()) {
+        if (records.get(clusterId).revision() != record().revision()) {
             throw movedMeanwhile();
         }
     }
 
     private ToolFailure movedMeanwhile() {
-        return ToolFailure.refused("someone else changed the cluster's record meanwhile: " + describe(current())
-                + "; 'shelfmark state' shows the next step");
+        return ToolFailure.refused("someone else changed the cluster's record meanwhile: "
+                + describe(records.get(clusterId)) + "; 'shelfmark state' shows the next step");
     }
 
     /** The failure for a state from which this command cannot begin. */

@@ -3,7 +3,6 @@ package dev.shelfmark.tool.migrate;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.cli.Target;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.Brokers;
@@ -29,9 +28,8 @@ public final class RollbackCommand extends ToolCommand {
     @Override
     protected void run() {
         options.validate();
-        Target target = target();
-        StoreAdministration administration = target.administration();
-        CatalogueStore store = target.store();
+        StoreAdministration administration = target().administration();
+        CatalogueStore store = target().store();
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
             Migration run = new Migration(kafka, store, administration, options, progress(), context());
             run.requireUsableStore();

@@ -52,7 +52,7 @@ final class ToTopic implements Handover.Work {
     /** Writes the catalogue to the topic while brokers change it. Takes as long as it needs. */
     static ToTopic prepare(Migration run) {
         // Deletes nothing, but shows before any write waits whether this login may.
-        Fence.lift(run, Map.of(0, 0L));
+        run.kafka.deleteBefore(Map.of(0, 0L));
         ToTopic work = new ToTopic(run, Fence.put(run));
         run.progress.line("writing the catalogue to the topic");
         work.pass(work.verification());
@@ -83,7 +83,8 @@ final class ToTopic implements Handover.Work {
                     "someone has written to " + MetadataTopic.NAME + " since it was compared; run this again");
         }
         lifted = true;
-        Fence.lift(run, afterFence);
+        run.ensureUnmoved();
+        run.kafka.deleteBefore(afterFence);
     }
 
     @Override

@@ -29,6 +29,11 @@ record Backup(
     /** Stands in if there is no backup. */
     static final Backup NONE = new Backup(JsonFile.VERSION, "", "", 0, List.of(), List.of(), List.of(), Map.of());
 
+    String counts() {
+        return " (topics: " + topics.size() + ", groups: " + groups.size() + ", ACLs: " + acls.size() + ", quotas: "
+                + quotas.size() + ")";
+    }
+
     /**
      * A topic.
      *

@@ -3,36 +3,31 @@ package dev.shelfmark.tool.restore;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ResultFile;
 import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.KafkaClients;
 import dev.shelfmark.tool.kafka.KafkaConnection;
+import dev.shelfmark.tool.kafka.LogRange;
 import dev.shelfmark.tool.kafka.MetadataTopic;
-import java.nio.file.Files;
+import dev.shelfmark.tool.kafka.TopicInfo;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import picocli.CommandLine.Command;
@@ -49,12 +44,10 @@ import picocli.CommandLine.Spec;
             "Run it from a timer, and keep the file away from the brokers. The login needs Describe and DescribeConfigs on the cluster and all topics, and Describe on all groups: Kafka hides the others."
         },
         footer = {"", "Example:", "  shelfmark backup --bootstrap-server broker:9092 --file backup.json"})
-public final class BackupCommand implements Callable<Integer> {
+public final class BackupCommand implements Runnable {
     /** Saved even if inherited, because the new brokers may have other defaults. */
     private static final Set<String> DELETING =
             Set.of("cleanup.policy", "retention.ms", "retention.bytes", "local.retention.ms", "local.retention.bytes");
-
-    private static final int PER_REQUEST = 500;
 
     @Mixin
     private final BrokerOptions brokers = new BrokerOptions();
@@ -70,43 +63,32 @@ public final class BackupCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Override
-    public Integer call() {
-        ToolContext context = ToolContext.of(spec);
-        new ResultFile("--file", file);
+    public void run() {
+        ResultFile result = new ResultFile("--file", file);
         KafkaConnection connection = brokers.required();
         try (KafkaClients kafka =
                 new KafkaClients(connection, spec.commandLine().getErr()::println)) {
-            String clusterId = kafka.get(
-                    "read the cluster's id", kafka.admin().describeCluster().clusterId());
             Backup backup = new Backup(
                     JsonFile.VERSION,
-                    clusterId,
+                    kafka.clusterId(),
                     connection.bootstrapServers(),
-                    context.clock().millis(),
+                    ToolContext.of(spec).clock().millis(),
                     topics(kafka),
                     acls(kafka),
                     quotas(kafka),
                     groups(kafka));
             requireReplaceable(file, backup);
-            JsonFile.write(file, backup);
+            JsonFile.write(result, backup);
             spec.commandLine()
                     .getOut()
-                    .println("saved cluster " + clusterId + " in " + file + " (topics: "
-                            + backup.topics().size() + ", groups: "
-                            + backup.groups().size() + ", ACLs: "
-                            + backup.acls().size() + ", quotas: "
-                            + backup.quotas().size() + ")");
+                    .println("saved cluster " + backup.clusterId() + " in " + file + backup.counts());
         }
-        return ExitCode.OK.code();
     }
 
     /** After a disaster the timer may find an empty cluster at the old address, even one with the old id. */
     static void requireReplaceable(Path file, Backup next) {
-        if (!Files.exists(file) || (Files.isRegularFile(file) && file.toFile().length() == 0)) {
+        if (file.toFile().length() == 0) {
             return;
-        }
-        if (!Files.isRegularFile(file)) {
-            throw ToolFailure.usage("--file: " + file + " is not a regular file; name another one");
         }
         Backup saved = JsonFile.read(file, Backup.class, "backup");
         if (!saved.clusterId().equals(next.clusterId())) {
@@ -122,49 +104,34 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private static List<Backup.Topic> topics(KafkaClients kafka) {
-        List<String> names = kafka
-                .get("list the topics", kafka.admin().listTopics().names())
-                .stream()
-                .filter(name -> !name.equals(MetadataTopic.NAME))
-                .sorted()
-                .toList();
-        return Batches.of(names, PER_REQUEST).stream()
-                .flatMap(batch -> topics(kafka, batch).stream())
-                .toList();
-    }
-
-    private static List<Backup.Topic> topics(KafkaClients kafka, List<String> names) {
-        var described = kafka.get(
-                        "describe the topics",
-                        kafka.admin().describeTopics(names).allTopicNames())
-                .values();
-        var resources = names.stream().map(BackupCommand::resource).toList();
-        var configs = kafka.get(
-                "read the topics' settings",
-                kafka.admin().describeConfigs(resources).all());
-        var starts = offsets(kafka, described, OffsetSpec.earliest());
-        var ends = offsets(kafka, described, OffsetSpec.latest());
+        Set<String> names = new TreeSet<>(kafka.topics().keySet());
+        names.remove(MetadataTopic.NAME);
         List<Backup.Topic> topics = new ArrayList<>();
-        for (TopicDescription topic : described) {
-            List<Backup.Log> logs = IntStream.range(0, topic.partitions().size())
-                    .mapToObj(number -> new TopicPartition(topic.name(), number))
-                    .map(partition -> new Backup.Log(
-                            starts.getOrDefault(partition, Backup.Log.UNKNOWN.start()),
-                            ends.getOrDefault(partition, Backup.Log.UNKNOWN.end())))
-                    .toList();
-            // A partition that is being moved has more replicas.
-            int replicas = topic.partitions().stream()
-                    .mapToInt(partition -> partition.replicas().size())
-                    .min()
-                    .orElseThrow();
-            Config config = Objects.requireNonNull(configs.get(resource(topic.name())));
-            topics.add(new Backup.Topic(topic.name(), topic.topicId().toString(), replicas, settings(config), logs));
+        for (List<String> batch : KafkaClients.batches(names, KafkaClients.PER_REQUEST)) {
+            List<TopicDescription> described = kafka.describe(batch);
+            Function<String, TopicInfo> settings = kafka.settings(batch);
+            // Partitions without a leader are not asked: a cluster in trouble needs its backup most.
+            Set<TopicPartition> led = KafkaClients.leaders(described).keySet();
+            Map<TopicPartition, LogRange> ranges = kafka.logRanges(led);
+            described.forEach(topic -> topics.add(topic(topic, settings.apply(topic.name()), ranges)));
         }
         return topics;
     }
 
-    private static ConfigResource resource(String topic) {
-        return new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    private static Backup.Topic topic(TopicDescription topic, TopicInfo info, Map<TopicPartition, LogRange> ranges) {
+        if (info.config().entries().isEmpty()) {
+            throw ToolFailure.kafka("the topic " + topic.name() + " is being created or deleted; try again", null);
+        }
+        List<Backup.Log> logs = KafkaClients.partitions(topic).stream()
+                .map(ranges::get)
+                .map(range -> range == null ? Backup.Log.UNKNOWN : new Backup.Log(range.start(), range.end()))
+                .toList();
+        // A partition that is being moved has more replicas.
+        int replicas = topic.partitions().stream()
+                .mapToInt(partition -> partition.replicas().size())
+                .min()
+                .orElseThrow();
+        return new Backup.Topic(topic.name(), topic.topicId().toString(), replicas, settings(info.config()), logs);
     }
 
     private static Map<String, String> settings(Config config) {
@@ -175,44 +142,18 @@ public final class BackupCommand implements Callable<Integer> {
                 .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
     }
 
-    /** Leaves out partitions without a leader: a cluster in trouble needs its backup most. */
-    private static Map<TopicPartition, Long> offsets(
-            KafkaClients kafka, Collection<TopicDescription> topics, OffsetSpec which) {
-        Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
-        for (TopicDescription topic : topics) {
-            topic.partitions().stream()
-                    .filter(partition ->
-                            partition.leader() != null && !partition.leader().isEmpty())
-                    .forEach(partition -> asked.put(new TopicPartition(topic.name(), partition.partition()), which));
-        }
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        kafka.get("list offsets", kafka.admin().listOffsets(asked).all())
-                .forEach((partition, found) -> offsets.put(partition, found.offset()));
-        return offsets;
-    }
-
     private static List<Backup.Acl> acls(KafkaClients kafka) {
-        try {
-            return kafka
-                    .get(
-                            "list the ACLs",
-                            kafka.admin().describeAcls(AclBindingFilter.ANY).values())
-                    .stream()
-                    .map(acl -> new Backup.Acl(
-                            acl.pattern().resourceType(),
-                            acl.pattern().name(),
-                            acl.pattern().patternType(),
-                            acl.entry().principal(),
-                            acl.entry().host(),
-                            acl.entry().operation(),
-                            acl.entry().permissionType()))
-                    .toList();
-        } catch (ToolFailure e) {
-            if (e.getCause() instanceof SecurityDisabledException) {
-                return List.of();
-            }
-            throw e;
-        }
+        var answer = kafka.admin().describeAcls(AclBindingFilter.ANY).values();
+        return kafka.getUnless(SecurityDisabledException.class, "list the ACLs", answer).orElse(List.of()).stream()
+                .map(acl -> new Backup.Acl(
+                        acl.pattern().resourceType(),
+                        acl.pattern().name(),
+                        acl.pattern().patternType(),
+                        acl.entry().principal(),
+                        acl.entry().host(),
+                        acl.entry().operation(),
+                        acl.entry().permissionType()))
+                .toList();
     }
 
     private static List<Backup.Quota> quotas(KafkaClients kafka) {
@@ -232,7 +173,7 @@ public final class BackupCommand implements Callable<Integer> {
                 .map(GroupListing::groupId)
                 .toList();
         Map<String, List<Backup.Position>> groups = new TreeMap<>();
-        for (List<String> batch : Batches.of(ids, PER_REQUEST)) {
+        for (List<String> batch : KafkaClients.batches(ids, KafkaClients.PER_REQUEST)) {
             var asked = batch.stream().collect(Collectors.toMap(id -> id, id -> new ListConsumerGroupOffsetsSpec()));
             kafka.get(
                             "read the groups' offsets",

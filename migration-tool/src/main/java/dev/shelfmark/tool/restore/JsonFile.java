@@ -4,13 +4,12 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.shelfmark.tool.cli.ResultFile;
 import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 
 /** Reads and writes a {@link Backup} or a {@link Plan}. */
 final class JsonFile {
@@ -46,19 +45,8 @@ final class JsonFile {
         }
     }
 
-    /** Replaces a file atomically with one that only its owner can read. Follows a symbolic link. */
-    static void write(Path file, Object content) {
-        try {
-            Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
-            Path next = Files.createTempFile(target.resolveSibling("."), ".shelfmark-", ".tmp");
-            try {
-                Files.write(next, MAPPER.writeValueAsBytes(content), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-                Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(next);
-            }
-        } catch (IOException e) {
-            throw ToolFailure.usage("cannot write " + file + ": " + FileErrors.reason(e), e);
-        }
+    /** Replaces a file atomically with one that only its owner can read. */
+    static void write(ResultFile file, Object content) {
+        file.writePrivately(out -> out.write(MAPPER.writeValueAsBytes(content)));
     }
 }

@@ -7,7 +7,8 @@ import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.URISyntaxException;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +59,6 @@ final class KafkaHome {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try {
-
             send(job, process);
             Deadline.in(LIMIT).await(() -> !process.isAlive() || stopped.getAsBoolean());
             if (process.isAlive()) {
@@ -91,25 +91,12 @@ final class KafkaHome {
         }
     }
 
-    private List<String> command() throws IOException {
-        try {
-            Path own = Path.of(KafkaHome.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI());
-            String java =
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString();
-            String classPath = libs + File.separator + "*" + File.pathSeparator + own;
-            // By name, because only that process can load the class.
-            return List.of(
-                    java,
-                    "-XX:TieredStopAtLevel=1",
-                    "-cp",
-                    classPath,
-                    KafkaHome.class.getPackageName() + ".NodeWriter");
-        } catch (URISyntaxException e) {
-            throw new IOException(e);
-        }
+    private List<String> command() {
+        URL own = KafkaHome.class.getProtectionDomain().getCodeSource().getLocation();
+        String classPath = libs + File.separator + "*" + File.pathSeparator + Path.of(URI.create(own.toString()));
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        // By name, because only that process can load the class.
+        String main = KafkaHome.class.getPackageName() + ".NodeWriter";
+        return List.of(java, "-XX:TieredStopAtLevel=1", "-cp", classPath, main);
     }
 }

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.restore;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.shelfmark.tool.cli.Workers;
 import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
@@ -200,13 +201,10 @@ final class NodeWriter {
             List<String> ends = new ArrayList<>();
             for (int i = first; i < own.size(); i += directories.size()) {
                 Plan.Partition partition = own.get(i);
-                seed(
-                        partition,
-                        Files.createDirectory(directory.resolve(partition.name().toString())));
-                starts.add(partition.topic() + " " + partition.number() + " "
-                        + partition.log().start());
-                ends.add(partition.topic() + " " + partition.number() + " "
-                        + partition.log().end());
+                seed(partition, directory);
+                String name = partition.topic() + " " + partition.number() + " ";
+                starts.add(name + partition.log().start());
+                ends.add(name + partition.log().end());
             }
             checkpoint(directory.resolve("log-start-offset-checkpoint"), starts);
             checkpoint(directory.resolve("recovery-point-offset-checkpoint"), ends);
@@ -215,10 +213,12 @@ final class NodeWriter {
         }
     }
 
-    private void seed(Plan.Partition partition, Path directory) throws IOException {
-        Files.createFile(directory.resolve(fileName(partition.log().end(), "log")));
+    private void seed(Plan.Partition partition, Path logDirectory) throws IOException {
+        Path directory = logDirectory.resolve(partition.name().toString());
+        Files.createDirectory(directory);
+        Files.createFile(file(directory, partition.log().end(), "log"));
         // Without an index the broker logs an error and recovers the segment.
-        Files.createFile(directory.resolve(fileName(partition.log().end(), "index")));
+        Files.createFile(file(directory, partition.log().end(), "index"));
         Files.writeString(directory.resolve("partition.metadata"), "version: 0\ntopic_id: " + partition.topicId());
         checkpoint(
                 directory.resolve("leader-epoch-checkpoint"),
@@ -228,8 +228,8 @@ final class NodeWriter {
         replicas.computeIfAbsent(partition.name(), name -> new ArrayList<>()).add(directory);
     }
 
-    private static String fileName(long offset, String suffix) {
-        return String.format(Locale.ROOT, "%020d.%s", offset, suffix);
+    private static Path file(Path directory, long offset, String suffix) {
+        return directory.resolve(String.format(Locale.ROOT, "%020d.%s", offset, suffix));
     }
 
     /** Kafka's own writer waits for the disk after each file, and these files are copied anyway. */
@@ -246,21 +246,25 @@ final class NodeWriter {
      */
     private void addProducerSnapshots(Node broker) {
         RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
-        var segments = job.lastSegments().stream()
-                .map(bytes -> (RemoteLogSegmentMetadata) serde.deserialize(bytes))
-                .toList();
         RemoteStorageManager storage = storage(broker);
-        Batches.inParallel(
-                segments, REQUESTS, segment -> producerSnapshot(storage, segment, broker), (segment, snapshot) -> {
-                    for (Path replica : Objects.requireNonNull(
-                            replicas.get(segment.topicIdPartition().topicPartition()))) {
-                        try {
-                            Files.write(replica.resolve(fileName(segment.endOffset() + 1, "snapshot")), snapshot);
-                        } catch (IOException e) {
-                            throw ToolFailure.usage("cannot write into " + replica + ": " + FileErrors.reason(e), e);
-                        }
-                    }
-                });
+        try (Workers workers = new Workers(REQUESTS, 4 * REQUESTS, () -> false)) {
+            for (byte[] last : job.lastSegments()) {
+                RemoteLogSegmentMetadata segment = (RemoteLogSegmentMetadata) serde.deserialize(last);
+                workers.start(() -> producerSnapshot(storage, segment, broker), snapshot -> save(segment, snapshot));
+            }
+            workers.finish();
+        }
+    }
+
+    private void save(RemoteLogSegmentMetadata segment, byte[] snapshot) {
+        TopicPartition partition = segment.topicIdPartition().topicPartition();
+        for (Path replica : Objects.requireNonNull(replicas.get(partition))) {
+            try {
+                Files.write(file(replica, segment.endOffset() + 1, "snapshot"), snapshot);
+            } catch (IOException e) {
+                throw ToolFailure.usage("cannot write into " + replica + ": " + FileErrors.reason(e), e);
+            }
+        }
     }
 
     private static byte[] producerSnapshot(

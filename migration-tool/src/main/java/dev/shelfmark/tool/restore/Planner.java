@@ -3,7 +3,6 @@ package dev.shelfmark.tool.restore;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.cli.console.Human;
@@ -26,11 +25,11 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -49,7 +48,7 @@ final class Planner {
         final String name;
         final Backup.@Nullable Topic saved;
         final NavigableMap<Integer, Plan.Log> logs = new TreeMap<>();
-        final Map<Integer, SegmentRecord> lastSegments = new HashMap<>();
+        final List<RemoteLogSegmentMetadata> lastSegments = new ArrayList<>();
         final List<String> gaps = new ArrayList<>();
         long lastSeenMs;
 
@@ -72,9 +71,8 @@ final class Planner {
     private final Map<String, Source> sources = new ConcurrentHashMap<>();
     private final Map<Integer, Integer> replicaCounts = new HashMap<>();
     private final Map<String, SortedSet<String>> notes = new LinkedHashMap<>();
-    private final List<String> gaps = new ArrayList<>();
-    private final List<RemoteLogSegmentMetadata> lastSegments = new ArrayList<>();
     private int placed;
+    private Collection<Source> planned = List.of();
 
     Planner(Backup backup, List<Node> nodes) {
         this.backup = backup;
@@ -98,7 +96,8 @@ final class Planner {
         source.logs.put(number, lineage.log());
         lineage.gaps().forEach(gap -> source.gaps.add(source.name + "-" + number + " (offsets " + gap + ")"));
         lineage.last().ifPresent(last -> {
-            source.lastSegments.put(number, last);
+            TopicIdPartition name = new TopicIdPartition(Uuid.fromString(source.id), number, source.name);
+            source.lastSegments.add(KafkaMapping.segment(name, last));
             source.lastSeenMs = Math.max(source.lastSeenMs, last.eventTimestampMs());
         });
     }
@@ -109,7 +108,8 @@ final class Planner {
      * @param excluded the names or ids of topics to leave out
      */
     Plan plan(String lostClusterId, Set<String> excluded, Instant now) {
-        List<Plan.Topic> topics = choose(excluded).stream().map(this::topic).toList();
+        planned = choose(excluded);
+        List<Plan.Topic> topics = planned.stream().map(this::topic).toList();
         // A broker that remembers a producer id acknowledges the records of its next owner as duplicates, and drops
         // them. No cluster uses up a block of 1,000 ids in each millisecond, so this also holds for a second restore.
         long firstProducerId = now.toEpochMilli() * 1_000;
@@ -182,7 +182,6 @@ final class Planner {
         List<Plan.Partition> partitions = IntStream.range(0, count)
                 .mapToObj(number -> partition(source, number, replicas))
                 .toList();
-        gaps.addAll(source.gaps);
         return new Plan.Topic(source.name, source.id, config, retention, partitions);
     }
 
@@ -190,11 +189,6 @@ final class Planner {
         Backup.Log saved = source.savedLog(number);
         Plan.Log log = source.logs.computeIfAbsent(
                 number, untiered -> new Lineage(PartitionHead.NEW, List.of(), saved.start()).log());
-        SegmentRecord last = source.lastSegments.get(number);
-        if (last != null) {
-            lastSegments.add(
-                    KafkaMapping.segment(new TopicIdPartition(Uuid.fromString(source.id), number, source.name), last));
-        }
         return new Plan.Partition(source.name, source.id, number, place(replicas), log, saved.end());
     }
 
@@ -214,18 +208,10 @@ final class Planner {
 
     private static boolean accepted(String key, String value) {
         ConfigDef.ConfigKey definition = LogConfig.configKeys().get(key);
-        if (definition == null) {
-            return false;
-        }
-        try {
-            Object parsed = ConfigDef.parseType(key, value, definition.type);
-            if (definition.validator != null) {
-                definition.validator.ensureValid(key, parsed);
-            }
-            return true;
-        } catch (ConfigException e) {
-            return false;
-        }
+        return definition != null
+                && new ConfigDef()
+                        .define(definition).validate(Map.of(key, value)).stream()
+                                .allMatch(checked -> checked.errorMessages().isEmpty());
     }
 
     /** Brokers lead in turn. Each further replica goes to the rack that has the fewest, and there to the emptiest broker. */
@@ -288,12 +274,12 @@ final class Planner {
 
     /** Returns the offsets within the planned logs that no segment holds. */
     List<String> gaps() {
-        return gaps;
+        return planned.stream().flatMap(source -> source.gaps.stream()).toList();
     }
 
     /** Returns the last segment of each planned partition that has one. */
-    List<RemoteLogSegmentMetadata> lastSegments() {
-        return lastSegments;
+    Stream<RemoteLogSegmentMetadata> lastSegments() {
+        return planned.stream().flatMap(source -> source.lastSegments.stream());
     }
 
     /** Names the first ten items, and counts the others. */

@@ -4,6 +4,7 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.BrokerOptions;
+import dev.shelfmark.tool.cli.ResultFile;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.Column.Form;
@@ -57,12 +58,7 @@ public final class RestoreClusterCommand extends ToolCommand {
             Column.of("nextOffset", row -> row.log().end()),
             Column.of("segments", row -> row.log().segments(), Form.COUNT),
             Column.of("bytes", row -> row.log().bytes(), Form.BYTES),
-            Column.of(
-                    "lostAtLeast",
-                    row -> row.savedEnd() < 0
-                            ? null
-                            : Math.max(0, row.savedEnd() - row.log().end()),
-                    Form.COUNT));
+            Column.of("lostAtLeast", Plan.Partition::lostAtLeast, Form.COUNT));
 
     @Option(
             names = "--cluster",
@@ -136,11 +132,11 @@ public final class RestoreClusterCommand extends ToolCommand {
     @Override
     protected void run() {
         output.require(COLUMNS);
+        RowTransfer catalogue = new RowTransfer(target(), context(), progress());
         KafkaHome kafka = new KafkaHome(kafkaHome);
         List<Node> nodes = Node.read(nodeFiles);
         Backup backup = backup();
         requireEmptyDirectory();
-        Handover catalogue = new Handover(target(), context(), progress());
         try {
             ClusterRecord lost = catalogue.cluster(clusterId);
             catalogue.requireComplete(lost);
@@ -254,7 +250,7 @@ public final class RestoreClusterCommand extends ToolCommand {
                 : Files.readAllLines(scramFile).stream()
                         .filter(line -> !line.isBlank())
                         .toList();
-        List<byte[]> lastSegments = planner.lastSegments().stream()
+        List<byte[]> lastSegments = planner.lastSegments()
                 .map(new RemoteLogMetadataSerde()::serialize)
                 .toList();
         Path unfinished = Files.createTempDirectory(Files.createDirectories(to), "unfinished-")
@@ -264,7 +260,7 @@ public final class RestoreClusterCommand extends ToolCommand {
             kafka.write(
                     new NodeWriter.Job(unfinished.toString(), plan, nodes, lastSegments, scram),
                     context().stopped());
-            JsonFile.write(unfinished.resolve(Plan.FILE), plan);
+            JsonFile.write(new ResultFile("--to", unfinished.resolve(Plan.FILE)), plan);
             handOver.run();
             try (Stream<Path> written = Files.list(unfinished)) {
                 for (Path each : written.sorted().toList()) {

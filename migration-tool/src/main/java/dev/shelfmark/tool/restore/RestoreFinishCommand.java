@@ -54,8 +54,8 @@ public final class RestoreFinishCommand extends ToolCommand {
 
     @Override
     protected void run() {
+        RowTransfer catalogue = new RowTransfer(target(), context(), progress());
         Plan plan = JsonFile.read(from.resolve(Plan.FILE), Plan.class, "restore cluster");
-        Handover catalogue = new Handover(target(), context(), progress());
         boolean open = catalogue.cluster(plan.clusterId()).state() == ClusterState.READY;
         if (!open) {
             catalogue.requireCopied(plan);

@@ -37,20 +37,13 @@ import org.apache.kafka.common.errors.RetriableException;
 /** The new cluster after its start. Every step is safe to repeat, and fails with a {@link ToolFailure}. */
 final class RestoredCluster {
     private static final Duration PAUSE = Duration.ofMillis(200);
-    private static final int PER_REQUEST = 500;
 
     /** A broker queues 100 remote reads by default, and fails the others. */
     private static final int READS_AT_ONCE = 50;
 
-    private static final Map<String, Object> READER = Map.of(
-            "auto.offset.reset",
-            "none",
-            "isolation.level",
-            "read_uncommitted",
-            "max.partition.fetch.bytes",
-            64 * 1024,
-            "fetch.max.wait.ms",
-            10);
+    private static final Map<String, Object> READER =
+            Map.of("isolation.level", "read_uncommitted", "max.partition.fetch.bytes", 64 * 1024);
+
     private static final String START_AGAIN =
             "; stop all nodes, empty their directories, copy the restored ones with their hidden files, and start the nodes again";
 
@@ -92,7 +85,7 @@ final class RestoredCluster {
                     + START_AGAIN);
         }
         Deadline deadline = Deadline.in(timeout);
-        for (List<String> waiting = leaderless(); !waiting.isEmpty(); waiting = leaderless()) {
+        for (List<TopicPartition> waiting = leaderless(); !waiting.isEmpty(); waiting = leaderless()) {
             if (deadline.passed()) {
                 throw ToolFailure.refused("no broker leads " + Planner.some(waiting)
                         + ". If all brokers run, their directories were incomplete" + START_AGAIN);
@@ -101,13 +94,14 @@ final class RestoredCluster {
         }
     }
 
-    private List<String> leaderless() {
+    private List<TopicPartition> leaderless() {
         List<String> names = plan.topics().stream().map(Plan.Topic::name).toList();
-        return ask("describe the topics", () -> admin.describeTopics(names).allTopicNames()).values().stream()
-                .flatMap(topic -> topic.partitions().stream()
-                        .filter(partition ->
-                                partition.leader() == null || partition.leader().isEmpty())
-                        .map(partition -> topic.name() + "-" + partition.partition()))
+        var described =
+                ask("describe the topics", () -> admin.describeTopics(names).allTopicNames());
+        Set<TopicPartition> led = KafkaClients.leaders(described.values()).keySet();
+        return plan.partitions().stream()
+                .map(Plan.Partition::name)
+                .filter(partition -> !led.contains(partition))
                 .toList();
     }
 
@@ -118,10 +112,9 @@ final class RestoredCluster {
         List<TopicPartition> wrong = new ArrayList<>();
         for (Plan.Partition partition : plan.tiered()) {
             Plan.Log log = partition.log();
-            if (starts.apply(partition).offset() != log.start()
-                    || !starts.apply(partition)
-                            .leaderEpoch()
-                            .equals(Optional.of(log.epochs().firstKey()))
+            ListOffsetsResultInfo start = starts.apply(partition);
+            if (start.offset() != log.start()
+                    || !start.leaderEpoch().equals(Optional.of(log.epochs().firstKey()))
                     || localStarts.apply(partition).offset() != log.end()) {
                 wrong.add(partition.name());
             }
@@ -170,27 +163,28 @@ final class RestoredCluster {
      * coordinator would ever end them.
      */
     void abortOpenTransactions(Consumer<String> report) {
-        for (List<TopicPartition> batch :
-                Batches.of(plan.tiered().stream().map(Plan.Partition::name).toList(), PER_REQUEST)) {
-            ask("describe the producers", () -> admin.describeProducers(batch).all())
-                    .forEach((partition, state) -> {
-                        for (ProducerState producer : state.activeProducers()) {
-                            OptionalLong start = producer.currentTransactionStartOffset();
-                            if (start.isPresent() && producer.producerId() < plan.firstProducerId()) {
-                                var transaction = new AbortTransactionSpec(
-                                        partition,
-                                        producer.producerId(),
-                                        (short) producer.producerEpoch(),
-                                        producer.coordinatorEpoch().orElse(0));
-                                ask(
-                                        "abort a transaction in " + partition,
-                                        () -> admin.abortTransaction(transaction)
-                                                .all());
-                                report.accept("aborted the transaction from offset " + start.getAsLong() + " of "
-                                        + partition + ", whose end was not tiered");
-                            }
-                        }
-                    });
+        for (List<Plan.Partition> batch : KafkaClients.batches(plan.tiered(), KafkaClients.PER_REQUEST)) {
+            List<TopicPartition> names =
+                    batch.stream().map(Plan.Partition::name).toList();
+            var producers = ask(
+                    "describe the producers",
+                    () -> admin.describeProducers(names).all());
+            producers.forEach(
+                    (partition, state) -> state.activeProducers().forEach(each -> abort(partition, each, report)));
+        }
+    }
+
+    private void abort(TopicPartition partition, ProducerState producer, Consumer<String> report) {
+        OptionalLong start = producer.currentTransactionStartOffset();
+        if (start.isPresent() && producer.producerId() < plan.firstProducerId()) {
+            int coordinator = producer.coordinatorEpoch().orElse(0);
+            var open = new AbortTransactionSpec(
+                    partition, producer.producerId(), (short) producer.producerEpoch(), coordinator);
+            ask(
+                    "abort a transaction in " + partition,
+                    () -> admin.abortTransaction(open).all());
+            report.accept("aborted the transaction from offset " + start.getAsLong() + " of " + partition
+                    + ", whose end was not tiered");
         }
     }
 
@@ -202,7 +196,7 @@ final class RestoredCluster {
                         starts.apply(partition).offset() < partition.log().end())
                 .toList();
         kafka.consume("serve the tiered records", READER, consumer -> {
-            for (List<Plan.Partition> batch : Batches.of(partitions, READS_AT_ONCE)) {
+            for (List<Plan.Partition> batch : KafkaClients.batches(partitions, READS_AT_ONCE)) {
                 read(consumer, batch, partition -> starts.apply(partition).offset());
                 read(consumer, batch, partition -> partition.log().end() - 1);
             }
@@ -236,7 +230,7 @@ final class RestoredCluster {
 
     /** Gives the topics the retention that was held back. */
     void resumeRetention() {
-        for (List<Plan.Topic> batch : Batches.of(plan.topics(), PER_REQUEST)) {
+        for (List<Plan.Topic> batch : KafkaClients.batches(plan.topics(), KafkaClients.PER_REQUEST)) {
             Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
             for (Plan.Topic topic : batch) {
                 ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());

@@ -17,6 +17,7 @@ import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.cli.ResultFile;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -144,7 +145,9 @@ class RestoreClusterCommandTest {
 
     private String backup(String cluster) {
         Path file = directory.resolve("backup.json");
-        JsonFile.write(file, new Backup(1, cluster, "old:9092", 0, List.of(), List.of(), List.of(), Map.of()));
+        JsonFile.write(
+                new ResultFile("--file", file),
+                new Backup(1, cluster, "old:9092", 0, List.of(), List.of(), List.of(), Map.of()));
         return "--backup=" + file;
     }
 
@@ -202,7 +205,7 @@ class RestoreClusterCommandTest {
         Path file = directory.resolve("backup.json");
         try (ServerSocket listener = new ServerSocket(0)) {
             String address = "localhost:" + listener.getLocalPort();
-            JsonFile.write(file, saved(address));
+            JsonFile.write(new ResultFile("--file", file), saved(address));
 
             assertThat(run("--yes", "--backup=" + file).exits(1).err()).contains("may still live", "--command-config");
             assertThat(run("--yes", "--bootstrap-server=" + address).err()).contains("writing the nodes' directories");
@@ -214,7 +217,7 @@ class RestoreClusterCommandTest {
     @Test
     void theBackupOfAClusterThatWasFormattedAgainReplacesNoEarlierOne() {
         Path file = directory.resolve("backup.json");
-        JsonFile.write(file, saved("old:9092", "first", "second"));
+        JsonFile.write(new ResultFile("--file", file), saved("old:9092", "first", "second"));
 
         BackupCommand.requireReplaceable(file, saved("old:9092", "second", "third"));
         assertThatThrownBy(() -> BackupCommand.requireReplaceable(file, saved("old:9092", "third")))
@@ -238,7 +241,7 @@ class RestoreClusterCommandTest {
         var topic = new Plan.Topic(
                 "orders", id, Map.of(), Map.of(), List.of(new Plan.Partition("orders", id, 0, List.of(1), log, -1)));
         JsonFile.write(
-                to.resolve(Plan.FILE),
+                new ResultFile("--to", to.resolve(Plan.FILE)),
                 new Plan(1, Shell.CLUSTER, "successor", 0, List.of(topic), List.of(), List.of(), Map.of()));
 
         Shell.Result result =

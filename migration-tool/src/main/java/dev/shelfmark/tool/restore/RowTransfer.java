@@ -21,11 +21,14 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.Target;
 import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.cli.Workers;
 import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.ClusterRecords;
+import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
+import dev.shelfmark.tool.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,8 +37,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -43,7 +44,7 @@ import java.util.stream.Collectors;
  * the rows, and the lost one stays closed. So a broker that comes back cannot join the new cluster, change its rows, or
  * report anything that closes it.
  */
-final class Handover {
+final class RowTransfer {
 
     private static final String REPLACED = "replaced by cluster ";
     private static final int THREADS = 4;
@@ -55,21 +56,20 @@ final class Handover {
     private final CatalogueStore store;
     private final ClusterRecords records;
     private final ProgressDisplay progress;
-    private final BooleanSupplier stopped;
+    private final ToolContext context;
 
-    Handover(Target target, ToolContext context, ProgressDisplay progress) {
+    RowTransfer(Target target, ToolContext context, ProgressDisplay progress) {
         this.administration = target.administration();
         this.store = target.store();
-        this.records = new ClusterRecords(administration, context.clock(), context.user());
+        this.records = target.clusters();
         this.progress = progress;
-        this.stopped = context.stopped();
+        this.context = context;
     }
 
     /** Returns a cluster's record, or fails. */
     ClusterRecord cluster(String clusterId) {
         store.verify();
-        return records.find(clusterId)
-                .orElseThrow(() -> ClusterRecords.notRegistered(clusterId, administration.clusters()));
+        return records.get(clusterId);
     }
 
     /** Fails if the catalogue may lack segments. The new cluster would give their offsets to other records. */
@@ -82,16 +82,12 @@ final class Handover {
                     "cluster " + lost.clusterId() + " is " + StateMeaning.name(lost.state())
                             + ", so its catalogue may lack segments; first run 'shelfmark repair --bucket' to its end (docs/restore.md)");
         }
-        store.progress(lost.clusterId()).ifPresent(found -> {
-            for (BrokerProgress broker : found.brokers()) {
-                if (broker.regression().catalogueId().equals(found.catalogueId())) {
-                    throw ToolFailure.refused(
-                            "broker " + broker.brokerId() + " has outlived the catalogue of cluster " + lost.clusterId()
-                                    + " (" + broker.regression().reason()
-                                    + "); if it is gone too, run 'shelfmark state forget-broker', then 'shelfmark repair --bucket'");
-                }
-            }
-        });
+        List<String> refusals = Refusals.ofCatalogue(administration, lost.clusterId());
+        if (!refusals.isEmpty()) {
+            throw ToolFailure.refused(
+                    refusals.get(0)
+                            + "; if that broker is gone too, run 'shelfmark state forget-broker', then 'shelfmark repair --bucket'");
+        }
     }
 
     /** Asks each broker that did not shut down whether it lives, and fails if one answers within this time. */
@@ -107,7 +103,7 @@ final class Handover {
         Deadline deadline = Deadline.in(silence);
         do {
             LockSupport.parkNanos(ASK_EVERY.toNanos());
-            step(() -> "waiting");
+            context.requireRunning();
             for (BrokerProgress broker : present(clusterId)) {
                 if (broker.presence().askedBy().isEmpty()) {
                     throw ToolFailure.refused("cluster " + clusterId + " still lives: broker " + broker.brokerId()
@@ -147,14 +143,15 @@ final class Handover {
 
     /** Gives every partition of a cluster to the planner. Only a few partitions' segments are in memory at a time. */
     void read(String clusterId, Planner planner) {
-        List<PartitionSummary> partitions = new ArrayList<>();
-        store.listing().partitions(clusterId).forEach(partitions::add);
-        partitions.removeIf(partition -> partition.deletion() != PartitionDeletion.NONE);
-        Batches.inParallel(
-                partitions, THREADS, partition -> lineage(partition.key(), planner), (partition, lineage) -> {
-                    planner.add(partition, lineage);
-                    step(() -> "reading " + partition.key());
-                });
+        try (Workers workers = new Workers(THREADS, 4 * THREADS, context.stopped())) {
+            for (PartitionSummary partition : store.listing().partitions(clusterId)) {
+                if (partition.deletion() == PartitionDeletion.NONE) {
+                    workers.start(() -> lineage(partition.key(), planner), lineage -> planner.add(partition, lineage));
+                    progress.soFar(() -> "reading " + partition.key());
+                }
+            }
+            workers.finish();
+        }
         progress.end();
     }
 
@@ -176,18 +173,17 @@ final class Handover {
         put(plan.clusterId(), ClusterState.RESTORING, 1, "waits for 'shelfmark restore finish'");
         SegmentCatalogue catalogue =
                 new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, unused -> {});
-        try {
-            Batches.inParallel(
-                    plan.tiered(),
-                    THREADS,
-                    partition -> copy(plan, partition, planner, catalogue),
-                    (partition, copied) -> {
-                        if (!copied) {
-                            throw ToolFailure.refused(
-                                    partition.name() + " changed during the restore, so a broker may still run");
-                        }
-                        step(() -> "copying the rows of " + partition.name());
-                    });
+        try (Workers workers = new Workers(THREADS, 4 * THREADS, context.stopped())) {
+            for (Plan.Partition partition : plan.tiered()) {
+                workers.start(() -> copy(plan, partition, planner, catalogue), copied -> {
+                    if (!copied) {
+                        throw ToolFailure.refused(
+                                partition.name() + " changed during the restore, so a broker may still run");
+                    }
+                });
+                progress.soFar(() -> "copying the rows of " + partition.name());
+            }
+            workers.finish();
         } catch (RuntimeException e) {
             throw ToolFailure.as(
                     e,
@@ -210,7 +206,7 @@ final class Handover {
         }
         PartitionKey key = new PartitionKey(plan.clusterId(), topicId, partition.number());
         for (List<MetadataEvent> batch :
-                Batches.of(events, Math.min(EVENTS_PER_COMMIT, store.maxSegmentsPerCommit()))) {
+                KafkaClients.batches(events, Math.min(EVENTS_PER_COMMIT, store.maxSegmentsPerCommit()))) {
             catalogue.write(key, partition.topic(), batch, Deadline.in(COMMIT_LIMIT));
         }
         return lineage.log().equals(partition.log())
@@ -227,7 +223,8 @@ final class Handover {
                         + partition.log().segments() + " planned segments of " + partition.name()
                         + "; stop all nodes, and run 'shelfmark restore cluster' again");
             }
-            step(() -> "counting the rows of " + partition.name());
+            context.requireRunning();
+            progress.soFar(() -> "counting the rows of " + partition.name());
         }
     }
 
@@ -241,12 +238,5 @@ final class Handover {
             throw ToolFailure.refused(
                     "someone else changed cluster " + clusterId + " meanwhile; check 'shelfmark state'");
         }
-    }
-
-    private void step(Supplier<String> text) {
-        if (stopped.getAsBoolean()) {
-            throw ToolFailure.refused("stopped");
-        }
-        progress.soFar(text);
     }
 }
