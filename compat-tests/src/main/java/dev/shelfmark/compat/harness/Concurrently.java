@@ -2,7 +2,6 @@ package dev.shelfmark.compat.harness;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
@@ -12,6 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 
 /** Runs tasks on separate threads that start together. If one task fails, the call fails. */
 public final class Concurrently {
@@ -59,8 +59,18 @@ public final class Concurrently {
         }
     }
 
-    /** Runs one task on several threads and returns the results. */
-    public static <T> List<T> run(int times, Callable<T> task) {
-        return run(Collections.nCopies(times, task));
+    /** A task that knows the number of its thread, from 0. */
+    public interface Task {
+        void run(int thread) throws Exception;
+    }
+
+    /** Runs one task on several threads. */
+    public static void run(int threads, Task task) {
+        run(IntStream.range(0, threads)
+                .<Callable<Integer>>mapToObj(thread -> () -> {
+                    task.run(thread);
+                    return thread;
+                })
+                .toList());
     }
 }

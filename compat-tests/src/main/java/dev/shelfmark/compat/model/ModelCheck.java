@@ -1,26 +1,33 @@
 package dev.shelfmark.compat.model;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 
-/** Replays random sequences on a subject. Thread-safe unless the sequences restart brokers. */
+/** Replays random sequences on two brokers that share a catalogue. Thread-safe unless the sequences restart brokers. */
 public final class ModelCheck {
 
-    private final ModelSubject subject;
+    private final IntFunction<RemoteLogMetadataManager> start;
+    private final RemoteLogMetadataManager[] brokers;
     private final SequenceGenerator.Features features;
     private final Map<KnownDifference, Long> differences = new EnumMap<>(KnownDifference.class);
 
     /**
      * Creates a check.
      *
+     * @param start starts the manager of broker 0 or 1, and waits until it is ready
      * @param restarts whether sequences restart brokers
      * @param staleLeaders whether the follower reports too; the leader must then allow no staleness
      */
-    public ModelCheck(ModelSubject subject, boolean restarts, boolean staleLeaders) {
-        this.subject = subject;
+    public ModelCheck(IntFunction<RemoteLogMetadataManager> start, boolean restarts, boolean staleLeaders) {
+        this.start = start;
+        this.brokers = new RemoteLogMetadataManager[] {start.apply(0), start.apply(1)};
         this.features = new SequenceGenerator.Features(restarts, staleLeaders);
     }
 
@@ -35,8 +42,8 @@ public final class ModelCheck {
         if (mismatch.isEmpty()) {
             return;
         }
-        List<Operation> smallest = Shrinker.shrink(
-                sequence, less -> run(ignored -> {}).replay(less).isPresent());
+        List<Operation> smallest =
+                shrink(sequence, less -> run(ignored -> {}).replay(less).isPresent());
         StringBuilder report = new StringBuilder("seed " + seed + ", shrunk to:\n");
         for (int i = 0; i < smallest.size(); i++) {
             report.append("  " + i + ": " + smallest.get(i) + "\n");
@@ -44,8 +51,21 @@ public final class ModelCheck {
         throw new AssertionError(report + run(ignored -> {}).replay(smallest).orElse(mismatch.get()));
     }
 
+    /** Drops operations from a failing sequence until each one that remains is needed for the failure. */
+    static List<Operation> shrink(List<Operation> failing, Predicate<List<Operation>> stillFails) {
+        List<Operation> smallest = failing;
+        for (int i = failing.size() - 1; i >= 0; i--) {
+            List<Operation> less = new ArrayList<>(smallest);
+            less.remove(i);
+            if (stillFails.test(less)) {
+                smallest = less;
+            }
+        }
+        return smallest.size() < failing.size() ? shrink(smallest, stillFails) : smallest;
+    }
+
     private ModelRun run(Consumer<KnownDifference> met) {
-        return new ModelRun(subject, !features.staleLeaders(), met);
+        return new ModelRun(brokers, start, !features.staleLeaders(), met);
     }
 
     private synchronized void count(KnownDifference difference) {

@@ -2,6 +2,7 @@ package dev.shelfmark.compat.model;
 
 import static org.apache.kafka.common.utils.Utils.toList;
 
+import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
@@ -19,7 +21,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
-/** Replays a sequence on a new partition, and compares the subject, our rules and Kafka's cache after each step. */
+/** Replays a sequence on a new partition, and compares the brokers, our rules and Kafka's cache after each step. */
 final class ModelRun {
 
     private static final int UNKNOWN_EPOCH = 77;
@@ -27,7 +29,8 @@ final class ModelRun {
     /** Where each lookup may read the store, only one in this many is made. */
     private static final int SHARE_FROM_STORE = 23;
 
-    private final ModelSubject subject;
+    private final RemoteLogMetadataManager[] brokers;
+    private final IntFunction<RemoteLogMetadataManager> start;
     private final int leaderShare;
     private final Consumer<KnownDifference> differences;
     private final TopicIdPartition partition = new TopicIdPartition(Uuid.randomUuid(), 0, "orders");
@@ -42,10 +45,16 @@ final class ModelRun {
     /**
      * Prepares a replay.
      *
+     * @param brokers the two managers; a restart replaces one with the result of {@code start}
      * @param fromMemory whether the leader answers from memory, so that every lookup is affordable
      */
-    ModelRun(ModelSubject subject, boolean fromMemory, Consumer<KnownDifference> differences) {
-        this.subject = subject;
+    ModelRun(
+            RemoteLogMetadataManager[] brokers,
+            IntFunction<RemoteLogMetadataManager> start,
+            boolean fromMemory,
+            Consumer<KnownDifference> differences) {
+        this.brokers = brokers;
+        this.start = start;
         this.leaderShare = fromMemory ? 1 : SHARE_FROM_STORE / 4;
         this.differences = differences;
         lead(0);
@@ -56,13 +65,13 @@ final class ModelRun {
         try {
             for (step = 0; step < sequence.size(); step++) {
                 apply(sequence.get(step));
-                compare(subject.broker(leader), leaderShare);
-                compare(subject.broker(1 - leader), SHARE_FROM_STORE);
+                compare(brokers[leader], leaderShare);
+                compare(brokers[1 - leader], SHARE_FROM_STORE);
             }
             return Optional.empty();
         } catch (AssertionError mismatch) {
             return Optional.of("after step " + step + ", " + mismatch.getMessage());
-        } catch (RemoteStorageException | RuntimeException e) {
+        } catch (RemoteStorageException | IOException | RuntimeException e) {
             return Optional.of("after step " + step + ", " + Utils.stackTrace(e));
         }
     }
@@ -77,11 +86,11 @@ final class ModelRun {
 
     private void lead(int broker) {
         leader = broker;
-        subject.broker(1 - leader).onPartitionLeadershipChanges(Set.of(), Set.of(partition));
-        subject.broker(leader).onPartitionLeadershipChanges(Set.of(partition), Set.of());
+        brokers[1 - leader].onPartitionLeadershipChanges(Set.of(), Set.of(partition));
+        brokers[leader].onPartitionLeadershipChanges(Set.of(partition), Set.of());
     }
 
-    private void apply(Operation operation) throws RemoteStorageException {
+    private void apply(Operation operation) throws RemoteStorageException, IOException {
         if (operation instanceof Operation.Add add) {
             RemoteLogSegmentMetadata segment = add.segment().started(partition, step);
             know(add.segment());
@@ -101,16 +110,17 @@ final class ModelRun {
         } else if (operation instanceof Operation.MoveLeadership) {
             lead(1 - leader);
         } else if (operation instanceof Operation.RestartLeader) {
-            subject.restart(leader);
+            brokers[leader].close();
+            brokers[leader] = start.apply(leader);
             lead(leader);
         } else if (operation instanceof Operation.EvictFromLeader) {
-            subject.broker(leader).onStopPartitions(Set.of(partition));
+            brokers[leader].onStopPartitions(Set.of(partition));
             lead(leader);
         }
     }
 
     private RemoteLogMetadataManager writer(boolean stale) {
-        return subject.broker(stale ? 1 - leader : leader);
+        return brokers[stale ? 1 - leader : leader];
     }
 
     private void know(SegmentSpec segment) {

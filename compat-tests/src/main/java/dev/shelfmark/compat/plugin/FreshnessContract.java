@@ -12,8 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -29,59 +27,24 @@ public abstract class FreshnessContract extends PluginContract {
     private static final Map<String, String> PATIENT = Map.of("cache.leader.max.staleness.ms", "60000");
     private static final Map<String, String> STRICT = Map.of("cache.leader.max.staleness.ms", "0");
 
+    private final CountingListener counted = new CountingListener();
+
     private static void fill(CatalogueRemoteLogMetadataManager manager, TopicIdPartition partition, int segments)
             throws Exception {
         for (int i = 0; i < segments; i++) {
-            Uploads.copy(manager, Uploads.started(partition, i * 10L, i * 10L + 9));
+            copy(manager, started(partition, i * 10L, i * 10L + 9));
         }
-    }
-
-    @Test
-    @DisplayName("Reads of a led partition make no request within the allowed staleness")
-    void ledPartition() throws Exception {
-        CountingListener counted = new CountingListener();
-        CatalogueRemoteLogMetadataManager manager = counted(counted, newCluster(), PATIENT);
-        TopicIdPartition partition = Uploads.newPartition();
-        manager.onPartitionLeadershipChanges(Set.of(partition), Set.of());
-        toList(manager.listRemoteLogSegments(partition));
-        fill(manager, partition, 10);
-        assertThat(counted.costOf(() -> {
-                    for (int i = 0; i < 200; i++) {
-                        readAll(manager, partition);
-                    }
-                }))
-                .isEqualTo(NOTHING);
-        assertThat(toList(manager.listRemoteLogSegments(partition))).hasSize(10);
-    }
-
-    @Test
-    @DisplayName("With no staleness allowed, each read checks the version and fetches no segment")
-    void strictLeader() throws Exception {
-        CountingListener counted = new CountingListener();
-        CatalogueRemoteLogMetadataManager manager = counted(counted, newCluster(), STRICT);
-        TopicIdPartition partition = Uploads.newPartition();
-        manager.onPartitionLeadershipChanges(Set.of(partition), Set.of());
-        fill(manager, partition, 20);
-        toList(manager.listRemoteLogSegments(partition));
-        int reads = everyRead(manager, partition).size();
-        CountingListener.Cost cost = counted.costOf(() -> readAll(manager, partition));
-        assertThat(cost.requests()).isBetween(1L, (long) reads);
-        assertThat(cost.rows()).isLessThanOrEqualTo(reads);
     }
 
     @Test
     @DisplayName("Concurrent readers share one load of a partition")
     void oneLoad() throws Exception {
-        String cluster = newCluster();
-        TopicIdPartition partition = Uploads.newPartition();
         int segments = 60;
-        fill(broker(cluster), partition, segments);
-        CountingListener counted = new CountingListener();
-        CatalogueRemoteLogMetadataManager manager = counted(counted, cluster, PATIENT);
-        manager.onPartitionLeadershipChanges(Set.of(partition), Set.of());
-        CountingListener.Cost cost = counted.costOf(() -> Concurrently.run(50, () -> {
-            assertThat(toList(manager.listRemoteLogSegments(partition))).hasSize(segments);
-            return 0;
+        fill(broker(1), orders, segments);
+        CatalogueRemoteLogMetadataManager manager = counted(counted, PATIENT);
+        manager.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+        CountingListener.Cost cost = counted.costOf(() -> Concurrently.run(50, thread -> {
+            assertThat(toList(manager.listRemoteLogSegments(orders))).hasSize(segments);
         }));
         assertThat(cost.rows()).isBetween((long) segments, segments + 10L);
         assertThat(cost.requests()).isLessThanOrEqualTo(4);
@@ -90,12 +53,10 @@ public abstract class FreshnessContract extends PluginContract {
     @Test
     @DisplayName("A broker without a replica gets current answers at a constant cost")
     void neitherLeaderNorFollower() throws Exception {
-        String cluster = newCluster();
-        CatalogueRemoteLogMetadataManager leader = broker(cluster);
-        CountingListener counted = new CountingListener();
-        CatalogueRemoteLogMetadataManager reader = counted(counted, cluster, Map.of());
+        CatalogueRemoteLogMetadataManager leader = broker(1);
+        CatalogueRemoteLogMetadataManager reader = counted(counted, Map.of());
         for (int segments : new int[] {20, 200}) {
-            TopicIdPartition partition = Uploads.newPartition();
+            TopicIdPartition partition = anotherPartition();
             leader.onPartitionLeadershipChanges(Set.of(partition), Set.of());
             fill(leader, partition, segments);
             assertThat(reader.isReady(partition)).isTrue();
@@ -111,7 +72,7 @@ public abstract class FreshnessContract extends PluginContract {
                     .isBetween((long) segments, 3L * segments);
             assertThat(cost.rows()).as("rows for %d lookups", segments).isLessThanOrEqualTo(5L * segments);
 
-            Uploads.copy(leader, Uploads.started(partition, segments * 10L, segments * 10L + 9));
+            copy(leader, started(partition, segments * 10L, segments * 10L + 9));
             assertThat(reader.remoteLogSegmentMetadata(partition, 0, segments * 10L + 5))
                     .as("what was finished a moment ago")
                     .isPresent();
@@ -119,37 +80,47 @@ public abstract class FreshnessContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("A retention pass costs nothing while partitions are fresh, and only version checks otherwise")
-    void retentionPass() throws Exception {
-        String cluster = newCluster();
-        CountingListener counted = new CountingListener();
-        CatalogueRemoteLogMetadataManager patient = counted(counted, cluster, PATIENT);
-        CountingListener countedToo = new CountingListener();
-        CatalogueRemoteLogMetadataManager strict = counted(countedToo, cluster, STRICT);
-        List<TopicIdPartition> led = filled(patient, 100);
-        for (CatalogueRemoteLogMetadataManager manager : List.of(patient, strict)) {
-            manager.onPartitionLeadershipChanges(Set.copyOf(led), Set.of());
-            pass(manager, led);
+    @DisplayName("Within the allowed staleness, a leader's reads and retention passes make no request")
+    void patientLeader() throws Exception {
+        CatalogueRemoteLogMetadataManager manager = counted(counted, PATIENT);
+        List<TopicIdPartition> led = leadAndLoad(manager, 100, 3);
+        assertThat(counted.costOf(() -> pass(manager, led))).isEqualTo(NOTHING);
+
+        manager.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+        toList(manager.listRemoteLogSegments(orders));
+        fill(manager, orders, 10);
+        for (int i = 0; i < 200; i++) {
+            assertThat(counted.costOf(() -> readAll(manager, orders))).isEqualTo(NOTHING);
         }
-        assertThat(counted.costOf(() -> pass(patient, led))).isEqualTo(NOTHING);
-        CountingListener.Cost cost = countedToo.costOf(() -> pass(strict, led));
-        assertThat(cost.requests()).isLessThanOrEqualTo(3L * led.size());
-        assertThat(cost.rows()).isLessThanOrEqualTo(3L * led.size());
+        assertThat(toList(manager.listRemoteLogSegments(orders))).hasSize(10);
+    }
+
+    @Test
+    @DisplayName("With no staleness allowed, each read checks the version and fetches no segment")
+    void strictLeader() throws Exception {
+        CatalogueRemoteLogMetadataManager manager = counted(counted, STRICT);
+        List<TopicIdPartition> led = leadAndLoad(manager, 5, 20);
+        int reads = led.size() * everyRead(manager, orders).size();
+        CountingListener.Cost cost = counted.costOf(() -> {
+            for (TopicIdPartition partition : led) {
+                assertThat(manager.isReady(partition)).isTrue();
+                readAll(manager, partition);
+            }
+        });
+        assertThat(cost.requests()).isBetween(1L, (long) reads);
+        assertThat(cost.rows()).isLessThanOrEqualTo(reads);
     }
 
     @Test
     @DisplayName("A follower's poll is one request, however many leader epochs it tries, and sees the latest upload")
     void followerPoll() throws Exception {
-        String cluster = newCluster();
-        CatalogueRemoteLogMetadataManager leader = broker(cluster);
-        CountingListener counted = new CountingListener();
-        CatalogueRemoteLogMetadataManager follower = counted(counted, cluster, Map.of());
-        TopicIdPartition partition = Uploads.newPartition();
-        assertThat(poll(follower, partition)).isEmpty();
+        CatalogueRemoteLogMetadataManager leader = broker(1);
+        CatalogueRemoteLogMetadataManager follower = counted(counted, Map.of());
+        assertThat(poll(follower, orders)).isEmpty();
         for (long end : new long[] {9, 19}) {
-            Uploads.copy(leader, Uploads.started(partition, end - 9, end));
+            copy(leader, started(orders, end - 9, end));
             CountingListener.Cost cost =
-                    counted.costOf(() -> assertThat(poll(follower, partition)).contains(end));
+                    counted.costOf(() -> assertThat(poll(follower, orders)).contains(end));
             assertThat(cost.requests()).isOne();
         }
     }
@@ -157,24 +128,26 @@ public abstract class FreshnessContract extends PluginContract {
     /** Asks as Kafka's follower task does after 20 leader changes. */
     private static Optional<Long> poll(CatalogueRemoteLogMetadataManager follower, TopicIdPartition partition)
             throws Exception {
-        FutureTask<Optional<Long>> poll = new FutureTask<>(() -> {
+        return onThread("kafka-rlm-follower-thread-pool-0", () -> {
             Optional<Long> highest = Optional.empty();
             for (int epoch = 20; epoch >= 0 && highest.isEmpty(); epoch--) {
                 highest = follower.highestOffsetForEpoch(partition, epoch);
             }
             return highest;
         });
-        new Thread(poll, "kafka-rlm-follower-thread-pool-0").start();
-        return poll.get(1, TimeUnit.MINUTES);
     }
 
-    /** Creates partitions of three segments each. */
-    private static List<TopicIdPartition> filled(CatalogueRemoteLogMetadataManager manager, int count)
-            throws Exception {
+    /** Creates partitions that the manager leads and has listed once. */
+    private static List<TopicIdPartition> leadAndLoad(
+            CatalogueRemoteLogMetadataManager manager, int count, int segments) throws Exception {
         List<TopicIdPartition> partitions = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             partitions.add(new TopicIdPartition(Uuid.randomUuid(), i, "orders"));
-            fill(manager, partitions.get(i), 3);
+            fill(manager, partitions.get(i), segments);
+        }
+        manager.onPartitionLeadershipChanges(Set.copyOf(partitions), Set.of());
+        for (TopicIdPartition partition : partitions) {
+            assertThat(toList(manager.listRemoteLogSegments(partition))).hasSize(segments);
         }
         return partitions;
     }
@@ -192,49 +165,41 @@ public abstract class FreshnessContract extends PluginContract {
     @Test
     @DisplayName("A stale leader sees the new leader's changes within the allowed staleness")
     void staleLeaderCatchesUp() throws Exception {
-        String cluster = newCluster();
-        CatalogueRemoteLogMetadataManager stale = broker(cluster, 1, Map.of("cache.leader.max.staleness.ms", "400"));
-        CatalogueRemoteLogMetadataManager leader = broker(cluster, 2, Map.of());
-        TopicIdPartition partition = Uploads.newPartition();
-        stale.onPartitionLeadershipChanges(Set.of(partition), Set.of());
-        fill(stale, partition, 2);
-        assertThat(toList(stale.listRemoteLogSegments(partition))).hasSize(2);
-        leader.onPartitionLeadershipChanges(Set.of(partition), Set.of());
-        RemoteLogSegmentMetadata copied = Uploads.copy(leader, Uploads.started(partition, 20, 29));
+        CatalogueRemoteLogMetadataManager stale = broker(1, Map.of("cache.leader.max.staleness.ms", "400"));
+        CatalogueRemoteLogMetadataManager leader = broker(2);
+        stale.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+        fill(stale, orders, 2);
+        assertThat(toList(stale.listRemoteLogSegments(orders))).hasSize(2);
+        leader.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+        RemoteLogSegmentMetadata copied = copy(leader, started(orders, 20, 29));
         Awaitility.await()
                 .atMost(SLACK)
                 .pollInterval(Duration.ofMillis(20))
-                .until(() -> stale.remoteLogSegmentMetadata(partition, 0, 25).isPresent());
-        assertThat(stale.remoteLogSegmentMetadata(partition, 0, 25)).contains(copied);
+                .until(() -> stale.remoteLogSegmentMetadata(orders, 0, 25).isPresent());
+        assertThat(stale.remoteLogSegmentMetadata(orders, 0, 25)).contains(copied);
     }
 
     @Test
     @DisplayName("A stale leader's write builds on the new leader's changes and refreshes its cache")
     void staleLeaderReports() throws Exception {
-        String cluster = newCluster();
-        CatalogueRemoteLogMetadataManager stale = broker(cluster, 1, PATIENT);
-        CatalogueRemoteLogMetadataManager leader = broker(cluster, 2, PATIENT);
-        TopicIdPartition partition = Uploads.newPartition();
-        stale.onPartitionLeadershipChanges(Set.of(partition), Set.of());
-        RemoteLogSegmentMetadata started = Uploads.started(partition, 0, 9);
-        Uploads.done(stale.addRemoteLogSegmentMetadata(started));
-        assertThat(toList(stale.listRemoteLogSegments(partition))).hasSize(1);
-        leader.onPartitionLeadershipChanges(Set.of(partition), Set.of());
-        RemoteLogSegmentMetadata copied = Uploads.copy(leader, Uploads.started(partition, 0, 19));
-        RemoteLogSegmentMetadata late = Uploads.copy(stale, started);
-        assertThat(toList(stale.listRemoteLogSegments(partition))).containsExactlyInAnyOrder(copied, late);
-        assertThat(stale.remoteLogSegmentMetadata(partition, 0, 15)).contains(copied);
-        assertThat(stale.highestOffsetForEpoch(partition, 0)).contains(19L);
+        CatalogueRemoteLogMetadataManager stale = broker(1, PATIENT);
+        CatalogueRemoteLogMetadataManager leader = broker(2, PATIENT);
+        stale.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+        RemoteLogSegmentMetadata started = started(orders, 0, 9);
+        done(stale.addRemoteLogSegmentMetadata(started));
+        assertThat(toList(stale.listRemoteLogSegments(orders))).hasSize(1);
+        leader.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+        RemoteLogSegmentMetadata copied = copy(leader, started(orders, 0, 19));
+        RemoteLogSegmentMetadata late = copy(stale, started);
+        assertThat(toList(stale.listRemoteLogSegments(orders))).containsExactlyInAnyOrder(copied, late);
+        assertThat(stale.remoteLogSegmentMetadata(orders, 0, 15)).contains(copied);
+        assertThat(stale.highestOffsetForEpoch(orders, 0)).contains(19L);
     }
 
     @Test
     @DisplayName("Reads are correct when the partitions do not fit in the cache")
     void smallCache() throws Exception {
-        String cluster = newCluster();
-        CatalogueRemoteLogMetadataManager manager = broker(cluster, 1, Map.of("cache.max.segments", "1000"));
-        List<TopicIdPartition> led = filled(manager, 130);
-        manager.onPartitionLeadershipChanges(Set.copyOf(led), Set.of());
-        pass(manager, led);
-        pass(manager, led);
+        CatalogueRemoteLogMetadataManager manager = broker(1, Map.of("cache.max.segments", "1000"));
+        pass(manager, leadAndLoad(manager, 130, 3));
     }
 }

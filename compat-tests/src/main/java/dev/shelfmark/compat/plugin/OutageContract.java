@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.compat.harness.Faults;
 import dev.shelfmark.compat.harness.FaultyStore;
-import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.CatalogueStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,6 +25,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -32,41 +33,45 @@ import org.junit.jupiter.api.Test;
 @DisplayName("Outages: every wait is bounded, no answer is falsely empty, and no report is lost")
 public abstract class OutageContract extends PluginContract {
 
-    /** A ready plugin, and the faults of its store. */
-    private record Disturbed(CatalogueRemoteLogMetadataManager manager, Faults faults, String cluster) {}
+    private CatalogueStore store;
+    private Faults faults;
 
-    private Disturbed disturbed(Map<String, String> settings) {
-        String cluster = newCluster();
-        FaultyStore faulty = openFaulty(StoreListener.NONE);
-        CatalogueRemoteLogMetadataManager manager = start((retention, listener) -> faulty.store(), cluster, settings);
-        awaitReady(manager);
-        return new Disturbed(manager, faulty.faults(), cluster);
+    @BeforeEach
+    final void connectThroughFaults() {
+        FaultyStore faulty = openFaulty();
+        store = faulty.store();
+        faults = faulty.faults();
+    }
+
+    /** Starts a ready plugin whose store is subject to {@link #faults}. */
+    private CatalogueRemoteLogMetadataManager disturbed(Map<String, String> settings) {
+        return awaitReady(start((retention, listener) -> store, 1, settings));
     }
 
     @Test
     @DisplayName("A leader answers from memory for the configured time, then throws a retriable error")
     void leaderAnswersForABoundedTime() throws Exception {
         Duration limit = Duration.ofSeconds(10);
-        Disturbed broker = disturbed(Map.of(
+        CatalogueRemoteLogMetadataManager manager = disturbed(Map.of(
                 "cache.outage.max.staleness.ms",
                 Long.toString(limit.toMillis()),
                 "cache.leader.max.staleness.ms",
                 "100"));
-        TopicIdPartition led = Uploads.newPartition();
-        broker.manager().onPartitionLeadershipChanges(Set.of(led), Set.of());
-        Uploads.copy(broker.manager(), Uploads.started(led, 0, 9));
+        manager.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+        copy(manager, started(orders, 0, 9));
         // The list loads the partition; the reads before it may go to the store.
-        Map<String, Object> right = readAll(broker.manager(), led);
+        Map<String, Object> right = readAll(manager, orders);
         long since = System.nanoTime();
-        broker.faults().refuse();
-        assertThat(readAll(broker.manager(), led)).isEqualTo(right);
+        faults.refuse();
+        assertThat(readAll(manager, orders)).isEqualTo(right);
         Awaitility.await()
                 .atMost(limit.plus(SLACK))
-                .until(() -> throwsRetriable(() -> broker.manager().remoteLogSegmentMetadata(led, 0, 5)));
+                .untilAsserted(() -> assertThatThrownBy(() -> manager.remoteLogSegmentMetadata(orders, 0, 5))
+                        .isInstanceOf(RetriableException.class));
         assertThat(Duration.ofNanos(System.nanoTime() - since)).isGreaterThan(limit.dividedBy(2));
-        assertReadsRetriable(broker.manager(), led, "");
-        broker.faults().heal();
-        awaitRecovery(() -> assertThat(readAll(broker.manager(), led)).isEqualTo(right));
+        assertReadsRetriable(manager, orders, "");
+        faults.heal();
+        awaitRecovery(() -> assertThat(readAll(manager, orders)).isEqualTo(right));
     }
 
     private static void awaitRecovery(ThrowingRunnable check) {
@@ -76,52 +81,32 @@ public abstract class OutageContract extends PluginContract {
     @Test
     @DisplayName("Retention gets no answer from memory, since it would move the log start without deleting")
     void retentionWaitsForTheStore() throws Exception {
-        Disturbed broker = disturbed(Map.of("cache.leader.max.staleness.ms", "100"));
-        TopicIdPartition led = Uploads.newPartition();
-        broker.manager().onPartitionLeadershipChanges(Set.of(led), Set.of());
-        Uploads.copy(broker.manager(), Uploads.started(led, 0, 9));
-        Callable<Object> list = () -> toList(broker.manager().listRemoteLogSegments(led));
+        CatalogueRemoteLogMetadataManager manager = disturbed(Map.of("cache.leader.max.staleness.ms", "100"));
+        manager.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+        copy(manager, started(orders, 0, 9));
+        Callable<Object> list = () -> toList(manager.listRemoteLogSegments(orders));
+        Callable<Object> retention = () -> onThread("kafka-rlm-expiration-thread-pool-0", list);
         Object right = list.call();
-        broker.faults().refuse();
-        Awaitility.await().atMost(SLACK).until(() -> throwsRetriable(() -> onRetentionThread(list)));
+        faults.refuse();
+        Awaitility.await()
+                .atMost(SLACK)
+                .untilAsserted(() -> assertThatThrownBy(retention::call).hasCauseInstanceOf(RetriableException.class));
         assertThat(list.call()).isEqualTo(right);
-        broker.faults().heal();
-        awaitRecovery(() -> assertThat(onRetentionThread(list)).isEqualTo(right));
-    }
-
-    /** The plugin knows Kafka's threads by their names. */
-    private static Object onRetentionThread(Callable<Object> call) throws Exception {
-        Thread thread = Thread.currentThread();
-        String name = thread.getName();
-        thread.setName("kafka-rlm-expiration-thread-pool-0");
-        try {
-            return call.call();
-        } finally {
-            thread.setName(name);
-        }
-    }
-
-    private static boolean throwsRetriable(Callable<Object> read) throws Exception {
-        try {
-            read.call();
-            return false;
-        } catch (RetriableException e) {
-            return true;
-        }
+        faults.heal();
+        awaitRecovery(() -> assertThat(retention.call()).isEqualTo(right));
     }
 
     @Test
     @DisplayName("A follower does not answer from memory: it throws a retriable error in bounded time")
     void followerThrows() throws Exception {
-        Disturbed broker = disturbed(Map.of());
-        TopicIdPartition followed = Uploads.newPartition();
-        broker.manager().onPartitionLeadershipChanges(Set.of(), Set.of(followed));
-        Uploads.copy(broker.manager(), Uploads.started(followed, 0, 9));
-        readAll(broker.manager(), followed);
-        for (Runnable fault : List.<Runnable>of(broker.faults()::refuse, broker.faults()::blackHole)) {
+        CatalogueRemoteLogMetadataManager manager = disturbed(Map.of());
+        manager.onPartitionLeadershipChanges(Set.of(), Set.of(orders));
+        copy(manager, started(orders, 0, 9));
+        readAll(manager, orders);
+        for (Runnable fault : List.<Runnable>of(faults::refuse, faults::blackHole)) {
             fault.run();
             for (Map.Entry<String, Callable<Object>> read :
-                    everyRead(broker.manager(), followed).entrySet()) {
+                    everyRead(manager, orders).entrySet()) {
                 long start = System.nanoTime();
                 assertThatThrownBy(read.getValue()::call).as(read.getKey()).isInstanceOf(RetriableException.class);
                 assertWithinCallLimit(start, 2, read.getKey());
@@ -132,12 +117,13 @@ public abstract class OutageContract extends PluginContract {
     @Test
     @DisplayName("When the store hangs, every future fails by its deadline and callbacks do not block")
     void storeHangs() throws Exception {
-        Disturbed broker = disturbed(Map.of("write.timeout.ms", "1000", "close.timeout.ms", "500"));
-        broker.faults().blackHole();
+        CatalogueRemoteLogMetadataManager manager =
+                disturbed(Map.of("write.timeout.ms", "1000", "close.timeout.ms", "500"));
+        faults.blackHole();
         long start = System.nanoTime();
         List<CompletableFuture<Void>> reports = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
-            reports.add(broker.manager().addRemoteLogSegmentMetadata(Uploads.started(Uploads.newPartition(), 0, 9)));
+            reports.add(manager.addRemoteLogSegmentMetadata(started(anotherPartition(), 0, 9)));
         }
         assertThat(Duration.ofNanos(System.nanoTime() - start)).as("reporting").isLessThan(SLACK);
         for (CompletableFuture<Void> report : reports) {
@@ -149,29 +135,26 @@ public abstract class OutageContract extends PluginContract {
             many.add(new TopicIdPartition(Uuid.randomUuid(), i, "t"));
         }
         start = System.nanoTime();
-        broker.manager().onPartitionLeadershipChanges(many, Set.of());
-        broker.manager().onPartitionLeadershipChanges(Set.of(), many);
-        broker.manager().onStopPartitions(many);
-        assertThat(broker.manager().isReady(many.iterator().next())).isIn(true, false);
+        manager.onPartitionLeadershipChanges(many, Set.of());
+        manager.onPartitionLeadershipChanges(Set.of(), many);
+        manager.onStopPartitions(many);
+        assertThat(manager.isReady(many.iterator().next())).isIn(true, false);
         assertThat(Duration.ofNanos(System.nanoTime() - start)).as("callbacks").isLessThan(SLACK);
         start = System.nanoTime();
-        broker.manager().close();
+        manager.close();
         assertWithinCallLimit(start, 1, "close");
     }
 
     @Test
     @DisplayName("close completes or fails the future of every pending report")
     void closeWithReportsUnderWay() throws Exception {
-        Disturbed broker = disturbed(Map.of("close.timeout.ms", "200"));
-        broker.faults().delay(Duration.ofMillis(50));
-        TopicIdPartition partition = Uploads.newPartition();
+        CatalogueRemoteLogMetadataManager manager = disturbed(Map.of("close.timeout.ms", "200"));
+        faults.delay(Duration.ofMillis(50));
         List<CompletableFuture<Void>> reports = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
-            reports.add(broker.manager()
-                    .addRemoteLogSegmentMetadata(
-                            Uploads.started(i % 2 == 0 ? partition : Uploads.newPartition(), i, i)));
+            reports.add(manager.addRemoteLogSegmentMetadata(started(i % 2 == 0 ? orders : anotherPartition(), i, i)));
         }
-        broker.manager().close();
+        manager.close();
         for (CompletableFuture<Void> report : reports) {
             assertThat(report.handle((done, failure) -> true).get(5, TimeUnit.SECONDS))
                     .isTrue();
@@ -181,37 +164,35 @@ public abstract class OutageContract extends PluginContract {
     @Test
     @DisplayName("After a lost response, the report is confirmed or retried, and never applied twice")
     void lostAnswers() throws Exception {
-        Disturbed broker = disturbed(Map.of());
-        TopicIdPartition partition = Uploads.newPartition();
+        CatalogueRemoteLogMetadataManager manager = disturbed(Map.of());
         Set<RemoteLogSegmentMetadata> expected = new HashSet<>();
         for (int i = 0; i < 12; i++) {
-            RemoteLogSegmentMetadata segment = Uploads.started(partition, i * 10L, i * 10L + 9);
+            RemoteLogSegmentMetadata segment = started(orders, i * 10L, i * 10L + 9);
             if (i % 2 == 0) {
-                broker.faults().swallowAnswer(1 + i / 4);
+                faults.swallowAnswer(1 + i / 4);
             } else {
-                broker.faults().cutBeforeRequest(1 + i / 4);
+                faults.cutBeforeRequest(1 + i / 4);
             }
-            expected.add(Uploads.copy(broker.manager(), segment));
-            broker.faults().heal();
+            expected.add(copy(manager, segment));
+            faults.heal();
         }
-        CatalogueRemoteLogMetadataManager other = broker(broker.cluster(), 2, Map.of());
-        assertThat(Set.copyOf(toList(other.listRemoteLogSegments(partition)))).isEqualTo(expected);
-        assertThat(other.highestOffsetForEpoch(partition, 0)).contains(119L);
+        CatalogueRemoteLogMetadataManager other = broker(2);
+        assertThat(Set.copyOf(toList(other.listRemoteLogSegments(orders)))).isEqualTo(expected);
+        assertThat(other.highestOffsetForEpoch(orders, 0)).contains(119L);
     }
 
     @Test
     @DisplayName("A report that timed out fails and can be repeated")
     void repeatedAfterFailure() throws Exception {
-        Disturbed broker = disturbed(Map.of("write.timeout.ms", "300"));
-        TopicIdPartition partition = Uploads.newPartition();
-        RemoteLogSegmentMetadata segment = Uploads.started(partition, 0, 9);
-        Uploads.done(broker.manager().addRemoteLogSegmentMetadata(segment));
-        broker.faults().refuse();
-        var finished = Uploads.update(segment, RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
-        assertThatThrownBy(() -> Uploads.done(broker.manager().updateRemoteLogSegmentMetadata(finished)))
+        CatalogueRemoteLogMetadataManager manager = disturbed(Map.of("write.timeout.ms", "300"));
+        RemoteLogSegmentMetadata segment = started(orders, 0, 9);
+        done(manager.addRemoteLogSegmentMetadata(segment));
+        faults.refuse();
+        var finished = update(segment, RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
+        assertThatThrownBy(() -> done(manager.updateRemoteLogSegmentMetadata(finished)))
                 .hasCauseInstanceOf(RemoteStorageException.class);
-        broker.faults().heal();
-        awaitRecovery(() -> Uploads.done(broker.manager().updateRemoteLogSegmentMetadata(finished)));
-        assertThat(broker.manager().highestOffsetForEpoch(partition, 0)).contains(9L);
+        faults.heal();
+        awaitRecovery(() -> done(manager.updateRemoteLogSegmentMetadata(finished)));
+        assertThat(manager.highestOffsetForEpoch(orders, 0)).contains(9L);
     }
 }

@@ -10,11 +10,19 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,7 +30,15 @@ import org.junit.jupiter.api.BeforeEach;
 /** The base of the plugin's contracts. It starts plugins on the shared database and closes them after each test. */
 public abstract class PluginContract extends StoreContract {
 
+    /** A partition without segments. Each test has its own. */
+    TopicIdPartition orders;
+
     private final String threadName = Thread.currentThread().getName();
+
+    @BeforeEach
+    final void choosePartition() {
+        orders = anotherPartition();
+    }
 
     /** The plugin lets an unknown thread wait only half a second for the store, which a busy machine exceeds. */
     @BeforeEach
@@ -35,28 +51,27 @@ public abstract class PluginContract extends StoreContract {
         Thread.currentThread().setName(threadName);
     }
 
+    /** Makes a call under the name of one of Kafka's threads, by which the plugin tells its callers apart. */
+    static <T> T onThread(String name, Callable<T> call) throws Exception {
+        FutureTask<T> task = new FutureTask<>(call);
+        new Thread(task, name).start();
+        return task.get(1, TimeUnit.MINUTES);
+    }
+
+    final CatalogueRemoteLogMetadataManager broker(int brokerId) {
+        return broker(brokerId, Map.of());
+    }
+
     /** Starts a plugin and waits until it is ready. */
-    protected final CatalogueRemoteLogMetadataManager broker(String clusterId, int brokerId, Map<String, ?> settings) {
-        CatalogueRemoteLogMetadataManager manager = start(harness()::open, clusterId, brokerId, settings);
-        awaitReady(manager);
-        return manager;
+    final CatalogueRemoteLogMetadataManager broker(int brokerId, Map<String, ?> settings) {
+        return awaitReady(start(harness()::open, brokerId, settings));
     }
 
-    protected final CatalogueRemoteLogMetadataManager broker(String clusterId) {
-        return broker(clusterId, 1, Map.of());
-    }
-
-    /** Starts the plugin of broker 1, without waiting for it. */
-    protected final CatalogueRemoteLogMetadataManager start(
-            HarnessStoreProvider.Opener opener, String clusterId, Map<String, ?> settings) {
-        return start(opener, clusterId, 1, settings);
-    }
-
-    /** Configures a plugin as a broker does, without waiting for it. */
-    protected final CatalogueRemoteLogMetadataManager start(
-            HarnessStoreProvider.Opener opener, String clusterId, int brokerId, Map<String, ?> more) {
+    /** Configures a plugin of the test's cluster as a broker does, without waiting for it. */
+    final CatalogueRemoteLogMetadataManager start(
+            HarnessStoreProvider.Opener opener, int brokerId, Map<String, ?> more) {
         Map<String, Object> settings = new HashMap<>(HarnessStoreProvider.settings(opener));
-        settings.put("cluster.id", clusterId);
+        settings.put("cluster.id", cluster);
         settings.put("broker.id", brokerId);
         settings.put("node.id", brokerId);
         settings.put("log.dir", "/nowhere");
@@ -67,23 +82,47 @@ public abstract class PluginContract extends StoreContract {
         return manager;
     }
 
-    static void awaitReady(CatalogueRemoteLogMetadataManager manager) {
-        TopicIdPartition any = new TopicIdPartition(Uuid.ONE_UUID, 0, "any");
+    static CatalogueRemoteLogMetadataManager awaitReady(CatalogueRemoteLogMetadataManager manager) {
         Awaitility.await("the plugin is ready")
                 .atMost(SLACK)
                 .pollInterval(Duration.ofMillis(5))
-                .until(() -> manager.isReady(any));
+                .until(() -> manager.isReady(anotherPartition()));
+        return manager;
     }
 
     /** Starts a ready plugin whose requests are counted. It polls the cluster's state only once a minute. */
-    protected final CatalogueRemoteLogMetadataManager counted(
-            CountingListener counted, String clusterId, Map<String, ?> settings) {
+    final CatalogueRemoteLogMetadataManager counted(CountingListener counted, Map<String, ?> settings) {
         Map<String, Object> rare = new LinkedHashMap<>(settings);
         rare.put("cluster.state.poll.ms", "60000");
-        CatalogueRemoteLogMetadataManager manager =
-                start((retention, listener) -> harness().open(retention, counted.alsoTo(listener)), clusterId, rare);
-        awaitReady(manager);
-        return manager;
+        return awaitReady(start((retention, listener) -> harness().open(retention, counted.alsoTo(listener)), 1, rare));
+    }
+
+    static TopicIdPartition anotherPartition() {
+        return new TopicIdPartition(Uuid.randomUuid(), 0, "orders");
+    }
+
+    static RemoteLogSegmentMetadata started(TopicIdPartition partition, long start, long end) {
+        RemoteLogSegmentId id = RemoteLogSegmentId.generateNew(partition);
+        return new RemoteLogSegmentMetadata(
+                id, start, end, 1_700_000_000_000L + end, 1, 1_700_000_001_000L, 1_024, Map.of(0, start), false);
+    }
+
+    static RemoteLogSegmentMetadataUpdate update(RemoteLogSegmentMetadata segment, RemoteLogSegmentState state) {
+        return new RemoteLogSegmentMetadataUpdate(
+                segment.remoteLogSegmentId(), 1_700_000_002_000L, Optional.empty(), state, 2);
+    }
+
+    /** Reports the start and the finish of an upload, and returns the finished segment. */
+    static RemoteLogSegmentMetadata copy(RemoteLogMetadataManager manager, RemoteLogSegmentMetadata started)
+            throws Exception {
+        RemoteLogSegmentMetadataUpdate finished = update(started, RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
+        done(manager.addRemoteLogSegmentMetadata(started));
+        done(manager.updateRemoteLogSegmentMetadata(finished));
+        return started.createWithUpdates(finished);
+    }
+
+    static void done(CompletableFuture<Void> future) throws Exception {
+        future.get(1, TimeUnit.MINUTES);
     }
 
     /** Makes every read and returns the answers by name. */
@@ -100,8 +139,7 @@ public abstract class PluginContract extends StoreContract {
     }
 
     /** Every kind of read that a broker makes, by name. */
-    protected static Map<String, Callable<Object>> everyRead(
-            RemoteLogMetadataManager manager, TopicIdPartition partition) {
+    static Map<String, Callable<Object>> everyRead(RemoteLogMetadataManager manager, TopicIdPartition partition) {
         Map<String, Callable<Object>> reads = new LinkedHashMap<>();
         reads.put("lookup", () -> manager.remoteLogSegmentMetadata(partition, 0, 5));
         reads.put("highest offset", () -> manager.highestOffsetForEpoch(partition, 0));

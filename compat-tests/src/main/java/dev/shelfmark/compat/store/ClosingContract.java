@@ -10,13 +10,14 @@ import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.StoreListener;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -26,41 +27,17 @@ import org.junit.jupiter.api.Test;
 public abstract class ClosingContract extends StoreContract {
 
     @Test
-    @DisplayName("close may be called twice, even on an unused store")
-    void closeTwice() {
+    @DisplayName("close may be called twice; later calls throw Unavailable, and other stores are not affected")
+    void callsAfterClose() {
         CatalogueStore unused = open();
-        unused.close();
-        unused.close();
-        TestPartition partition = newPartition();
         CatalogueStore used = open();
         assertThat(partition.through(used).all()).isEmpty();
-        used.close();
-        used.close();
-    }
-
-    @Test
-    @DisplayName("After close, every call throws Unavailable and changes nothing")
-    void callsAfterClose() {
-        TestPartition partition = newPartition();
-        CatalogueStore closed = open();
-        closed.close();
-        TestPartition late = partition.through(closed);
-        PartitionCommit commit = partition.next(Segments.finished(0, 9));
-        assertUnavailable(closed::verify);
-        assertUnavailable(late::all);
-        assertUnavailable(() -> late.commit(commit));
-        assertUnavailable(() -> closed.cluster(partition.key().clusterId()));
-        assertUnavailable(() -> closed.purgeDeleted(partition.key().clusterId(), 1));
-        assertThat(partition.all()).isEmpty();
-    }
-
-    @Test
-    @DisplayName("Closing a store does not affect another on the same database")
-    void otherStoresUnaffected() {
-        TestPartition partition = newPartition();
-        CatalogueStore closed = open();
-        assertThat(partition.through(closed).all()).isEmpty();
-        closed.close();
+        for (CatalogueStore store : List.of(unused, used)) {
+            store.close();
+            store.close();
+            assertEveryCallThrows(StoreException.Unavailable.class, store);
+            assertUnavailable(() -> store.purgeDeleted(cluster, 1));
+        }
         partition.put(Segments.finished(0, 9));
     }
 
@@ -68,23 +45,12 @@ public abstract class ClosingContract extends StoreContract {
     @DisplayName("close returns in bounded time; calls in flight throw Unavailable or, for a commit, OutcomeUnknown")
     void closeWithCallsUnderWay() throws Exception {
         FaultyStore faulty = openFaulty();
-        TestPartition partition = partitionWithSegment();
         TestPartition disturbed = partition.through(faulty.store());
-        assertThat(disturbed.all()).hasSize(1);
+        disturbed.put(Segments.finished(0, 9));
         PartitionCommit commit = partition.next(Segments.finished(10, 19));
         faulty.faults().blackHole();
-        CountDownLatch begun = new CountDownLatch(2);
-        FutureTask<CommitAttempt> committing = new FutureTask<>(() -> {
-            begun.countDown();
-            return CommitAttempt.of(disturbed, commit);
-        });
-        FutureTask<List<SegmentRecord>> reading = new FutureTask<>(() -> {
-            begun.countDown();
-            return disturbed.all();
-        });
-        start(committing);
-        start(reading);
-        assertThat(begun.await(10, TimeUnit.SECONDS)).isTrue();
+        Future<CommitAttempt> committing = begin(() -> CommitAttempt.of(disturbed, commit));
+        Future<?> reading = begin(disturbed::all);
         long start = System.nanoTime();
         faulty.store().close();
         Duration limit = harness().callLimit().plus(SLACK);
@@ -97,24 +63,30 @@ public abstract class ClosingContract extends StoreContract {
         assertStaysTrue(() -> attempt.applied(partition));
     }
 
-    private static Thread start(Runnable body) {
-        Thread thread = new Thread(body, "caller");
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
+    /** Starts a call on another thread, and returns once that thread runs. */
+    private static <T> Future<T> begin(Callable<T> call) throws InterruptedException {
+        CountDownLatch begun = new CountDownLatch(1);
+        FutureTask<T> task = new FutureTask<>(() -> {
+            begun.countDown();
+            return call.call();
+        });
+        new Thread(task, "caller").start();
+        assertThat(begun.await(10, TimeUnit.SECONDS)).isTrue();
+        return task;
     }
 
     @Test
     @DisplayName("close releases the store's threads")
     void threadsEnd() throws Exception {
-        TestPartition partition = newPartition();
-        openUseAndClose(partition);
+        partition.put(Segments.finished(0, 9));
         int stores = 30;
         // Threads inherit their creator's group, so those of concurrent tests are not counted.
         ThreadGroup group = new ThreadGroup("stores");
         FutureTask<Boolean> body = new FutureTask<>(() -> {
             for (int i = 0; i < stores; i++) {
-                openUseAndClose(partition);
+                try (CatalogueStore store = open()) {
+                    partition.through(store).put(Segments.finished(0, 9));
+                }
             }
             return true;
         });
@@ -126,20 +98,13 @@ public abstract class ClosingContract extends StoreContract {
                 .untilAsserted(() -> assertThat(group.activeCount()).isLessThan(stores / 2));
     }
 
-    private void openUseAndClose(TestPartition partition) {
-        CatalogueStore store = harness().open(LONG_RETENTION, StoreListener.NONE);
-        partition.through(store).putOne(Segments.finished(0, 9));
-        store.close();
-    }
-
     @Test
     @DisplayName("A call on an interrupted thread either succeeds, or fails and leaves the interrupt flag set")
     void interruptedBefore() throws Exception {
-        TestPartition partition = newPartition();
         List<SegmentRecord> written = partition.put(Segments.finished(0, 9));
         PartitionCommit commit = partition.next(Segments.finished(10, 19));
         CatalogueStore store = open();
-        FutureTask<Boolean> interrupted = new FutureTask<>(() -> {
+        Future<Boolean> interrupted = begin(() -> {
             TestPartition mine = partition.through(store);
             Thread.currentThread().interrupt();
             try {
@@ -157,7 +122,6 @@ public abstract class ClosingContract extends StoreContract {
             }
             return attempt.applied(partition);
         });
-        start(interrupted);
         interrupted.get(30, TimeUnit.SECONDS);
         assertThat(partition.through(store).select(new Selection.All())).containsAll(written);
     }
@@ -166,25 +130,18 @@ public abstract class ClosingContract extends StoreContract {
     @DisplayName("A call interrupted while waiting fails in bounded time and leaves the interrupt flag set")
     void interruptedMeanwhile() throws Exception {
         FaultyStore faulty = openFaulty();
-        TestPartition partition = partitionWithSegment();
         TestPartition disturbed = partition.through(faulty.store());
-        assertThat(disturbed.all()).hasSize(1);
+        disturbed.put(Segments.finished(0, 9));
         faulty.faults().blackHole();
-        AtomicReference<Boolean> flag = new AtomicReference<>();
-        CountDownLatch begun = new CountDownLatch(1);
-        FutureTask<List<SegmentRecord>> reading = new FutureTask<>(() -> {
-            begun.countDown();
-            try {
-                return disturbed.all();
-            } finally {
-                flag.set(Thread.currentThread().isInterrupted());
-            }
+        CompletableFuture<Thread> caller = new CompletableFuture<>();
+        Future<Boolean> flagAfterRead = begin(() -> {
+            caller.complete(Thread.currentThread());
+            assertUnavailable(disturbed::all);
+            return Thread.interrupted();
         });
-        Thread thread = start(reading);
-        assertThat(begun.await(10, TimeUnit.SECONDS)).isTrue();
-        thread.interrupt();
-        assertThatThrownBy(() -> reading.get(harness().callLimit().plus(SLACK).toMillis(), TimeUnit.MILLISECONDS))
-                .hasCauseInstanceOf(StoreException.Unavailable.class);
-        assertThat(flag.get()).isTrue();
+        caller.get(10, TimeUnit.SECONDS).interrupt();
+        assertThat(flagAfterRead)
+                .succeedsWithin(harness().callLimit().plus(SLACK))
+                .isEqualTo(true);
     }
 }

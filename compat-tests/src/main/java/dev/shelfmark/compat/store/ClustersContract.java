@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionHead;
-import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
@@ -18,43 +15,44 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Cluster records, heartbeats and brokers' progress. */
-@DisplayName("Clusters: records, heartbeats and progress, isolated by cluster id")
+@DisplayName("Clusters: records, heartbeats and brokers' progress")
 public abstract class ClustersContract extends StoreContract {
 
     private static final Instant WHEN = Instant.parse("2026-02-03T04:05:06.789Z");
 
-    private static ClusterRecord record(String clusterId, ClusterState state, long revision) {
+    private StoreAdministration administration;
+    private String clusterId;
+
+    @BeforeEach
+    final void chooseUnregisteredCluster() {
+        administration = administration();
+        clusterId = newClusterId();
+    }
+
+    private ClusterRecord record(ClusterState state, long revision) {
         return new ClusterRecord(
                 clusterId, state, revision, WHEN, "Zoë <ops@example.org>", "moved in; it's \"fine\" ✓");
     }
 
     @Test
-    @DisplayName("An unknown cluster has no record")
-    void unknown() {
-        assertThat(store().cluster(newClusterId())).isEmpty();
-        assertThat(administration().cluster(newClusterId())).isEmpty();
-    }
-
-    @Test
     @DisplayName("A read sees every acknowledged change, in every field and state")
     void seesChanges() {
-        StoreAdministration administration = administration();
         CatalogueStore other = open();
-        String clusterId = newClusterId();
+        assertThat(store().cluster(clusterId)).isEmpty();
+        assertThat(administration.cluster(clusterId)).isEmpty();
         long revision = 0;
         for (ClusterState state : ClusterState.values()) {
-            ClusterRecord next = record(clusterId, state, ++revision);
+            ClusterRecord next = record(state, ++revision);
             assertThat(administration.putCluster(next)).isTrue();
             assertThat(store().cluster(clusterId)).contains(next);
             assertThat(other.cluster(clusterId)).contains(next);
@@ -64,20 +62,20 @@ public abstract class ClustersContract extends StoreContract {
         ClusterRecord withoutNote = new ClusterRecord(clusterId, ClusterState.READY, ++revision, WHEN, "", "");
         assertThat(administration.putCluster(withoutNote)).isTrue();
         assertThat(store().cluster(clusterId)).contains(withoutNote);
+        assertThat(administration.clusters())
+                .extracting(ClusterRecord::clusterId)
+                .containsOnlyOnce(clusterId, cluster);
     }
 
     @Test
     @DisplayName("A record is written only if the stored one has the previous revision")
     void revisions() {
-        StoreAdministration administration = administration();
-        String clusterId = newClusterId();
-        assertThat(administration.putCluster(record(clusterId, ClusterState.READY, 2)))
-                .isFalse();
+        assertThat(administration.putCluster(record(ClusterState.READY, 2))).isFalse();
         assertThat(store().cluster(clusterId)).isEmpty();
-        ClusterRecord first = record(clusterId, ClusterState.IMPORTING, 1);
+        ClusterRecord first = record(ClusterState.IMPORTING, 1);
         assertThat(administration.putCluster(first)).isTrue();
         for (long wrong : new long[] {1, 3}) {
-            assertThat(administration.putCluster(record(clusterId, ClusterState.READY, wrong)))
+            assertThat(administration.putCluster(record(ClusterState.READY, wrong)))
                     .isFalse();
         }
         assertThat(store().cluster(clusterId)).contains(first);
@@ -86,50 +84,19 @@ public abstract class ClustersContract extends StoreContract {
     @Test
     @DisplayName("Exactly one of several writers of a revision wins")
     void oneWriter() throws Exception {
-        String clusterId = newClusterId();
         for (long revision = 1; revision <= 3; revision++) {
             long next = revision;
             List<Callable<Boolean>> writers = IntStream.range(0, 4)
                     .<Callable<Boolean>>mapToObj(i -> {
-                        StoreAdministration administration = administration();
-                        return () -> administration.putCluster(record(clusterId, ClusterState.READY, next));
+                        StoreAdministration own = administration();
+                        return () -> own.putCluster(record(ClusterState.READY, next));
                     })
                     .toList();
             assertThat(Collections.frequency(Concurrently.run(writers), true)).isEqualTo(1);
         }
     }
 
-    @Test
-    @DisplayName("clusters lists every record once")
-    void listed() {
-        List<String> ids = List.of(newCluster(), newCluster(), newCluster());
-        assertThat(administration().clusters().stream().map(ClusterRecord::clusterId))
-                .containsAll(ids)
-                .doesNotHaveDuplicates();
-    }
-
-    @Test
-    @DisplayName("Clusters with similar ids share no segments, heads or versions")
-    void isolated() {
-        String clusterId = "Aa-" + newClusterId();
-        UUID topic = UUID.randomUUID();
-        TestPartition ours = new TestPartition(store(), new PartitionKey(clusterId, topic, 0));
-        administration().putCluster(record(clusterId, ClusterState.READY, 1));
-        ours.put(Segments.finished(0, 9));
-        Snapshot before = ours.read(new Selection.All());
-        for (String alike :
-                List.of(clusterId + " ", clusterId.toLowerCase(Locale.ROOT), clusterId + "/", "%", clusterId + "_")) {
-            assertThat(store().cluster(alike)).as("'%s'", alike).isEmpty();
-            TestPartition theirs = new TestPartition(store(), new PartitionKey(alike, topic, 0));
-            assertThat(theirs.read(new Selection.All())).isEqualTo(new Snapshot(PartitionHead.NEW, List.of()));
-            administration().putCluster(record(alike, ClusterState.IMPORTING, 1));
-            theirs.put(Segments.finished(20, 29), Segments.finished(30, 39));
-            assertThat(ours.read(new Selection.All())).isEqualTo(before);
-            assertThat(store().cluster(clusterId)).contains(record(clusterId, ClusterState.READY, 1));
-        }
-    }
-
-    private static BrokerHeartbeat beat(String clusterId, int broker, long beats, @Nullable ClusterState acknowledged) {
+    static BrokerHeartbeat beat(String clusterId, int broker, long beats, @Nullable ClusterState acknowledged) {
         return new BrokerHeartbeat(
                 clusterId,
                 broker,
@@ -147,8 +114,6 @@ public abstract class ClustersContract extends StoreContract {
     @Test
     @DisplayName("A heartbeat is visible at once in every field, and replaces only that broker's last one")
     void heartbeats() {
-        StoreAdministration administration = administration();
-        String clusterId = newClusterId();
         String other = newClusterId();
         assertThat(administration.heartbeats(clusterId)).isEmpty();
         store().heartbeat(beat(other, 7, 1, null));
@@ -168,103 +133,88 @@ public abstract class ClustersContract extends StoreContract {
         return new BrokerProgress(broker, counter, BrokerProgress.Regression.NONE);
     }
 
+    private void assertProgress(CatalogueStore store, BrokerProgress... brokers) {
+        assertThat(store.progress(clusterId)).contains(new CatalogueProgress("first", Set.of(), List.of(brokers)));
+    }
+
     @Test
     @DisplayName("A catalogue gets its id once, and a broker's progress is visible at once in every field")
     void keepsProgress() {
-        CatalogueStore store = store();
         CatalogueStore other = open();
-        String clusterId = newClusterId();
-        assertThat(store.progress(clusterId)).isEmpty();
-        store.putProgress(clusterId, progress(10, 4));
-        assertThat(store.progress(clusterId)).isEmpty();
-        store.begin(clusterId, "first");
+        assertThat(store().progress(clusterId)).isEmpty();
+        store().putProgress(clusterId, progress(10, 4));
+        assertThat(store().progress(clusterId)).isEmpty();
+        store().begin(clusterId, "first");
         other.begin(clusterId, "second");
-        assertThat(other.progress(clusterId))
-                .contains(new CatalogueProgress("first", Set.of(), List.of(progress(10, 4))));
+        assertProgress(other, progress(10, 4));
         BrokerProgress noticed = new BrokerProgress(
                 9, 3, new BrokerProgress.Regression("first", Set.of("a", "b"), "it \"went back\" ✓"));
         other.putProgress(clusterId, noticed);
         other.putProgress(clusterId, progress(10, Long.MAX_VALUE));
-        assertThat(store.progress(clusterId))
-                .contains(new CatalogueProgress("first", Set.of(), List.of(noticed, progress(10, Long.MAX_VALUE))));
-        assertThat(store.progress(newClusterId())).isEmpty();
+        assertProgress(store(), noticed, progress(10, Long.MAX_VALUE));
+        assertThat(store().progress(newClusterId())).isEmpty();
     }
 
     @Test
     @DisplayName("A broker's presence is independent of its counter and visible at once")
     void keepsPresence() {
-        CatalogueStore store = store();
-        String clusterId = newClusterId();
-        store.begin(clusterId, "first");
+        store().begin(clusterId, "first");
         Presence asked = new Presence("4711@host/1", "12@other/2");
-        store.putPresence(clusterId, 10, asked);
-        store.putPresence(clusterId, 9, new Presence("1@a", ""));
-        store.putProgress(clusterId, progress(10, 5));
+        store().putPresence(clusterId, 10, asked);
+        store().putPresence(clusterId, 9, new Presence("1@a", ""));
+        store().putProgress(clusterId, progress(10, 5));
         CatalogueStore other = open();
         other.putPresence(clusterId, 9, Presence.NONE);
-        assertThat(other.progress(clusterId))
-                .contains(new CatalogueProgress(
-                        "first",
-                        Set.of(),
-                        List.of(progress(9, 0), new BrokerProgress(10, 5, BrokerProgress.Regression.NONE, asked))));
-        assertThat(other.address()).isNotEmpty().isEqualTo(store.address());
+        assertProgress(other, progress(9, 0), new BrokerProgress(10, 5, BrokerProgress.Regression.NONE, asked));
+        assertThat(other.address()).isNotEmpty().isEqualTo(store().address());
     }
 
     @Test
     @DisplayName("A late write never lowers a broker's counter; a write with the same counter replaces the record")
     void counterNeverFalls() {
-        CatalogueStore store = store();
-        String clusterId = newClusterId();
-        store.begin(clusterId, "first");
-        store.putProgress(clusterId, progress(10, 5));
-        store.putProgress(clusterId, progress(10, 4));
-        assertThat(store.progress(clusterId))
-                .contains(new CatalogueProgress("first", Set.of(), List.of(progress(10, 5))));
+        store().begin(clusterId, "first");
+        store().putProgress(clusterId, progress(10, 5));
+        store().putProgress(clusterId, progress(10, 4));
+        assertProgress(store(), progress(10, 5));
         BrokerProgress noticed =
                 new BrokerProgress(10, 5, new BrokerProgress.Regression("first", Set.of("a"), "it went back"));
-        store.putProgress(clusterId, noticed);
-        store.putProgress(clusterId, progress(10, 4));
-        assertThat(store.progress(clusterId)).contains(new CatalogueProgress("first", Set.of(), List.of(noticed)));
-        store.putProgress(clusterId, progress(10, 6));
-        assertThat(store.progress(clusterId))
-                .contains(new CatalogueProgress("first", Set.of(), List.of(progress(10, 6))));
+        store().putProgress(clusterId, noticed);
+        store().putProgress(clusterId, progress(10, 4));
+        assertProgress(store(), noticed);
+        store().putProgress(clusterId, progress(10, 6));
+        assertProgress(store(), progress(10, 6));
     }
 
     @Test
     @DisplayName("accept replaces the catalogue id only if it is the expected one, and keeps the progress")
     void acceptsProgress() {
-        CatalogueStore store = store();
-        StoreAdministration acceptance = administration();
-        String clusterId = newClusterId();
-        assertThat(acceptance.progress(clusterId)).isEmpty();
-        assertThat(acceptance.accept(clusterId, Optional.of("none"), "first", Set.of()))
+        assertThat(administration.progress(clusterId)).isEmpty();
+        assertThat(administration.accept(clusterId, Optional.of("none"), "first", Set.of()))
                 .isFalse();
-        assertThat(store.progress(clusterId)).isEmpty();
-        assertThat(acceptance.accept(clusterId, Optional.empty(), "first", Set.of("lost")))
+        assertThat(store().progress(clusterId)).isEmpty();
+        assertThat(administration.accept(clusterId, Optional.empty(), "first", Set.of("lost")))
                 .isTrue();
-        store.putProgress(clusterId, progress(1, 7));
-        assertThat(acceptance.accept(clusterId, Optional.empty(), "second", Set.of()))
+        store().putProgress(clusterId, progress(1, 7));
+        assertThat(administration.accept(clusterId, Optional.empty(), "second", Set.of()))
                 .isFalse();
-        assertThat(acceptance.accept(clusterId, Optional.of("other"), "second", Set.of()))
+        assertThat(administration.accept(clusterId, Optional.of("other"), "second", Set.of()))
                 .isFalse();
         CatalogueProgress first = new CatalogueProgress("first", Set.of("lost"), List.of(progress(1, 7)));
-        assertThat(store.progress(clusterId)).contains(first);
-        assertThat(acceptance.progress(clusterId)).contains(first);
-        assertThat(acceptance.accept(clusterId, Optional.of("first"), "second", Set.of("first", "lost")))
+        assertThat(store().progress(clusterId)).contains(first);
+        assertThat(administration.progress(clusterId)).contains(first);
+        assertThat(administration.accept(clusterId, Optional.of("first"), "second", Set.of("first", "lost")))
                 .isTrue();
-        assertThat(store.progress(clusterId))
+        assertThat(store().progress(clusterId))
                 .contains(new CatalogueProgress("second", Set.of("first", "lost"), List.of(progress(1, 7))));
     }
 
     @Test
     @DisplayName("Migrating an up-to-date schema does nothing")
     void migrated() {
-        StoreAdministration administration = administration();
-        String clusterId = newCluster();
         assertThat(administration.schema().pending()).isEmpty();
         assertThat(administration.schema().current())
                 .isEqualTo(administration.schema().supported());
         assertThat(administration.migrate()).isEmpty();
-        assertThat(store().cluster(clusterId)).isPresent();
+        assertThat(store().cluster(cluster)).isPresent();
     }
 }

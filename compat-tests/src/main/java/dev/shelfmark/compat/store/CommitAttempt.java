@@ -2,6 +2,7 @@ package dev.shelfmark.compat.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.compat.store.TestPartition.Snapshot;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.Selection;
@@ -10,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** A commit and its reported outcome, to compare with what the store holds afterwards. */
-record CommitAttempt(TestPartition partition, PartitionCommit commit, Outcome outcome) {
+record CommitAttempt(PartitionCommit commit, Outcome outcome) {
 
     /** The outcome that the store reported. */
     enum Outcome {
@@ -21,7 +22,7 @@ record CommitAttempt(TestPartition partition, PartitionCommit commit, Outcome ou
     }
 
     static CommitAttempt of(TestPartition partition, PartitionCommit commit) {
-        return new CommitAttempt(partition, commit, attempt(partition, commit));
+        return new CommitAttempt(commit, attempt(partition, commit));
     }
 
     private static Outcome attempt(TestPartition partition, PartitionCommit commit) {
@@ -36,7 +37,6 @@ record CommitAttempt(TestPartition partition, PartitionCommit commit, Outcome ou
 
     /** Reads through a healthy store whether it was applied. Fails if that is partial or contradicts the outcome. */
     boolean applied(TestPartition healthy) {
-        assertThat(healthy.key()).isEqualTo(partition.key());
         Snapshot now = healthy.read(new Selection.ById(
                 commit.segments().stream().map(segment -> segment.segmentId()).collect(Collectors.toSet())));
         boolean applied = now.head().version() == commit.head().version();

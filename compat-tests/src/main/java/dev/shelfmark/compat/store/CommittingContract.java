@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.compat.harness.Concurrently;
+import dev.shelfmark.compat.store.TestPartition.Snapshot;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
@@ -30,7 +31,6 @@ public abstract class CommittingContract extends StoreContract {
     @Test
     @DisplayName("A commit stores the head, the raised highest offsets and every segment")
     void appliesEverything() {
-        TestPartition partition = newPartition();
         PartitionCommit commit =
                 partition.next(Map.of(1, 9L, 2, 19L), Segments.finished(0, 9), Segments.started(10, 19));
         partition.apply(commit);
@@ -42,12 +42,10 @@ public abstract class CommittingContract extends StoreContract {
     @Test
     @DisplayName("A commit for any other version changes nothing, even in a new partition")
     void wrongVersion() {
-        TestPartition partition = newPartition();
         assertThat(partition.commit(moved(partition.next(Map.of(1, 5L), Segments.finished(0, 9)), 1)))
                 .isEqualTo(CONFLICT);
         assertThat(partition.head()).isEqualTo(PartitionHead.NEW);
-        assertThat(listing().partitions(partition.key().clusterId(), null, 10).items())
-                .isEmpty();
+        assertThat(listing().partitions(cluster, null, 10).items()).isEmpty();
         SegmentRecord kept = partition.putOne(Segments.finished(0, 9));
         partition.putOne(Segments.finished(10, 19));
         Snapshot before = partition.read(new Selection.ChangedSince(0));
@@ -79,7 +77,6 @@ public abstract class CommittingContract extends StoreContract {
     @Test
     @DisplayName("Repeating an applied commit is a conflict")
     void repeat() {
-        TestPartition partition = newPartition();
         for (int i = 0; i < 3; i++) {
             PartitionCommit commit = partition.next(Map.of(i, 9L), Segments.finished(i, i));
             partition.apply(commit);
@@ -95,7 +92,7 @@ public abstract class CommittingContract extends StoreContract {
     void oneOfMany() throws Exception {
         List<CatalogueStore> processes = List.of(open(), open());
         for (int round = 0; round < 6; round++) {
-            TestPartition partition = newPartition();
+            partition = newPartition();
             // The first round is the race to create the partition.
             for (int step = 0; step < 3; step++) {
                 List<PartitionCommit> rivals = new ArrayList<>();
@@ -120,7 +117,6 @@ public abstract class CommittingContract extends StoreContract {
     @Test
     @DisplayName("A segment declared new conflicts with any existing record of it, even a deleted one")
     void notNew() {
-        TestPartition partition = newPartition();
         List<SegmentRecord> live = partition.put(Segments.finished(0, 9), Segments.finished(10, 19));
         partition.put(Segments.in(SegmentState.DELETE_SEGMENT_FINISHED, live.get(1)));
         Snapshot before = partition.read(new Selection.ChangedSince(0));
@@ -160,59 +156,41 @@ public abstract class CommittingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("maxSegmentsPerCommit is positive and constant, and a commit of that size succeeds")
+    @DisplayName("A commit of maxSegmentsPerCommit succeeds; a larger one throws Unsupported and changes nothing")
     void mostSegments() {
-        CatalogueStore store = open();
-        int most = store.maxSegmentsPerCommit();
-        assertThat(most).isPositive();
-        TestPartition partition = newPartition().through(store);
+        int most = open().maxSegmentsPerCommit();
+        PartitionCommit tooLarge = partition.next(Segments.finished(most + 1));
+        assertThatThrownBy(() -> partition.commit(tooLarge)).isInstanceOf(StoreException.Unsupported.class);
+        assertThat(partition.read(new Selection.All())).isEqualTo(Snapshot.NEW);
+
         PartitionCommit commit = partition.next(Segments.finished(most));
         partition.apply(commit);
         assertThat(partition.all()).containsExactlyInAnyOrderElementsOf(commit.segments());
         assertThat(partition.head().version()).isEqualTo(most);
-        assertThat(store.maxSegmentsPerCommit()).isEqualTo(most);
+        assertThat(store().maxSegmentsPerCommit()).isPositive().isEqualTo(most);
     }
 
     @Test
-    @DisplayName("A larger commit throws Unsupported and changes nothing")
-    void tooManySegments() {
-        TestPartition partition = newPartition();
-        PartitionCommit commit = partition.next(Segments.finished(store().maxSegmentsPerCommit() + 1));
-        assertThatThrownBy(() -> partition.commit(commit)).isInstanceOf(StoreException.Unsupported.class);
-        assertThat(partition.read(new Selection.All())).isEqualTo(new Snapshot(PartitionHead.NEW, List.of()));
-    }
-
-    @Test
-    @DisplayName("A commit leaves the highest offsets of other epochs unchanged")
+    @DisplayName("Highest offsets survive commits for other epochs, and the deletion of every segment")
     void highestOffsetsStay() {
-        TestPartition partition = newPartition();
-        partition.commit(partition.next(Map.of(1, 10L, 2, 20L, 3, -1L), Segments.finished(0, 9)));
-        partition.commit(partition.next(Map.of(2, 25L), Segments.finished(10, 19)));
-        partition.commit(partition.next(Map.of(4, 40L)));
+        SegmentRecord segment = Segments.started(0, 9);
+        partition.apply(partition.next(Map.of(1, 10L, 2, 20L, 3, -1L), segment));
+        partition.apply(partition.next(Map.of(2, 25L), Segments.in(SegmentState.COPY_SEGMENT_FINISHED, segment)));
+        partition.apply(partition.next(Map.of(4, 40L)));
+        partition.put(Segments.in(SegmentState.DELETE_SEGMENT_FINISHED, segment));
+        assertThat(partition.all()).isEmpty();
         assertThat(partition.head().highestOffsets()).isEqualTo(Map.of(1, 10L, 2, 25L, 3, -1L, 4, 40L));
     }
 
     @Test
-    @DisplayName("Highest offsets survive the deletion of every segment")
-    void highestOffsetsOutliveSegments() {
-        TestPartition partition = newPartition();
-        PartitionCommit commit = partition.next(Map.of(1, 9L), Segments.finished(0, 9));
-        partition.commit(commit);
-        partition.put(Segments.in(
-                SegmentState.DELETE_SEGMENT_FINISHED, commit.segments().get(0)));
-        assertThat(partition.all()).isEmpty();
-        assertThat(partition.head().highestOffsets()).isEqualTo(Map.of(1, 9L));
-    }
-
-    @Test
-    @DisplayName("A commit may change only the head")
+    @DisplayName("A commit may change only the head, including the topic's name")
     void headAlone() {
-        TestPartition partition = newPartition();
         List<SegmentRecord> written = partition.put(Segments.finished(0, 9));
         for (PartitionDeletion deletion : PartitionDeletion.values()) {
             PartitionHead head = partition.head();
+            String topic = "t" + head.version();
             PartitionHead next = new PartitionHead(
-                    head.version() + 1, "t", head.liveSegments(), head.maxOffsetSpan(), deletion, new TreeMap<>());
+                    head.version() + 1, topic, head.liveSegments(), head.maxOffsetSpan(), deletion, new TreeMap<>());
             partition.apply(new PartitionCommit(head.version(), next, List.of(), List.of()));
             assertThat(partition.head()).isEqualTo(next);
             assertThat(partition.all()).isEqualTo(written);
@@ -224,7 +202,6 @@ public abstract class CommittingContract extends StoreContract {
     @Test
     @DisplayName("The caller sets the versions, which may rise by any amount")
     void callerSetsVersions() {
-        TestPartition partition = newPartition();
         PartitionHead far = new PartitionHead(7_000_000_000L, "t", 1, 9, PartitionDeletion.NONE, new TreeMap<>());
         SegmentRecord segment = Segments.at(6_999_999_999L, Segments.finished(0, 9));
         partition.apply(new PartitionCommit(0, far, List.of(segment), List.of()));

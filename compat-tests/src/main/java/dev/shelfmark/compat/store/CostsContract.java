@@ -2,12 +2,14 @@ package dev.shelfmark.compat.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.compat.store.TestPartition.Snapshot;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -20,12 +22,18 @@ public abstract class CostsContract extends StoreContract {
     /** Rows that a page or a boundary may add. */
     private static final long EXTRA_ROWS = 4;
 
+    private final CountingListener counted = new CountingListener();
+    private CatalogueStore store;
+
+    @BeforeEach
+    final void countRequests() {
+        store = open(LONG_RETENTION, counted);
+        partition = partition.through(store);
+    }
+
     @Test
     @DisplayName("verify changes nothing, and its cost does not depend on the number of segments")
     void verifyCost() {
-        CountingListener counted = new CountingListener();
-        CatalogueStore store = open(LONG_RETENTION, counted);
-        TestPartition partition = newPartition();
         store.verify();
         CountingListener.Cost before = counted.costOf(store::verify);
         partition.put(Segments.finished(MANY));
@@ -37,17 +45,14 @@ public abstract class CostsContract extends StoreContract {
     @Test
     @DisplayName("Holding and WithTxnIndex must not cost more when the partition is large")
     void boundedReads() {
-        CountingListener counted = new CountingListener();
-        CatalogueStore store = open(LONG_RETENTION, counted);
         TestPartition small = newPartition().through(store);
-        TestPartition large = newPartition().through(store);
         small.put(Segments.finished(FEW));
-        large.put(Segments.finished(MANY));
+        partition.put(Segments.finished(MANY));
         for (long offset : new long[] {5, 55, MANY * 10L + 1}) {
             for (Selection selection :
                     List.of(new Selection.Holding(offset), new Selection.WithTxnIndex(offset, 2, null))) {
                 CountingListener.Cost few = counted.costOf(() -> small.read(selection));
-                CountingListener.Cost many = counted.costOf(() -> large.read(selection));
+                CountingListener.Cost many = counted.costOf(() -> partition.read(selection));
                 assertThat(many.requests()).as("requests of %s", selection).isLessThanOrEqualTo(few.requests());
                 assertThat(many.rows()).as("rows of %s", selection).isLessThanOrEqualTo(few.rows() + EXTRA_ROWS);
             }
@@ -57,8 +62,6 @@ public abstract class CostsContract extends StoreContract {
     @Test
     @DisplayName("A lookup reads no unfinished uploads, however many have the same offsets")
     void failedUploads() {
-        CountingListener counted = new CountingListener();
-        TestPartition partition = newPartition().through(open(LONG_RETENTION, counted));
         partition.put(Stream.generate(() -> Segments.started(0, 9)).limit(MANY).toArray(SegmentRecord[]::new));
         SegmentRecord expired = partition.putOne(Segments.finished(0, 9));
         partition.put(Segments.in(SegmentState.DELETE_SEGMENT_STARTED, expired));
@@ -73,15 +76,14 @@ public abstract class CostsContract extends StoreContract {
     @Test
     @DisplayName("The cost of ChangedSince depends on the number of changes, not of segments")
     void followingChanges() {
-        CountingListener counted = new CountingListener();
-        TestPartition large = newPartition().through(open(LONG_RETENTION, counted));
-        large.put(Segments.finished(MANY));
-        long version = large.head().version();
-        CountingListener.Cost nothing = counted.costOf(() -> large.read(new Selection.ChangedSince(version)));
+        partition.put(Segments.finished(MANY));
+        long version = partition.head().version();
+        CountingListener.Cost nothing = counted.costOf(() -> partition.read(new Selection.ChangedSince(version)));
         assertThat(nothing.rows()).isLessThanOrEqualTo(EXTRA_ROWS);
-        SegmentRecord change = large.putOne(Segments.in(SegmentState.COPY_SEGMENT_STARTED, Segments.started(0, 9)));
-        CountingListener.Cost one = counted.costOf(() ->
-                assertThat(large.select(new Selection.ChangedSince(version))).containsExactly(change));
+        SegmentRecord change = partition.putOne(Segments.started(0, 9));
+        CountingListener.Cost one =
+                counted.costOf(() -> assertThat(partition.select(new Selection.ChangedSince(version)))
+                        .containsExactly(change));
         assertThat(one.rows()).isLessThanOrEqualTo(1 + EXTRA_ROWS);
         // A store may read the head first, and the changes only if there are any.
         assertThat(one.requests()).isLessThanOrEqualTo(nothing.requests() + 1);
@@ -90,14 +92,10 @@ public abstract class CostsContract extends StoreContract {
     @Test
     @DisplayName("Each request is reported to the listener, under a name from a small fixed set")
     void reportsRequests() {
-        CountingListener counted = new CountingListener();
-        CatalogueStore store = open(LONG_RETENTION, counted);
-        TestPartition partition = newPartition().through(store);
         assertThat(counted.costOf(() -> store.cluster("none")).requests()).isPositive();
         assertThat(counted.costOf(() -> partition.put(Segments.finished(0, 9))).requests())
                 .isPositive();
-        assertThat(counted.costOf(() -> store.purgeDeleted(partition.key().clusterId(), 1))
-                        .requests())
+        assertThat(counted.costOf(() -> store.purgeDeleted(cluster, 1)).requests())
                 .isLessThanOrEqualTo(2);
         for (int i = 0; i < 20; i++) {
             TestPartition another = newPartition().through(store);

@@ -11,6 +11,8 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,15 +36,16 @@ public abstract class FidelityContract extends StoreContract {
     private static final UUID HIGH_BITS = new UUID(0x8000_0000_0000_0001L, 0xFFFF_FFFF_FFFF_FFFFL);
 
     @TestFactory
-    @DisplayName("Every field of a segment round-trips through every selection")
+    @DisplayName("Every field of a segment round-trips through every selection and the listing")
     Stream<DynamicTest> segmentFields() {
+        CatalogueListing listing = listing();
         Map<String, SegmentRecord> odd = new LinkedHashMap<>();
         for (SegmentState state : SegmentState.values()) {
             odd.put("state " + state, Segments.in(state, Segments.started(0, 9)));
+            SegmentRecord full = Segments.with(custom(256), epochs(0, 9, Map.of(1, 0L, 2, 0L, 3, 5L)));
+            odd.put("every field in " + state, Segments.in(state, Segments.withoutTxnIndex(full)));
         }
-        odd.put("no custom metadata", Segments.with(null, Segments.started(0, 9)));
         odd.put("custom metadata of no bytes", Segments.with(custom(0), Segments.started(0, 9)));
-        odd.put("custom metadata of every byte", Segments.with(custom(256), Segments.started(0, 9)));
         odd.put("custom metadata of 16 KiB", Segments.with(custom(16_384), Segments.started(0, 9)));
         odd.put("id with high bits", Segments.started(HIGH_BITS, 0, 9, LeaderEpochs.of(0, 0)));
         odd.put("id of zeros but the last bit", Segments.started(new UUID(0, 1), 0, 9, LeaderEpochs.of(0, 0)));
@@ -50,7 +53,6 @@ public abstract class FidelityContract extends StoreContract {
         odd.put("the highest offsets", Segments.started(FAR - 10, FAR));
         odd.put("the longest segment", Segments.started(0, FAR));
         odd.put("highest epoch", epochs(0, 9, Map.of(Integer.MAX_VALUE, 0L)));
-        odd.put("empty epoch before a filled one", epochs(0, 9, Map.of(1, 0L, 2, 0L, 3, 5L)));
         odd.put("empty epoch at the end", epochs(0, 9, Map.of(1, 0L, 2, 10L)));
         odd.put("epochs that begin before the segment", epochs(100, 200, Map.of(1, 90L, 2, 150L)));
         odd.put("a thousand epochs", epochs(0, 5_000, thousandEpochs()));
@@ -58,11 +60,12 @@ public abstract class FidelityContract extends StoreContract {
         odd.put("the highest numbers", numbers(FAR, Integer.MAX_VALUE, Integer.MAX_VALUE, FAR, false));
         odd.put("the lowest numbers", numbers(Long.MIN_VALUE + 1, 0, -1, Long.MIN_VALUE + 1, true));
         return odd.entrySet().stream()
-                .map(entry -> DynamicTest.dynamicTest(entry.getKey(), () -> assertRoundTrip(entry.getValue())));
+                .map(entry ->
+                        DynamicTest.dynamicTest(entry.getKey(), () -> assertRoundTrip(entry.getValue(), listing)));
     }
 
-    private void assertRoundTrip(SegmentRecord segment) {
-        TestPartition partition = newPartition();
+    private void assertRoundTrip(SegmentRecord segment, CatalogueListing listing) {
+        partition = newPartition();
         SegmentRecord written = partition.putOne(segment);
         TestPartition elsewhere = partition.through(open());
         List<SegmentRecord> ifLive = segment.state().live() ? List.of(written) : List.of();
@@ -73,6 +76,8 @@ public abstract class FidelityContract extends StoreContract {
         assertThat(elsewhere.select(new Selection.Holding(segment.endOffset()))).isEqualTo(ifLive);
         assertThat(elsewhere.select(new Selection.WithTxnIndex(segment.endOffset(), 5, null)))
                 .isEqualTo(segment.txnIndexEmpty() || !segment.finished() ? List.of() : ifLive);
+        Kept kept = segment.state().live() ? Kept.LIVE : Kept.DELETED;
+        assertThat(segments(listing, partition.key(), kept, 3)).containsExactly(written);
     }
 
     @TestFactory
@@ -82,21 +87,21 @@ public abstract class FidelityContract extends StoreContract {
         IntStream.range(0, 500).forEach(epoch -> many.put(epoch, epoch * 1_000L - 1));
         Map<String, PartitionHead> odd = new LinkedHashMap<>();
         for (PartitionDeletion deletion : PartitionDeletion.values()) {
-            odd.put("deletion " + deletion, head(1, "t", 0, 0, deletion, Map.of()));
+            odd.put("deletion " + deletion, new PartitionHead(1, "t", 0, 0, deletion, new TreeMap<>()));
         }
-        odd.put("a very high version", head(FAR, "t", 0, 0, PartitionDeletion.NONE, Map.of()));
-        odd.put("many live segments", head(1, "t", FAR, 0, PartitionDeletion.NONE, Map.of()));
-        odd.put("the longest span", head(1, "t", 1, FAR, PartitionDeletion.NONE, Map.of(0, FAR)));
-        odd.put("nothing before the first epoch's end", head(1, "t", 1, 0, PartitionDeletion.NONE, Map.of(0, -1L)));
-        odd.put("many epochs", head(1, "t", 1, 0, PartitionDeletion.NONE, many));
-        odd.put("highest epoch", head(1, "t", 1, 0, PartitionDeletion.NONE, Map.of(Integer.MAX_VALUE, 7L)));
+        odd.put("a very high version", head(FAR, "t", 0, 0, Map.of()));
+        odd.put("many live segments", head(1, "t", FAR, 0, Map.of()));
+        odd.put("the longest span", head(1, "t", 1, FAR, Map.of(0, FAR)));
+        odd.put("nothing before the first epoch's end", head(1, "t", 1, 0, Map.of(0, -1L)));
+        odd.put("many epochs", head(1, "t", 1, 0, many));
+        odd.put("highest epoch", head(1, "t", 1, 0, Map.of(Integer.MAX_VALUE, 7L)));
         for (String topic :
                 List.of("", "a.b_c-D", "x".repeat(249), "été-名前-Ω-🎉", "it's \"100%\" \\; --", " lead and trail ")) {
-            odd.put("topic '" + topic + "'", head(1, topic, 0, 0, PartitionDeletion.NONE, Map.of()));
+            odd.put("topic '" + topic + "'", head(1, topic, 0, 0, Map.of()));
         }
         return odd.entrySet().stream()
                 .map(entry -> DynamicTest.dynamicTest(entry.getKey(), () -> {
-                    TestPartition partition = newPartition();
+                    partition = newPartition();
                     partition.apply(new PartitionCommit(0, entry.getValue(), List.of(), List.of()));
                     assertThat(partition.through(open()).head()).isEqualTo(entry.getValue());
                 }));
@@ -105,7 +110,6 @@ public abstract class FidelityContract extends StoreContract {
     @Test
     @DisplayName("A record completely replaces the one with the same id")
     void replaces() {
-        TestPartition partition = newPartition();
         SegmentRecord first = partition.putOne(Segments.with(custom(10), epochs(0, 99, thousandEpochs())));
         UUID id = first.segmentId();
         SegmentRecord second = partition.putOne(Segments.in(
@@ -122,7 +126,6 @@ public abstract class FidelityContract extends StoreContract {
     @Test
     @DisplayName("Updating several segments at once changes their mutable fields and keeps the rest")
     void batchUpdate() {
-        TestPartition partition = newPartition();
         SegmentRecord bare = Segments.with(null, Segments.started(0, 9));
         SegmentRecord full = Segments.with(custom(300), epochs(0, 5_000, thousandEpochs()));
         SegmentRecord far = Segments.withoutTxnIndex(Segments.started(HIGH_BITS, FAR - 10, FAR, LeaderEpochs.of(7, 3)));
@@ -133,10 +136,12 @@ public abstract class FidelityContract extends StoreContract {
                 SegmentState.DELETE_SEGMENT_FINISHED)) {
             List<SegmentRecord> next = new ArrayList<>();
             for (SegmentRecord segment : now) {
-                SegmentRecord reported =
-                        Segments.reportedBy(segment.brokerId() + 1, segment.eventTimestampMs() + 5, segment);
-                CustomMetadata metadata = segment.customMetadata() == null ? custom(next.size() + 1) : null;
-                next.add(Segments.in(state, Segments.with(metadata, reported)));
+                next.add(segment.toBuilder()
+                        .state(state)
+                        .brokerId(segment.brokerId() + 1)
+                        .eventTimestampMs(segment.eventTimestampMs() + 5)
+                        .customMetadata(segment.customMetadata() == null ? custom(next.size() + 1) : null)
+                        .build());
             }
             PartitionCommit commit = partition.next(next.toArray(SegmentRecord[]::new));
             partition.apply(commit);
@@ -153,7 +158,6 @@ public abstract class FidelityContract extends StoreContract {
     @Test
     @DisplayName("In a batch, a restarted copy completely replaces its record")
     void batchReplace() {
-        TestPartition partition = newPartition();
         List<SegmentRecord> first = partition.put(
                 Segments.with(custom(10), epochs(0, 99, thousandEpochs())),
                 Segments.started(100, 199),
@@ -170,20 +174,8 @@ public abstract class FidelityContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("The last commit sets the topic's name")
-    void topicRenamed() {
-        TestPartition partition = newPartition();
-        partition.commit(new PartitionCommit(
-                0, head(1, "before", 0, 0, PartitionDeletion.NONE, Map.of()), List.of(), List.of()));
-        partition.commit(
-                new PartitionCommit(1, head(2, "after", 0, 0, PartitionDeletion.NONE, Map.of()), List.of(), List.of()));
-        assertThat(partition.head().topicName()).isEqualTo("after");
-    }
-
-    @Test
     @DisplayName("A huge record is either stored completely, or refused as Unsupported with nothing applied")
     void hugeRecord() {
-        TestPartition partition = newPartition();
         SegmentRecord huge = Segments.with(custom(1_000_000), Segments.finished(0, 9));
         PartitionCommit commit = partition.next(huge, Segments.finished(10, 19));
         try {
@@ -226,13 +218,7 @@ public abstract class FidelityContract extends StoreContract {
                 .build();
     }
 
-    private static PartitionHead head(
-            long version,
-            String topic,
-            long live,
-            long span,
-            PartitionDeletion deletion,
-            Map<Integer, Long> highestOffsets) {
-        return new PartitionHead(version, topic, live, span, deletion, new TreeMap<>(highestOffsets));
+    private static PartitionHead head(long version, String topic, long live, long span, Map<Integer, Long> highest) {
+        return new PartitionHead(version, topic, live, span, PartitionDeletion.NONE, new TreeMap<>(highest));
     }
 }

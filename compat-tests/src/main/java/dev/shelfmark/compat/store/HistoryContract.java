@@ -17,9 +17,6 @@ import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.MetadataEvent.AddSegment;
 import dev.shelfmark.catalogue.rules.MetadataEvent.DeletePartition;
 import dev.shelfmark.catalogue.rules.MetadataEvent.UpdateSegment;
-import dev.shelfmark.compat.harness.Concurrently;
-import dev.shelfmark.compat.harness.Faults;
-import dev.shelfmark.compat.harness.FaultyStore;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.DeletionReason;
@@ -41,15 +38,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.Callable;
-import java.util.function.Consumer;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
 
 /** The changes that {@link CatalogueStore#commit} records for {@link CatalogueListing#history}. */
 @DisplayName("History: every change is recorded in order, with its broker and time, until it expires")
@@ -57,37 +48,21 @@ public abstract class HistoryContract extends StoreContract {
 
     private static final Duration CLOCK_SKEW = Duration.ofSeconds(5);
 
-    private static List<RecordedChange> recorded(CatalogueListing listing, PartitionKey key, int limit) {
-        return drain(limit, after -> listing.history(key, after, limit));
-    }
-
-    private static List<StateChange> history(CatalogueListing listing, PartitionKey key, int limit) {
-        return recorded(listing, key, limit).stream()
-                .map(RecordedChange::change)
-                .toList();
-    }
-
-    private List<StateChange> history(TestPartition partition) {
-        return history(listing(), partition.key(), 1000);
-    }
-
     private CatalogueStore keeping(Duration history) {
         return open(new Retention(LONG_RETENTION.deletedSegments(), history), StoreListener.NONE);
     }
 
-    private static PartitionCommit headAlone(PartitionHead now, StateChange... changes) {
-        long version = now.version() + changes.length;
-        return new PartitionCommit(
-                now.version(),
-                new PartitionHead(version, "t", now.liveSegments(), now.maxOffsetSpan(), NONE, new TreeMap<>()),
-                List.of(),
-                List.of(changes));
+    /** A commit without segments that ends at the version of its last change. */
+    private static PartitionCommit recording(long expectedVersion, List<StateChange> changes) {
+        long version = changes.get(changes.size() - 1).version();
+        PartitionHead head = new PartitionHead(version, "t", 0, 0, NONE, new TreeMap<>());
+        return new PartitionCommit(expectedVersion, head, List.of(), changes);
     }
 
     @Test
     @DisplayName("Each state change of a segment is recorded with its commit time")
     void lifecycle() {
-        TestPartition partition = newPartition();
+        assertThat(history(partition)).isEmpty();
         Instant began = Instant.now();
         List<StateChange> expected = new ArrayList<>();
         SegmentRecord segment = Segments.started(0, 9);
@@ -96,12 +71,8 @@ public abstract class HistoryContract extends StoreContract {
             partition.apply(commit);
             expected.addAll(commit.changes());
         }
-        assertThat(expected)
-                .element(0)
-                .satisfies(change ->
-                        assertThat(((StateChange.OfSegment) change).from()).isNull());
         assertThat(history(partition)).hasSize(4).isEqualTo(expected);
-        assertThat(recorded(listing(), partition.key(), 10))
+        assertThat(drain(10, after -> listing().history(partition.key(), after, 10)))
                 .allSatisfy(change -> assertThat(change.recordedAt())
                         .isBetween(began.minus(CLOCK_SKEW), Instant.now().plus(CLOCK_SKEW)));
     }
@@ -109,7 +80,6 @@ public abstract class HistoryContract extends StoreContract {
     @Test
     @DisplayName("Exactly the changes that a commit names are recorded, even two of one segment")
     void batch() {
-        TestPartition partition = newPartition();
         PartitionCommit next = partition.next(Map.of(3, 9L), Segments.finished(0, 9), Segments.finished(10, 19));
         SegmentRecord twice = next.segments().get(0);
         List<StateChange> changes = List.of(
@@ -128,7 +98,6 @@ public abstract class HistoryContract extends StoreContract {
     @Test
     @DisplayName("The largest commit and extreme values are recorded")
     void extremes() {
-        TestPartition partition = newPartition();
         PartitionCommit most = partition.next(Segments.finished(store().maxSegmentsPerCommit()));
         partition.apply(most);
         assertThat(history(partition)).isEqualTo(most.changes());
@@ -147,21 +116,19 @@ public abstract class HistoryContract extends StoreContract {
                 new StateChange.OfSegment(
                         version - 1, new UUID(0, 0), COPY_SEGMENT_FINISHED, COPY_SEGMENT_FINISHED, 0, Long.MAX_VALUE),
                 new StateChange.OfPartition(version, NONE, DELETE_PARTITION_MARKED, Integer.MIN_VALUE, -1));
-        far.apply(new PartitionCommit(
-                0, new PartitionHead(version, "t", 0, 0, NONE, new TreeMap<>()), List.of(), changes));
+        far.apply(recording(0, changes));
         assertThat(history(far)).isEqualTo(changes);
     }
 
     @Test
     @DisplayName("The deletion of a partition is recorded")
     void partitionDeletion() {
-        TestPartition partition = newPartition();
         List<StateChange> expected = List.of(
                 new StateChange.OfPartition(1, NONE, DELETE_PARTITION_MARKED, 3, 30),
                 new StateChange.OfPartition(2, DELETE_PARTITION_MARKED, DELETE_PARTITION_STARTED, 4, 40),
                 new StateChange.OfPartition(3, DELETE_PARTITION_STARTED, DELETE_PARTITION_FINISHED, 5, 50));
         for (StateChange change : expected) {
-            partition.apply(headAlone(partition.head(), change));
+            partition.apply(recording(change.version() - 1, List.of(change)));
         }
         assertThat(history(partition)).isEqualTo(expected);
     }
@@ -169,7 +136,6 @@ public abstract class HistoryContract extends StoreContract {
     @Test
     @DisplayName("A conflicting or repeated commit records nothing")
     void conflict() {
-        TestPartition partition = newPartition();
         PartitionCommit first = partition.next(Segments.started(0, 9));
         PartitionCommit rival = partition.next(Segments.started(0, 9));
         partition.apply(first);
@@ -180,36 +146,15 @@ public abstract class HistoryContract extends StoreContract {
         partition.apply(second);
         assertThat(partition.commit(late)).isEqualTo(CONFLICT);
         StateChange early = new StateChange.OfSegment(8, UUID.randomUUID(), null, COPY_SEGMENT_STARTED, 1, 1);
-        assertThat(partition.commit(new PartitionCommit(
-                        7, new PartitionHead(8, "t", 0, 0, NONE, new TreeMap<>()), List.of(), List.of(early))))
-                .isEqualTo(CONFLICT);
+        assertThat(partition.commit(recording(7, List.of(early)))).isEqualTo(CONFLICT);
         assertThat(history(partition))
                 .containsExactly(first.changes().get(0), second.changes().get(0));
-    }
-
-    @TestFactory
-    @DisplayName("After a lost response, the history is recorded if and only if the commit was applied")
-    Stream<DynamicTest> lostAnswers() {
-        Map<String, Consumer<Faults>> faults = new TreeMap<>(Map.of(
-                "cut before the request", injector -> injector.cutBeforeRequest(1),
-                "answer swallowed", injector -> injector.swallowAnswer(1)));
-        return faults.entrySet().stream()
-                .map(fault -> DynamicTest.dynamicTest(fault.getKey(), () -> {
-                    FaultyStore faulty = openFaulty();
-                    TestPartition partition = newPartition();
-                    partition.through(faulty.store()).all();
-                    PartitionCommit commit = partition.next(Segments.finished(0, 9), Segments.finished(10, 19));
-                    fault.getValue().accept(faulty.faults());
-                    boolean applied = CommitAttempt.of(partition.through(faulty.store()), commit)
-                            .applied(partition);
-                    assertThat(history(partition)).isEqualTo(applied ? commit.changes() : List.of());
-                }));
     }
 
     @Test
     @DisplayName("The catalogue records applied events, but not refused, ignored or duplicate ones")
     void throughTheCatalogue() {
-        PartitionKey key = newPartition().key();
+        PartitionKey key = partition.key();
         SegmentCatalogue catalogue =
                 new SegmentCatalogue(store(), CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run);
         SegmentRecord segment = Segments.started(0, 9);
@@ -243,47 +188,17 @@ public abstract class HistoryContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("With racing writers, each version is recorded once, by the winner")
-    void races() throws Exception {
-        TestPartition partition = newPartition();
-        List<CatalogueStore> processes = List.of(open(), open());
-        List<Callable<List<StateChange>>> writers = new ArrayList<>();
-        for (CatalogueStore process : processes) {
-            writers.add(() -> {
-                List<StateChange> mine = new ArrayList<>();
-                for (int i = 0; i < 15; ) {
-                    PartitionCommit commit = partition.through(process).next(Segments.started(i, i));
-                    if (process.commit(partition.key(), commit).equals(COMMITTED)) {
-                        mine.addAll(commit.changes());
-                        i++;
-                    }
-                }
-                return mine;
-            });
-        }
-        List<StateChange> done =
-                Concurrently.run(writers).stream().flatMap(List::stream).toList();
-        List<StateChange> kept = history(partition);
-        assertThat(kept).containsExactlyInAnyOrderElementsOf(done);
-        assertThat(kept.stream().map(StateChange::version))
-                .containsExactlyElementsOf(LongStream.rangeClosed(1, 30).boxed().toList());
-    }
-
-    @Test
     @DisplayName("The history costs one row per change and no extra request")
     void cost() {
-        CountingListener with = new CountingListener();
-        CountingListener without = new CountingListener();
-        CountingListener.Cost kept = costOfALife(with, LONG_RETENTION);
-        CountingListener.Cost notKept =
-                costOfALife(without, new Retention(LONG_RETENTION.deletedSegments(), Duration.ZERO));
+        CountingListener.Cost kept = costOfALifecycle(LONG_RETENTION.history());
+        CountingListener.Cost notKept = costOfALifecycle(Duration.ZERO);
         assertThat(kept.requests()).isEqualTo(notKept.requests()).isEqualTo(4);
         assertThat(kept.rows()).isEqualTo(notKept.rows() + 4);
     }
 
-    private CountingListener.Cost costOfALife(CountingListener counted, Retention retention) {
-        TestPartition partition = newPartition();
-        CatalogueStore store = open(retention, counted);
+    private CountingListener.Cost costOfALifecycle(Duration history) {
+        CountingListener counted = new CountingListener();
+        CatalogueStore store = open(new Retention(LONG_RETENTION.deletedSegments(), history), counted);
         SegmentRecord segment = Segments.started(0, 9);
         partition.put(Segments.started(50, 59));
         return counted.costOf(() -> {
@@ -295,23 +210,8 @@ public abstract class HistoryContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Each cluster has its own history")
-    void otherClusters() {
-        TestPartition ours = newPartition();
-        TestPartition theirs = new TestPartition(
-                store(),
-                new PartitionKey(newCluster(), ours.key().topicId(), ours.key().partition()));
-        ours.put(Segments.started(0, 9));
-        assertThat(history(theirs)).isEmpty();
-        theirs.put(Segments.started(0, 9), Segments.started(10, 19));
-        assertThat(history(theirs)).hasSize(2);
-        assertThat(history(ours)).hasSize(1);
-    }
-
-    @Test
     @DisplayName("A retention of zero records nothing")
     void off() {
-        TestPartition partition = newPartition();
         partition.put(Segments.started(0, 9));
         partition.through(keeping(Duration.ZERO)).put(Segments.started(10, 19), Segments.started(20, 29));
         partition.put(Segments.started(30, 39));
@@ -321,7 +221,6 @@ public abstract class HistoryContract extends StoreContract {
     @Test
     @DisplayName("Each change is listed once and in order at any page size, even if a page splits a commit")
     void pages() {
-        TestPartition partition = newPartition();
         List<StateChange> expected = new ArrayList<>();
         for (int size : new int[] {1, 3, 1, 7, 2, 1}) {
             PartitionCommit commit = partition.next(Segments.finished(size));
@@ -349,27 +248,8 @@ public abstract class HistoryContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A history larger than the maximum page is listed completely")
-    void manyPages() {
-        TestPartition partition = newPartition();
-        partition.put(Segments.finished(CatalogueListing.MAX_PAGE + 200));
-        List<RecordedChange> all = recorded(listing(), partition.key(), Integer.MAX_VALUE);
-        assertThat(all.stream().map(change -> change.change().version()))
-                .containsExactlyElementsOf(LongStream.rangeClosed(1, CatalogueListing.MAX_PAGE + 200L)
-                        .boxed()
-                        .toList());
-    }
-
-    @Test
-    @DisplayName("A new partition has no history")
-    void empty() {
-        assertThat(history(newPartition())).isEmpty();
-    }
-
-    @Test
     @DisplayName("Expired changes are hidden, and a purge removes only those, up to its limit")
     void purge() {
-        TestPartition partition = newPartition();
         TestPartition shortly = partition.through(keeping(Duration.ofSeconds(2)));
         for (int i = 0; i < 3; i++) {
             shortly.put(Segments.started(i, i));
@@ -394,7 +274,6 @@ public abstract class HistoryContract extends StoreContract {
     @Test
     @DisplayName("The writer's retention sets a change's expiry, not the reader's or the purger's")
     void expiryFixedAtCommit() {
-        TestPartition partition = newPartition();
         partition.through(keeping(Duration.ofDays(365_000_000))).put(Segments.started(0, 9));
         keeping(Duration.ofMillis(1)).purgeHistory(1000);
         keeping(Duration.ZERO).purgeHistory(1000);

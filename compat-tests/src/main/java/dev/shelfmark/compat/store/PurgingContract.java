@@ -3,8 +3,8 @@ package dev.shelfmark.compat.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.harness.Concurrently;
+import dev.shelfmark.compat.store.TestPartition.Snapshot;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -13,8 +13,9 @@ import dev.shelfmark.store.StoreListener;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -36,14 +37,13 @@ public abstract class PurgingContract extends StoreContract {
 
     private static SegmentRecord[] deleted(int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> Segments.in(GONE, Segments.started(i * 10L, i * 10L + 9)))
+                .mapToObj(i -> Segments.deleted(i * 10L, i * 10L + 9))
                 .toArray(SegmentRecord[]::new);
     }
 
     @Test
-    @DisplayName("Expired records are removed and counted; versions, heads and live segments do not change")
+    @DisplayName("Only the named cluster's expired records are removed; heads and live segments do not change")
     void removes() {
-        TestPartition partition = newPartition();
         partition.put(deleted(3));
         partition.put(
                 Segments.started(0, 9),
@@ -51,7 +51,10 @@ public abstract class PurgingContract extends StoreContract {
                 Segments.in(SegmentState.DELETE_SEGMENT_STARTED, Segments.started(0, 9)));
         partition.commit(partition.next(Map.of(7, 70L)));
         Snapshot before = partition.read(new Selection.All());
-        String cluster = partition.key().clusterId();
+        assertThat(purger(Duration.ofHours(1)).purgeDeleted(cluster, 100)).isZero();
+        assertThat(purger(Duration.ZERO).purgeDeleted(newCluster(), 100)).isZero();
+        assertThat(partition.select(new Selection.ChangedSince(0))).hasSize(6);
+
         assertThat(purger(Duration.ZERO).purgeDeleted(cluster, 100)).isEqualTo(purged(3));
         assertThat(partition.read(new Selection.All()).head()).isEqualTo(before.head());
         assertThat(partition.all()).containsExactlyInAnyOrderElementsOf(before.segments());
@@ -63,21 +66,9 @@ public abstract class PurgingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Records within the retention are kept")
-    void keeps() {
-        TestPartition partition = newPartition();
-        partition.put(deleted(3));
-        assertThat(purger(Duration.ofHours(1)).purgeDeleted(partition.key().clusterId(), 100))
-                .isZero();
-        assertThat(partition.select(new Selection.ChangedSince(0))).hasSize(3);
-    }
-
-    @Test
     @DisplayName("The retention counts from the deletion, by the store's clock, and not from the segment's own times")
     void countsFromTheDeletion() {
-        TestPartition partition = newPartition();
         CatalogueStore purger = purger(Duration.ofMillis(700));
-        String cluster = partition.key().clusterId();
         SegmentRecord first = partition.putOne(Segments.finished(0, 9));
         long deletedAt = System.nanoTime();
         partition.putOne(Segments.in(GONE, first));
@@ -93,14 +84,9 @@ public abstract class PurgingContract extends StoreContract {
     @Test
     @DisplayName("A purge removes as many records as its limit, or all that are due")
     void limit() {
-        TestPartition partition = newPartition();
-        TestPartition sibling = new TestPartition(
-                store(),
-                new PartitionKey(partition.key().clusterId(), partition.key().topicId(), 1));
         partition.put(deleted(5));
-        sibling.put(deleted(2));
+        TestPartition.of(store(), cluster).put(deleted(2));
         CatalogueStore purger = purger(Duration.ZERO);
-        String cluster = partition.key().clusterId();
         assertThat(purger.purgeDeleted(cluster, 3)).isEqualTo(purged(3));
         assertThat(purger.purgeDeleted(cluster, 3)).isEqualTo(purged(3));
         assertThat(purger.purgeDeleted(cluster, 3)).isEqualTo(purged(1));
@@ -108,67 +94,26 @@ public abstract class PurgingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Only the named cluster's records are removed")
-    void otherClusters() {
-        TestPartition ours = newPartition();
-        TestPartition theirs = newPartition();
-        theirs.put(deleted(2));
-        assertThat(purger(Duration.ZERO).purgeDeleted(ours.key().clusterId(), 100))
-                .isZero();
-        assertThat(theirs.select(new Selection.ChangedSince(0))).hasSize(2);
-    }
-
-    @Test
-    @DisplayName("Concurrent purges share the work and count each record once")
-    void concurrentPurges() throws Exception {
-        TestPartition partition = newPartition();
+    @DisplayName("Concurrent purges count each record once, and never fail or lose a commit")
+    void concurrentPurges() {
         partition.put(deleted(60));
-        List<SegmentRecord> live = partition.put(Segments.finished(0, 9), Segments.started(10, 19));
-        String cluster = partition.key().clusterId();
-        List<Callable<Integer>> brokers = IntStream.range(0, 4)
-                .<Callable<Integer>>mapToObj(i -> {
-                    CatalogueStore purger = purger(Duration.ZERO);
-                    return () -> {
-                        int total = 0;
-                        for (int round = 0; round < 15; round++) {
-                            total += purger.purgeDeleted(cluster, 10);
-                        }
-                        return total;
-                    };
-                })
-                .toList();
-        assertThat(Concurrently.run(brokers).stream()
-                        .mapToInt(Integer::intValue)
-                        .sum())
-                .isEqualTo(purged(60));
-        assertThat(partition.all()).containsExactlyInAnyOrderElementsOf(live);
-    }
-
-    @Test
-    @DisplayName("A concurrent purge never fails or loses a commit")
-    void duringCommits() throws Exception {
-        TestPartition partition = newPartition();
-        CatalogueStore purger = purger(Duration.ZERO);
-        String cluster = partition.key().clusterId();
-        Callable<Integer> writer = () -> {
+        List<CatalogueStore> purgers =
+                Stream.generate(() -> purger(Duration.ZERO)).limit(4).toList();
+        AtomicInteger total = new AtomicInteger();
+        Concurrently.run(purgers.size() + 1, thread -> {
             for (int i = 0; i < 30; i++) {
-                SegmentRecord segment = partition.putOne(Segments.finished(i, i));
-                partition.putOne(Segments.in(i % 2 == 0 ? GONE : SegmentState.DELETE_SEGMENT_STARTED, segment));
+                if (thread < purgers.size()) {
+                    total.addAndGet(purgers.get(thread).purgeDeleted(cluster, 5));
+                } else {
+                    SegmentRecord segment = partition.putOne(Segments.finished(i, i));
+                    partition.put(Segments.in(i % 2 == 0 ? GONE : SegmentState.DELETE_SEGMENT_STARTED, segment));
+                }
             }
-            return 0;
-        };
-        Callable<Integer> cleaner = () -> {
-            int total = 0;
-            for (int i = 0; i < 30; i++) {
-                total += purger.purgeDeleted(cluster, 5);
-            }
-            return total;
-        };
-        int early = Concurrently.run(List.of(writer, cleaner)).get(1);
-        int late = purger.purgeDeleted(cluster, 100);
-        assertThat(early + late).isEqualTo(purged(15));
+        });
+        assertThat(total.get()).isGreaterThanOrEqualTo(purged(60));
+        assertThat(total.get() + purgers.get(0).purgeDeleted(cluster, 100)).isEqualTo(purged(75));
         assertThat(partition.all()).hasSize(15);
-        assertThat(partition.head().version()).isEqualTo(60);
+        assertThat(partition.head().version()).isEqualTo(120);
         assertThat(partition.head().liveSegments()).isEqualTo(15);
     }
 }

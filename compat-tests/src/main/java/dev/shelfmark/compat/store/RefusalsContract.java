@@ -2,22 +2,17 @@ package dev.shelfmark.compat.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.apache.kafka.common.utils.Utils;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -32,53 +27,34 @@ public abstract class RefusalsContract extends StoreContract {
         throw new AssertionError("this contract needs a CorruptibleHarness, not " + harness());
     }
 
-    private Map<String, ThrowingCallable> everyCall(CatalogueStore store) {
-        TestPartition there = newPartition();
-        PartitionCommit commit = there.next(Segments.finished(0, 9));
-        TestPartition partition = there.through(store);
-        Map<String, ThrowingCallable> calls = new LinkedHashMap<>();
-        calls.put("verify", store::verify);
-        calls.put("cluster", () -> store.cluster(there.key().clusterId()));
-        calls.put("read", partition::all);
-        calls.put("commit", () -> partition.commit(commit));
-        if (!harness().recordsExpireByThemselves()) {
-            calls.put("purge", () -> store.purgeDeleted(there.key().clusterId(), 1));
-        }
-        return calls;
-    }
-
     @Test
     @DisplayName("Without a schema, every call throws SchemaMismatch")
     void withoutSchema() {
-        everyCall(closeLater(corruptible().openWithoutSchema()))
-                .forEach((name, call) ->
-                        assertThatThrownBy(call).as(name).isInstanceOf(StoreException.SchemaMismatch.class));
+        CatalogueStore store = closeLater(corruptible().openWithoutSchema());
+        assertEveryCallThrows(StoreException.SchemaMismatch.class, store);
     }
 
     @Test
     @DisplayName("Without rights, every call throws AccessDenied, and no message or cause contains the secret")
     void withoutRights() {
         String secret = "s3cr3t-" + UUID.randomUUID();
-        everyCall(closeLater(corruptible().openWithoutRights(secret))).forEach((name, call) -> {
-            Throwable failure = catchThrowable(call);
-            assertThat(failure).as(name).isInstanceOf(StoreException.AccessDenied.class);
+        CatalogueStore store = closeLater(corruptible().openWithoutRights(secret));
+        for (Throwable failure : assertEveryCallThrows(StoreException.AccessDenied.class, store)) {
             assertThat(Utils.stackTrace(failure)).doesNotContain(secret);
-        });
+        }
     }
 
     @Test
     @DisplayName("Reading a cluster with an unknown state throws Corrupt")
     void unknownClusterState() {
-        String cluster = newCluster();
         assertThat(store().cluster(cluster)).isPresent();
         corruptible().corruptClusterState(cluster);
         assertThatThrownBy(() -> store().cluster(cluster)).isInstanceOf(StoreException.Corrupt.class);
     }
 
     @Test
-    @DisplayName("Reading a segment with an unknown state throws Corrupt; other segments stay readable")
+    @DisplayName("A segment's unknown state is Corrupt in a read and Unreadable in a listing; the rest is readable")
     void unknownSegmentState() {
-        TestPartition partition = newPartition();
         SegmentRecord corrupted = partition.putOne(Segments.finished(0, 9));
         SegmentRecord sound = partition.putOne(Segments.finished(10, 19));
         corruptible().corruptSegmentState(partition.key(), corrupted.segmentId());
@@ -90,15 +66,7 @@ public abstract class RefusalsContract extends StoreContract {
         assertThat(partition.select(new Selection.ById(Set.of(sound.segmentId()))))
                 .containsExactly(sound);
         assertThat(partition.head().version()).isEqualTo(2);
-    }
 
-    @Test
-    @DisplayName("A listing reports a corrupt segment as Unreadable and continues")
-    void unreadableInListing() {
-        TestPartition partition = newPartition();
-        SegmentRecord corrupted = partition.putOne(Segments.finished(0, 9));
-        SegmentRecord sound = partition.putOne(Segments.finished(10, 19));
-        corruptible().corruptSegmentState(partition.key(), corrupted.segmentId());
         CatalogueListing listing = listing();
         CatalogueListing.Page<SegmentRecord> first =
                 listing.segments(partition.key(), CatalogueListing.Kept.LIVE, null, 1);

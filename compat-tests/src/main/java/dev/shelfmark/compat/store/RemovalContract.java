@@ -3,9 +3,6 @@ package dev.shelfmark.compat.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.shelfmark.store.LeaderEpochs;
-import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.CatalogueListing;
@@ -17,33 +14,20 @@ import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.BrokerProgress.Regression;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Forgetting a broker and deleting a cluster. */
+@DisplayName("Removal: forgetting a broker or deleting a cluster affects no other")
 public abstract class RemovalContract extends StoreContract {
 
     private static final Presence PRESENT = new Presence("1@host", "2@host");
 
     private void broker(String clusterId, int id) {
         store().begin(clusterId, "first");
-        store().heartbeat(new BrokerHeartbeat(
-                clusterId,
-                id,
-                "1@host",
-                1,
-                BrokerHeartbeat.Mode.CATALOGUE,
-                "1.0",
-                null,
-                0,
-                Duration.ZERO,
-                Instant.EPOCH,
-                ""));
+        store().heartbeat(ClustersContract.beat(clusterId, id, 1, null));
         store().putProgress(clusterId, new BrokerProgress(id, 5, Regression.NONE));
         store().putPresence(clusterId, id, PRESENT);
     }
@@ -51,7 +35,7 @@ public abstract class RemovalContract extends StoreContract {
     @Test
     @DisplayName("A forgotten broker loses its heartbeat and presence, and keeps its counter")
     void forgetsABroker() {
-        StoreAdministration administration = closeLater(harness().administration());
+        StoreAdministration administration = administration();
         String clusterId = newCluster();
         String other = newCluster();
         broker(clusterId, 1);
@@ -76,13 +60,13 @@ public abstract class RemovalContract extends StoreContract {
     @Test
     @DisplayName("A deleted cluster leaves nothing, also after an interruption, and other clusters stay as they are")
     void deletesACluster() {
-        StoreAdministration administration = closeLater(harness().administration());
+        StoreAdministration administration = administration();
         TestPartition gone = newPartition();
         TestPartition living = newPartition();
         String clusterId = gone.key().clusterId();
         fill(administration, gone);
         fill(administration, living);
-        TestPartition.of(store(), clusterId).put(segment(0));
+        TestPartition.of(store(), clusterId).put(Segments.started(0, 0));
         List<Object> before = everything(administration, living);
 
         assertThatThrownBy(() -> administration.deleteCluster(clusterId, partitions -> {
@@ -97,19 +81,11 @@ public abstract class RemovalContract extends StoreContract {
         assertThat(everything(administration, living)).isEqualTo(before);
     }
 
-    private static SegmentRecord segment(int offset) {
-        return SegmentRecord.builder(UUID.randomUUID(), offset, offset, LeaderEpochs.of(0, offset))
-                .state(SegmentState.COPY_SEGMENT_STARTED)
-                .version(1)
-                .build();
-    }
-
     private void fill(StoreAdministration administration, TestPartition partition) {
         String clusterId = partition.key().clusterId();
         broker(clusterId, 1);
-        partition.commit(partition.next(Map.of(0, 0L), segment(0)));
-        partition.put(
-                IntStream.rangeClosed(1, 120).mapToObj(RemovalContract::segment).toArray(SegmentRecord[]::new));
+        partition.commit(partition.next(Map.of(0, 0L), Segments.started(0, 0)));
+        partition.put(Segments.finished(120));
         LoadClaim claim = administration.claimLoad(clusterId, ClusterState.READY, "test", Duration.ofMinutes(1));
         try (BulkLoader loader = ((LoadClaim.Granted) claim).loader()) {
             assertThat(loader.checkpoint(0, new BulkLoader.Checkpoint("topic", 7)))

@@ -43,6 +43,10 @@ public final class Segments {
         return segment.toBuilder().state(state).build();
     }
 
+    public static SegmentRecord deleted(long startOffset, long endOffset) {
+        return in(SegmentState.DELETE_SEGMENT_FINISHED, started(startOffset, endOffset));
+    }
+
     public static SegmentRecord with(@Nullable CustomMetadata customMetadata, SegmentRecord segment) {
         return segment.toBuilder().customMetadata(customMetadata).build();
     }
@@ -58,12 +62,5 @@ public final class Segments {
 
     public static SegmentRecord withoutTxnIndex(SegmentRecord segment) {
         return segment.toBuilder().txnIndexEmpty(true).build();
-    }
-
-    public static SegmentRecord reportedBy(int brokerId, long eventTimestampMs, SegmentRecord segment) {
-        return segment.toBuilder()
-                .brokerId(brokerId)
-                .eventTimestampMs(eventTimestampMs)
-                .build();
     }
 }

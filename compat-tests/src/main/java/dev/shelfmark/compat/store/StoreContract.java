@@ -2,6 +2,7 @@ package dev.shelfmark.compat.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.shelfmark.compat.harness.FaultyStore;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
@@ -9,13 +10,19 @@ import dev.shelfmark.compat.harness.StoreBackEnd;
 import dev.shelfmark.compat.harness.StoreHarness;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
+import dev.shelfmark.store.PartitionCommit;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Found;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.CatalogueListing.Page;
+import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -38,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
@@ -54,6 +62,12 @@ public abstract class StoreContract {
     static final CommitResult COMMITTED = new CommitResult.Committed();
     static final CommitResult CONFLICT = new CommitResult.VersionConflict();
 
+    /** The id of a cluster that is ready. Each test has its own. */
+    protected String cluster;
+
+    /** A new partition of {@link #cluster}. */
+    TestPartition partition;
+
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private StoreBackEnd backEnd;
     private @Nullable StoreHarness harness;
@@ -64,6 +78,13 @@ public abstract class StoreContract {
         backEnd = of;
         SkippedBackEnds.abortIfNamed(backEnd.name());
         harness = backEnd.start();
+        shared = harness.open(LONG_RETENTION, StoreListener.NONE);
+    }
+
+    @BeforeEach
+    final void createCluster() {
+        partition = newPartition();
+        cluster = partition.key().clusterId();
     }
 
     @AfterEach
@@ -95,10 +116,7 @@ public abstract class StoreContract {
 
     /** A store that this contract's tests share. */
     protected final CatalogueStore store() {
-        if (shared == null) {
-            shared = harness().open(LONG_RETENTION, StoreListener.NONE);
-        }
-        return shared;
+        return Objects.requireNonNull(shared, "startBackEnd has not run");
     }
 
     protected final CatalogueStore open() {
@@ -117,7 +135,7 @@ public abstract class StoreContract {
         return closeLater(harness().openFaulty(listener));
     }
 
-    final StoreAdministration administration() {
+    protected final StoreAdministration administration() {
         return closeLater(harness().administration());
     }
 
@@ -153,10 +171,19 @@ public abstract class StoreContract {
         return TestPartition.of(store(), newCluster());
     }
 
-    final TestPartition partitionWithSegment() {
-        TestPartition partition = newPartition();
-        partition.put(Segments.finished(0, 9));
-        return partition;
+    /** Asserts that every kind of call fails with this exception, and returns the failures. */
+    final List<Throwable> assertEveryCallThrows(Class<? extends StoreException> expected, CatalogueStore store) {
+        PartitionCommit commit = partition.next(Segments.finished(0, 9));
+        List<Throwable> failures = new ArrayList<>();
+        failures.add(assertThrows(expected, store::verify));
+        failures.add(assertThrows(expected, () -> store.cluster(cluster)));
+        failures.add(assertThrows(expected, partition.through(store)::all));
+        failures.add(assertThrows(expected, () -> store.commit(partition.key(), commit)));
+        if (!harness().recordsExpireByThemselves()) {
+            failures.add(assertThrows(expected, () -> store.purgeDeleted(cluster, 1)));
+        }
+        assertThat(partition.head().version()).isEqualTo(commit.expectedVersion());
+        return failures;
     }
 
     /** Makes each call and returns the answers by name. */
@@ -181,6 +208,22 @@ public abstract class StoreContract {
     /** Repeats a check for long enough that a delayed request reaches the server. */
     static void assertStaysTrue(ThrowingRunnable check) {
         Awaitility.await().during(Duration.ofMillis(300)).atMost(SLACK).untilAsserted(check);
+    }
+
+    static List<SegmentRecord> segments(CatalogueListing listing, PartitionKey key, Kept kept, int limit) {
+        return drain(limit, after -> listing.segments(key, kept, after, limit));
+    }
+
+    static List<StateChange> history(CatalogueListing listing, PartitionKey key, int limit) {
+        return drain(limit, after -> listing.history(key, after, limit)).stream()
+                .map(RecordedChange::change)
+                .toList();
+    }
+
+    final List<StateChange> history(TestPartition of) {
+        try (CatalogueListing listing = harness().listing(StoreListener.NONE)) {
+            return history(listing, of.key(), Integer.MAX_VALUE);
+        }
     }
 
     /** Reads all pages of a listing, and asserts that none exceeds the limit. */

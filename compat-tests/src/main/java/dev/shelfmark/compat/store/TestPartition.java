@@ -13,6 +13,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -39,8 +40,22 @@ public record TestPartition(CatalogueStore store, PartitionKey key) {
         return new TestPartition(other, key);
     }
 
+    /** The result of one read, with its segments in the order of delivery. */
+    public record Snapshot(PartitionHead head, List<SegmentRecord> segments) {
+        static final Snapshot NEW = new Snapshot(PartitionHead.NEW, List.of());
+    }
+
+    /** A store may deliver a segment more than once: the last record counts, and a deleted one cancels the others. */
     public Snapshot read(Selection selection) {
-        return Snapshot.read(store, key, selection);
+        Map<UUID, SegmentRecord> taken = new LinkedHashMap<>();
+        PartitionHead head = store.read(key, selection, segment -> {
+            taken.remove(segment.segmentId());
+            taken.put(segment.segmentId(), segment);
+        });
+        if (!(selection instanceof Selection.ChangedSince || selection instanceof Selection.ById)) {
+            taken.values().removeIf(segment -> !segment.state().live());
+        }
+        return new Snapshot(head, List.copyOf(taken.values()));
     }
 
     public List<SegmentRecord> select(Selection selection) {

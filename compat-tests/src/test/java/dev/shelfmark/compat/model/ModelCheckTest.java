@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -13,18 +14,9 @@ import org.junit.jupiter.api.Test;
 /** The check itself: our rules against Kafka's cache on many sequences, and that it finds what is wrong. */
 final class ModelCheckTest {
 
-    private static ModelSubject alone(RemoteLogMetadataManager manager) {
-        return new ModelSubject() {
-            @Override
-            public RemoteLogMetadataManager broker(int number) {
-                return manager;
-            }
-
-            @Override
-            public void restart(int number) {
-                // Our rules forget nothing.
-            }
-        };
+    /** Both brokers are this manager, which keeps its data when it is closed. */
+    private static IntFunction<RemoteLogMetadataManager> alone(RemoteLogMetadataManager manager) {
+        return id -> manager;
     }
 
     @Test
@@ -46,7 +38,7 @@ final class ModelCheckTest {
 
     @Test
     void anErrorIsFoundAndShrunk() {
-        ModelSubject wrong = alone(new OffByOneAtAnEpochsEnd());
+        IntFunction<RemoteLogMetadataManager> wrong = alone(new OffByOneAtAnEpochsEnd());
         assertThatThrownBy(() -> {
                     ModelCheck check = new ModelCheck(wrong, false, false);
                     for (long seed = 0; seed < 100; seed++) {
@@ -72,6 +64,6 @@ final class ModelCheckTest {
     void theShrinkerKeepsWhatIsNeeded() {
         List<Operation> sequence = SequenceGenerator.sequence(3, new SequenceGenerator.Features(false, false));
         Operation needed = sequence.get(sequence.size() / 2);
-        assertThat(Shrinker.shrink(sequence, less -> less.contains(needed))).containsExactly(needed);
+        assertThat(ModelCheck.shrink(sequence, less -> less.contains(needed))).containsExactly(needed);
     }
 }
