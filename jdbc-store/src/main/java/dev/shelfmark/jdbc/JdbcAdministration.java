@@ -3,13 +3,11 @@ package dev.shelfmark.jdbc;
 import dev.shelfmark.jdbc.cluster.ClusterDao;
 import dev.shelfmark.jdbc.cluster.ProgressDao;
 import dev.shelfmark.jdbc.connection.Database;
-import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.load.JdbcBulkLoader;
 import dev.shelfmark.jdbc.schema.Grants;
 import dev.shelfmark.jdbc.schema.SchemaMigrator;
 import dev.shelfmark.jdbc.schema.StartupChecks;
-import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -26,36 +24,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
-/**
- * Administers the PostgreSQL catalogue as its owner. Its connections are not pooled, because calls are few; a bulk
- * loader has a pool of its own.
- */
-final class JdbcAdministration implements StoreAdministration {
-
-    private final StoreContext context;
-    private final Database database;
-    private final Database migrationDatabase;
-    private final ClusterDao clusters;
-    private final ProgressDao progress;
-
-    JdbcAdministration(JdbcStoreConfig config, StoreContext context) {
-        this.context = context;
-        this.database = Database.unpooled(config, context);
-        this.migrationDatabase = Database.unpooled(config.forMigrations(), context);
-        this.clusters = new ClusterDao(database);
-        this.progress = new ProgressDao(database);
-    }
+/** Administers the PostgreSQL catalogue as its owner, on the connections of a store. */
+record JdbcAdministration(Database database, ClusterDao clusterDao, ProgressDao progressDao)
+        implements StoreAdministration {
 
     @Override
     public List<String> migrate() {
-        List<String> done = new ArrayList<>(new SchemaMigrator(migrationDatabase).migrate());
-        done.addAll(Grants.apply(migrationDatabase));
+        List<String> done = new ArrayList<>(new SchemaMigrator(database.patient()).migrate());
+        done.addAll(Grants.apply(database.patient()));
         return done;
     }
 
     @Override
     public SchemaStatus schema() {
-        return new SchemaMigrator(migrationDatabase).status();
+        return new SchemaMigrator(database).status();
     }
 
     @Override
@@ -65,54 +47,53 @@ final class JdbcAdministration implements StoreAdministration {
 
     @Override
     public List<ClusterRecord> clusters() {
-        return clusters.all();
+        return clusterDao.all();
     }
 
     @Override
     public Optional<ClusterRecord> cluster(String clusterId) {
-        return clusters.find(clusterId);
+        return clusterDao.find(clusterId);
     }
 
     @Override
     public boolean putCluster(ClusterRecord next) {
         ensureSupported();
-        return clusters.put(next);
+        return clusterDao.put(next);
     }
 
     @Override
     public List<BrokerHeartbeat> heartbeats(String clusterId) {
-        return clusters.heartbeats(clusterId);
+        return clusterDao.heartbeats(clusterId);
     }
 
     @Override
     public void forgetBroker(String clusterId, int brokerId) {
         ensureSupported();
-        clusters.forgetBroker(clusterId, brokerId);
+        clusterDao.forgetBroker(clusterId, brokerId);
     }
 
     @Override
     public void deleteCluster(String clusterId, LongConsumer deleted) {
         ensureSupported();
-        new ClusterDao(migrationDatabase).delete(clusterId, deleted);
+        new ClusterDao(database.patient()).delete(clusterId, deleted);
     }
 
     @Override
     public Optional<CatalogueProgress> progress(String clusterId) {
-        return progress.find(clusterId);
+        return progressDao.find(clusterId);
     }
 
     @Override
     public boolean accept(String clusterId, Optional<String> current, String next, Set<String> replaces) {
         ensureSupported();
-        return progress.putId(
+        return progressDao.putId(
                 Request.ownersChange("progress.accept", clusterId), clusterId, current.orElse(null), next, replaces);
     }
 
     @Override
     public LoadClaim claimLoad(String clusterId, ClusterState during, String holder, Duration term) {
         ensureSupported();
-        Database pooled = Database.pooled(migrationDatabase.config(), context);
-        return new JdbcBulkLoader(pooled, clusterId, during, term).claim(holder);
+        return new JdbcBulkLoader(database.patient(), clusterId, during, term).claim(holder);
     }
 
     @Override
@@ -123,7 +104,6 @@ final class JdbcAdministration implements StoreAdministration {
     @Override
     public void close() {
         database.close();
-        migrationDatabase.close();
     }
 
     /** Precedes every change: an older build does not know what a change means in a newer schema. */

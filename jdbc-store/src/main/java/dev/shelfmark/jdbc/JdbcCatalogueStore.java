@@ -20,6 +20,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.VersionReading;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
@@ -48,9 +49,9 @@ final class JdbcCatalogueStore implements CatalogueStore, VersionReading {
     private final ClusterDao clusters;
     private final ProgressDao progress;
 
-    JdbcCatalogueStore(JdbcStoreConfig config, StoreContext context) {
+    JdbcCatalogueStore(StoreContext context) {
         this.broker = context.applicationName().startsWith(StoreContext.BROKER);
-        this.database = Database.pooled(config, context);
+        this.database = new Database(JdbcStoreConfig.of(context.config()), context);
         this.partitions = new PartitionDao(database);
         this.commits = new CommitDao(database, millis(context.retention().history()));
         this.purges = new PurgeDao(database, millis(context.retention().deletedSegments()));
@@ -136,6 +137,10 @@ final class JdbcCatalogueStore implements CatalogueStore, VersionReading {
     @Override
     public CatalogueListing listing() {
         return new JdbcListing(this, database);
+    }
+
+    public StoreAdministration administration() {
+        return new JdbcAdministration(database, clusters, progress);
     }
 
     @Override

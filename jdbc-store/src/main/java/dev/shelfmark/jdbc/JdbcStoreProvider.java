@@ -22,11 +22,11 @@ public final class JdbcStoreProvider implements StoreProvider {
 
     @Override
     public CatalogueStore open(StoreContext context) {
-        return new JdbcCatalogueStore(JdbcStoreConfig.of(context.config()), context);
+        return new JdbcCatalogueStore(context);
     }
 
     @Override
     public StoreAdministration administration(StoreContext context) {
-        return new JdbcAdministration(JdbcStoreConfig.of(context.config()), context);
+        return new JdbcCatalogueStore(context).administration();
     }
 }

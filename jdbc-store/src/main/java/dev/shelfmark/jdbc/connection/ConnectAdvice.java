@@ -1,20 +1,29 @@
 package dev.shelfmark.jdbc.connection;
 
 import dev.shelfmark.retry.Causes;
+import java.io.FileNotFoundException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.sql.SQLException;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Explains why a connection attempt failed, and suggests what to do. */
 final class ConnectAdvice {
 
-    private static final String GIVE_A_PASSWORD = "no password was given: set " + LoginSettings.PASSWORD + " or "
-            + LoginSettings.PASSWORD_FILE + "; for the shelfmark command, SHELFMARK_PASSWORD or --password-file";
+    private static final String GIVE_A_PASSWORD = "no password was given: set " + JdbcStoreConfig.PASSWORD + " or "
+            + JdbcStoreConfig.PASSWORD_FILE + "; for the shelfmark command, SHELFMARK_PASSWORD or --password-file";
 
     private static final String CHECK_PARAMETERS =
             "the server does not take a parameter of the connection: check " + JdbcStoreConfig.URL;
+
+    private static final String AUTHORITY = "set sslrootcert in " + JdbcStoreConfig.URL
+            + " to the certificate of the authority that signed the server's";
 
     private ConnectAdvice() {}
 
@@ -36,18 +45,19 @@ final class ConnectAdvice {
         if (Causes.first(failure, SocketTimeoutException.class) != null) {
             return "no answer in time; check the network and firewalls, or raise " + JdbcStoreConfig.CONNECT_TIMEOUT;
         }
-        String tls = TlsAdvice.of(failure);
+        String message = String.valueOf(failure.getMessage()).replaceFirst("\\.$", "");
+        String tls = tls(failure, message);
         if (tls != null) {
             return tls;
         }
-        String state = failure.getSQLState() == null ? "" : failure.getSQLState();
+        String state = SqlErrors.state(failure);
         String next = password != null && state.equals("28P01")
                 ? wrongPassword(password, readOnce)
-                : next(failure, state, password != null);
+                : next(message, state, password != null);
         if (GIVE_A_PASSWORD.equals(next)) {
             return GIVE_A_PASSWORD;
         }
-        return String.valueOf(failure.getMessage()).replaceFirst("\\.$", "")
+        return message
                 + (state.isEmpty() || state.equals(StatementPooling.REFUSED) ? "" : " (SQLSTATE " + state + ")")
                 + (next == null ? "" : "; " + next);
     }
@@ -58,13 +68,13 @@ final class ConnectAdvice {
         }
         String advice = "correct " + JdbcStoreConfig.USER + " or its password, or create the role";
         return readOnce
-                ? advice + ". The broker read " + LoginSettings.PASSWORD
-                        + " once, at its start, even if it comes from a file; " + LoginSettings.PASSWORD_FILE
+                ? advice + ". The broker read " + JdbcStoreConfig.PASSWORD
+                        + " once, at its start, even if it comes from a file; " + JdbcStoreConfig.PASSWORD_FILE
                         + " is read for each connection"
                 : advice;
     }
 
-    private static @Nullable String next(SQLException failure, String state, boolean withPassword) {
+    private static @Nullable String next(String message, String state, boolean withPassword) {
         return switch (state) {
             case "28P01" -> GIVE_A_PASSWORD;
             case "28000" ->
@@ -75,12 +85,12 @@ final class ConnectAdvice {
             case "53300" -> "raise the server's max_connections, or lower " + JdbcStoreConfig.POOL_MAX_SIZE;
             case "57P03" -> "the server is starting or shutting down; try again shortly";
             case "08001" ->
-                String.valueOf(failure.getMessage()).contains("targetServerType")
+                message.contains("targetServerType")
                         ? "one of the servers in " + JdbcStoreConfig.URL + " must be up and be the primary"
                         : "check the network and whether PostgreSQL hangs, or raise " + JdbcStoreConfig.LOGIN_TIMEOUT;
             // The server answered, but the driver has no password to send, or client and server disagree on TLS.
             case "08004" ->
-                !withPassword && !String.valueOf(failure.getMessage()).contains("SSL")
+                !withPassword && !message.contains("SSL")
                         ? GIVE_A_PASSWORD
                         : "check sslmode in " + JdbcStoreConfig.URL + " and ssl in the server's postgresql.conf, "
                                 + JdbcStoreConfig.USER + " and " + JdbcStoreConfig.PASSWORD;
@@ -92,12 +102,42 @@ final class ConnectAdvice {
                         + " and " + JdbcStoreConfig.PASSWORD;
             case StatementPooling.REFUSED -> null;
             case "22023" ->
-                String.valueOf(failure.getMessage()).contains("TimeZone")
+                message.contains("TimeZone")
                         ? "the driver sends the JVM's time zone, and this server does not know it: start the JVM with"
                                 + " -Duser.timezone=UTC, or another name that pg_timezone_names has"
                         : CHECK_PARAMETERS;
             default ->
                 state.startsWith("22") ? CHECK_PARAMETERS : "check that PostgreSQL is up, and " + JdbcStoreConfig.URL;
         };
+    }
+
+    /** Returns the cause and the next step, or null if TLS is not the cause. */
+    private static @Nullable String tls(Throwable failure, String message) {
+        // The driver names its verifier in every language, and gives no cause.
+        if (message.contains("HostnameVerifier")) {
+            return "the server's certificate is for another host: " + message + ". Use a name in " + JdbcStoreConfig.URL
+                    + " that the certificate has";
+        }
+        if (Causes.first(failure, FileNotFoundException.class) != null) {
+            return message + ": " + AUTHORITY + ", and check the paths of sslcert and sslkey";
+        }
+        CertificateExpiredException expired = Causes.first(failure, CertificateExpiredException.class);
+        if (expired != null) {
+            return "the server's certificate expired (" + expired.getMessage()
+                    + "): renew it on the server, then reload PostgreSQL";
+        }
+        CertificateNotYetValidException early = Causes.first(failure, CertificateNotYetValidException.class);
+        if (early != null) {
+            return "the server's certificate is not valid yet (" + early.getMessage() + "): check the clocks";
+        }
+        if (Causes.first(failure, CertPathBuilderException.class) != null
+                || Causes.first(failure, CertPathValidatorException.class) != null) {
+            return "the server's certificate is not trusted: " + AUTHORITY;
+        }
+        SSLException tls = Causes.first(failure, SSLException.class);
+        return tls == null
+                ? null
+                : "the TLS handshake failed (" + tls.getMessage() + "): check sslrootcert, sslcert and sslkey in "
+                        + JdbcStoreConfig.URL + ", and the server's ssl_ca_file and log";
     }
 }

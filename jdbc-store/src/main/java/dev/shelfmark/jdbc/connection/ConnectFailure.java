@@ -1,14 +1,13 @@
 package dev.shelfmark.jdbc.connection;
 
+import dev.shelfmark.store.StoreException;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /** A failed connection attempt: nothing was sent. The message names the address, the role, the cause and what to do. */
 final class ConnectFailure extends SQLException {
 
-    private static final long serialVersionUID = 1L;
-
-    ConnectFailure(ServerAddress server, String user, String why, @Nullable String state, @Nullable Throwable cause) {
+    ConnectFailure(PostgresUrl server, String user, String why, @Nullable String state, @Nullable Throwable cause) {
         super("cannot connect to PostgreSQL at " + server + " as " + user + ": " + why, state, cause);
     }
 
@@ -19,14 +18,18 @@ final class ConnectFailure extends SQLException {
 
     /** Whether the failure lasts until someone fixes it, so that another attempt now is pointless. */
     boolean refused() {
-        String state = getSQLState();
-        return state != null
-                && (state.startsWith("28")
-                        || state.startsWith("22")
-                        || state.equals("3D000")
-                        || state.equals("08004")
-                        || state.equals("08P01")
-                        || state.equals(SqlErrors.NO_RIGHT)
-                        || state.equals(StatementPooling.REFUSED));
+        return denied() || SqlErrors.state(this).matches("22...|08004|08P01|" + StatementPooling.REFUSED);
+    }
+
+    /** Whether the login is wrong, the database is missing, or the role may not connect to it. */
+    private boolean denied() {
+        return SqlErrors.state(this).matches("28...|3D000|" + SqlErrors.NO_RIGHT);
+    }
+
+    StoreException translate() {
+        String message = String.valueOf(getMessage());
+        return denied()
+                ? new StoreException.AccessDenied(message, this)
+                : new StoreException.Unavailable(message, this);
     }
 }

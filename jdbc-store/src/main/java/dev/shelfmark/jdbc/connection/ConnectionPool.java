@@ -2,18 +2,20 @@ package dev.shelfmark.jdbc.connection;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
-import com.zaxxer.hikari.HikariPoolMXBean;
 import com.zaxxer.hikari.SQLExceptionOverride;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.QuietLog;
+import dev.shelfmark.store.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.ds.PGSimpleDataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * connections, and names its threads. HikariCP's own warnings about lost and failed connections are avoided:
  * {@link #lost} logs losses, and callers get the failures.
  */
-public final class ConnectionPool extends PlainDataSource implements AutoCloseable {
+final class ConnectionPool implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionPool.class);
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofMillis(500));
@@ -32,25 +34,25 @@ public final class ConnectionPool extends PlainDataSource implements AutoCloseab
 
     private final PostgresDataSource source;
     private final Duration wait;
-    private final ServerAddress server;
+    private final JdbcStoreConfig config;
     private final QuietLog losses = new QuietLog(Duration.ofMinutes(10));
     private final HikariDataSource pool;
-    private volatile @Nullable SQLException lastFailure;
+    private volatile @Nullable ConnectFailure lastFailure;
 
-    private ConnectionPool(JdbcStoreConfig config, String applicationName) {
-        source = new PostgresDataSource(config, applicationName);
+    ConnectionPool(PostgresDataSource source, JdbcStoreConfig config, String applicationName) {
+        this.source = source;
         wait = config.duration(JdbcStoreConfig.POOL_WAIT);
-        server = source.server();
+        this.config = config;
         HikariConfig hikari = new HikariConfig();
         hikari.setPoolName(applicationName);
-        hikari.setDataSource(new Connections(config.duration(JdbcStoreConfig.SOCKET_TIMEOUT)));
+        hikari.setDataSource(new Connections());
         hikari.setThreadFactory(threads());
         hikari.setInitializationFailTimeout(-1);
         hikari.setMinimumIdle(0);
         hikari.setMaximumPoolSize(config.poolMaxSize());
         hikari.setConnectionTimeout(attempt(wait).toMillis());
         hikari.setValidationTimeout(Math.min(
-                config.duration(JdbcStoreConfig.POOL_WAIT).toMillis(),
+                wait.toMillis(),
                 config.duration(JdbcStoreConfig.CONNECT_TIMEOUT).plusMillis(250).toMillis()));
         hikari.setIdleTimeout(config.duration(JdbcStoreConfig.POOL_IDLE).toMillis());
         hikari.setMaxLifetime(config.duration(JdbcStoreConfig.POOL_MAX_LIFETIME).toMillis());
@@ -58,11 +60,6 @@ public final class ConnectionPool extends PlainDataSource implements AutoCloseab
         // as well.
         hikari.setExceptionOverride(new KeepUntilLost());
         pool = new HikariDataSource(hikari);
-    }
-
-    /** Creates a pool without connecting. */
-    public static ConnectionPool open(JdbcStoreConfig config, String applicationName) {
-        return new ConnectionPool(config, applicationName);
     }
 
     /** Never evicts a connection. */
@@ -74,30 +71,25 @@ public final class ConnectionPool extends PlainDataSource implements AutoCloseab
         }
     }
 
-    /** Opens connections for the pool. On failure it returns a {@link FailedConnection} instead of throwing. */
-    private final class Connections extends PlainDataSource {
-
-        private final Duration networkTimeout;
-
-        Connections(Duration networkTimeout) {
-            this.networkTimeout = networkTimeout;
-        }
+    /** Opens connections for the pool, and never throws. */
+    private final class Connections extends PGSimpleDataSource {
 
         @Override
         public Connection getConnection() {
             try {
                 Connection made = source.getConnection();
                 lastFailure = null;
-                return PooledConnection.of(made, () -> lost("the server closed it while it was idle"));
-            } catch (SQLException e) {
+                return QuietConnections.watched(made, () -> lost("the server closed it while it was idle"));
+            } catch (ConnectFailure e) {
                 lastFailure = e;
-                return FailedConnection.of(e, networkTimeout);
+                return QuietConnections.failed(e, config.duration(JdbcStoreConfig.SOCKET_TIMEOUT));
             }
         }
 
+        /** For so long a pool that is closed waits for a connection that is being made. */
         @Override
         public int getLoginTimeout() {
-            return source.getLoginTimeout();
+            return PostgresDataSource.seconds(config.duration(JdbcStoreConfig.LOGIN_TIMEOUT));
         }
     }
 
@@ -105,31 +97,35 @@ public final class ConnectionPool extends PlainDataSource implements AutoCloseab
      * Borrows a connection, within {@link JdbcStoreConfig#POOL_WAIT} in all. Tries again while another attempt fits into
      * that, and throws a permanent failure at once.
      */
-    @Override
-    public Connection getConnection() throws SQLException {
-        if (pool.isClosed()) {
-            throw new SQLException("the connection pool is closed");
-        }
+    Connection borrow() throws ConnectFailure {
+        ensureOpen();
         Deadline deadline = Deadline.in(wait);
         for (int attempts = 1; ; attempts++) {
             Duration pause = BACKOFF.limit(attempts);
-            SQLException failure;
+            ConnectFailure failure;
             try {
                 Connection connection = pool.getConnection();
-                failure = FailedConnection.failureOf(connection);
-                if (failure == null) {
+                if (!connection.isWrapperFor(ConnectFailure.class)) {
                     return connection;
                 }
+                failure = connection.unwrap(ConnectFailure.class);
                 pool.evictConnection(connection);
             } catch (SQLTransientConnectionException e) {
-                failure = timedOut(e);
+                failure = Objects.requireNonNullElse(lastFailure, timedOut(e));
+            } catch (SQLException e) {
+                throw new ConnectFailure(e);
             }
-            boolean refused = failure instanceof ConnectFailure known && known.refused();
             boolean late =
                     deadline.nanosLeft() - pause.toNanos() < attempt(wait).toNanos();
-            if (refused || late || !Backoff.sleep(pause)) {
+            if (failure.refused() || late || !Backoff.sleep(pause)) {
                 throw failure;
             }
+        }
+    }
+
+    void ensureOpen() {
+        if (pool.isClosed()) {
+            throw new StoreException.Unavailable("the store is closed", null);
         }
     }
 
@@ -139,11 +135,7 @@ public final class ConnectionPool extends PlainDataSource implements AutoCloseab
         return attempt.compareTo(SHORTEST_ATTEMPT) < 0 ? SHORTEST_ATTEMPT : attempt;
     }
 
-    private SQLException timedOut(SQLTransientConnectionException timeout) {
-        SQLException known = lastFailure;
-        if (known != null) {
-            return known;
-        }
+    private ConnectFailure timedOut(SQLTransientConnectionException timeout) {
         boolean busy = pool.getHikariPoolMXBean().getActiveConnections() >= pool.getMaximumPoolSize();
         return source.failure(
                 busy
@@ -161,10 +153,10 @@ public final class ConnectionPool extends PlainDataSource implements AutoCloseab
      */
     void lost(String why) {
         losses.log(
-                server,
+                source,
                 omitted -> LOG.warn(
-                        "lost a connection to PostgreSQL at {}: {}. All open connections are replaced when they are next needed.{}",
-                        server,
+                        "lost a connection to {}: {}. All open connections are replaced when they are next needed.{}",
+                        source,
                         why,
                         omitted == 0 ? "" : " " + omitted + " more were lost since the last warning."));
         leave();
@@ -172,20 +164,7 @@ public final class ConnectionPool extends PlainDataSource implements AutoCloseab
 
     /** Replaces all connections, because they may lead to a server that is no longer the primary. */
     void leave() {
-        HikariPoolMXBean state = pool.getHikariPoolMXBean();
-        if (state != null) {
-            state.softEvictConnections();
-        }
-    }
-
-    @Override
-    public int getLoginTimeout() {
-        return source.getLoginTimeout();
-    }
-
-    @Override
-    public String toString() {
-        return source.toString();
+        pool.getHikariPoolMXBean().softEvictConnections();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.shelfmark.jdbc.connection;
 
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Provides the login for each new connection, for example with a token that is valid for 15 minutes. The setting
@@ -38,4 +39,19 @@ public interface CredentialsProvider {
      * @param user {@code jdbc.user}, or the operating system's user
      */
     record Address(String host, int port, String database, String user) {}
+
+    /**
+     * The role and password of a connection.
+     *
+     * @param user the role; null for {@code jdbc.user}
+     * @param password the password or token; null for none, as with a client certificate
+     */
+    record Login(@Nullable String user, @Nullable String password) {
+
+        /** Omits the password. */
+        @Override
+        public String toString() {
+            return "Login[user=" + user + (password == null ? ", no password]" : ", password=[hidden]]");
+        }
+    }
 }

@@ -3,7 +3,6 @@ package dev.shelfmark.jdbc.connection;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.StoreListener;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -12,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
 /**
@@ -23,11 +23,12 @@ public final class Database implements AutoCloseable {
     private static final int ATTEMPTS = 5;
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofMillis(160));
 
-    private final DataSource dataSource;
+    private final PostgresDataSource dataSource;
+    private final ConnectionPool pool;
     private final JdbcStoreConfig config;
-    private final StoreListener listener;
+    private final StoreContext context;
     private final Map<String, Sql.Parsed> statements = new ConcurrentHashMap<>();
-    private volatile boolean closed;
+    private @Nullable Database patient;
 
     /** How many changes may not be on the standby. Reading them back would not prove that they are. */
     private final AtomicLong uncertain = new AtomicLong();
@@ -35,26 +36,31 @@ public final class Database implements AutoCloseable {
     /** How many of them were followed by a change that is on the standby. */
     private final AtomicLong replicated = new AtomicLong();
 
-    private Database(DataSource dataSource, JdbcStoreConfig config, StoreListener listener) {
-        this.dataSource = dataSource;
+    /** Creates a connection pool. Does not connect yet. */
+    public Database(JdbcStoreConfig config, StoreContext context) {
+        this.dataSource = new PostgresDataSource(config, context.applicationName());
+        this.pool = new ConnectionPool(dataSource, config, context.applicationName());
         this.config = config;
-        this.listener = listener;
+        this.context = context;
     }
 
-    /** Uses a connection pool. Does not connect yet. */
-    public static Database pooled(JdbcStoreConfig config, StoreContext context) {
-        return new Database(ConnectionPool.open(config, context.applicationName()), config, context.listener());
-    }
-
-    /** Opens a connection for each request. */
-    public static Database unpooled(JdbcStoreConfig config, StoreContext context) {
-        return new Database(new PostgresDataSource(config, context.applicationName()), config, context.listener());
+    /**
+     * Returns the database for migrations, bulk loading and the deletion of a cluster. It has a pool of its own, because
+     * its longer time limits are set when a connection is made. It is closed with this one.
+     */
+    public synchronized Database patient() {
+        pool.ensureOpen();
+        if (patient == null) {
+            patient = new Database(config.forMigrations(), context);
+        }
+        return patient;
     }
 
     public JdbcStoreConfig config() {
         return config;
     }
 
+    /** Opens connections outside the pool. */
     public DataSource dataSource() {
         return dataSource;
     }
@@ -78,25 +84,27 @@ public final class Database implements AutoCloseable {
                 }
                 return attempt(request, work);
             } catch (SQLException e) {
-                if (SqlErrors.READ_ONLY.equals(e.getSQLState()) && dataSource instanceof ConnectionPool pool) {
+                if (SqlErrors.READ_ONLY.equals(e.getSQLState())) {
                     // New connections are made to a primary only.
                     pool.leave();
                 }
-                String code = SqlErrors.repeatable(e);
                 if (!request.changes()
-                        || code == null
+                        || !SqlErrors.repeatable(e)
                         || attempt >= ATTEMPTS
                         || !Backoff.sleep(BACKOFF.pause(attempt))) {
-                    StoreException failure =
-                            SqlErrors.translate(request, e, dataSource.toString(), config.statementTimeoutSetting());
+                    StoreException failure = translate(request, e);
                     if (failure instanceof StoreException.OutcomeUnknown) {
                         uncertain.incrementAndGet();
                     }
                     throw failure;
                 }
-                listener.retried(request.operation(), code);
+                context.listener().retried(request.operation(), SqlErrors.state(e));
             }
         }
+    }
+
+    public StoreException translate(Request request, Exception failure) {
+        return SqlErrors.translate(request, failure, dataSource.toString(), config.statementTimeoutSetting());
     }
 
     private void awaitStandby() {
@@ -121,7 +129,7 @@ public final class Database implements AutoCloseable {
      * versions the check always passes.
      */
     private void refuseReadOnly(Request request, Connection connection) throws SQLException {
-        if (request.changes() || !(dataSource instanceof ConnectionPool)) {
+        if (request.changes()) {
             return;
         }
         PGConnection driver = connection.unwrap(PGConnection.class);
@@ -146,7 +154,7 @@ public final class Database implements AutoCloseable {
                 return result;
             });
         } finally {
-            listener.requested(request.operation(), rows.get(), System.nanoTime() - start);
+            context.listener().requested(request.operation(), rows.get(), System.nanoTime() - start);
         }
     }
 
@@ -155,27 +163,15 @@ public final class Database implements AutoCloseable {
      * before the connection is returned to it.
      */
     public <T> T connected(Session.Work<T> work) throws SQLException {
-        try (Connection connection = connect()) {
+        try (Connection connection = pool.borrow()) {
             try {
                 return work.with(new Session(connection, this::parsed));
             } catch (SQLException e) {
-                if (SqlErrors.broken(e) && dataSource instanceof ConnectionPool pool) {
+                if (SqlErrors.broken(e)) {
                     pool.lost(String.valueOf(e.getMessage()).replaceAll("\\.$", ""));
                 }
                 throw e;
             }
-        }
-    }
-
-    /** Every failure is a {@link ConnectFailure}, which says that nothing was sent. */
-    private Connection connect() throws ConnectFailure {
-        if (closed) {
-            throw new StoreException.Unavailable("the store is closed", null);
-        }
-        try {
-            return dataSource.getConnection();
-        } catch (SQLException e) {
-            throw e instanceof ConnectFailure failure ? failure : new ConnectFailure(e);
         }
     }
 
@@ -184,10 +180,10 @@ public final class Database implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        closed = true;
-        if (dataSource instanceof ConnectionPool pool) {
-            pool.close();
+    public synchronized void close() {
+        pool.close();
+        if (patient != null) {
+            patient.close();
         }
     }
 }

@@ -11,6 +11,8 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.types.Password;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of the PostgreSQL store, {@code jdbc.*}. Every wait has a limit.
@@ -21,84 +23,36 @@ import org.apache.kafka.common.config.ConfigException;
 public record JdbcStoreConfig(Map<String, Object> values, String statementTimeoutSetting) {
 
     public static final String URL = "jdbc.url";
-    private static final String URL_DOC =
-            "Where PostgreSQL is: jdbc:postgresql://host:port/database. Several hosts may be given; only a primary is "
-                    + "used. TLS is set up with pgjdbc's parameters, such as "
-                    + "?sslmode=verify-full&sslrootcert=/path/ca.pem, and sslcert and sslkey for a client certificate; "
-                    + "one that pgjdbc does not know is refused. Behind PgBouncer in transaction mode add "
-                    + "prepareThreshold=0 (or set its max_prepared_statements), and set the three limits that travel "
-                    + "as connection options to 0: jdbc.statement.timeout.ms, jdbc.lock.timeout.ms, "
-                    + "jdbc.idle.in.transaction.timeout.ms; set them on the role instead. A user or password in the "
-                    + "URL is refused: URLs are logged and listed in plain text.";
-
-    public static final String USER = LoginSettings.USER;
-
-    public static final String PASSWORD = LoginSettings.PASSWORD;
-
+    public static final String USER = "jdbc.user";
+    public static final String PASSWORD = "jdbc.password";
+    public static final String PASSWORD_FILE = "jdbc.password.file";
+    public static final String PROVIDER_CLASS = "jdbc.credentials.provider.class";
+    public static final String PROVIDER_CONFIG = "jdbc.credentials.provider.config";
     public static final String SSL_PASSWORD = "jdbc.ssl.key.password";
-    private static final String SSL_PASSWORD_DOC =
-            "The password of the client key that the URL's sslkey names, if it has one.";
-
     public static final String SCHEMA = "jdbc.schema";
-    private static final String SCHEMA_DOC =
-            "The schema that holds the catalogue. Several Kafka clusters may share one.";
 
     public static final String POOL_MAX_SIZE = "jdbc.pool.max.size";
-    private static final String POOL_MAX_SIZE_DOC =
-            "How many connections a broker opens at most. The server's max_connections must allow for all brokers.";
-
     public static final String POOL_WAIT = "jdbc.pool.wait.timeout.ms";
-    private static final String POOL_WAIT_DOC =
-            "How long a request waits for a free connection, a new one included, before it fails as unavailable.";
-
     static final String POOL_IDLE = "jdbc.pool.idle.timeout.ms";
-    private static final String POOL_IDLE_DOC =
-            "An idle connection is closed after this time. An idle broker holds none.";
-
     static final String POOL_MAX_LIFETIME = "jdbc.pool.max.lifetime.ms";
-    private static final String POOL_MAX_LIFETIME_DOC =
-            "A connection is replaced at this age, so that brokers notice changed addresses.";
 
     static final String CONNECT_TIMEOUT = "jdbc.connect.timeout.ms";
-    private static final String CONNECT_TIMEOUT_DOC =
-            "How long opening a TCP connection to one host may take. Rounded up to whole seconds.";
-
     public static final String LOGIN_TIMEOUT = "jdbc.login.timeout.ms";
-    private static final String LOGIN_TIMEOUT_DOC =
-            "How long connecting may take in all: every host, TLS and authentication. Rounded up to whole seconds.";
-
     public static final String SOCKET_TIMEOUT = "jdbc.socket.timeout.ms";
-    private static final String SOCKET_TIMEOUT_DOC =
-            "How long to wait for the server's next byte before the connection is closed. Rounded up to whole "
-                    + "seconds. Must be longer than jdbc.statement.timeout.ms: if the server gives up "
-                    + "first, the outcome is known.";
-
     public static final String STATEMENT_TIMEOUT = "jdbc.statement.timeout.ms";
-    private static final String STATEMENT_TIMEOUT_DOC =
-            "The server ends a statement that runs longer (statement_timeout). 0 leaves it to the server's own setting.";
-
     public static final String LOCK_TIMEOUT = "jdbc.lock.timeout.ms";
-    private static final String LOCK_TIMEOUT_DOC = "The server ends a statement that waits longer for a lock"
-            + " (lock_timeout). 0 leaves it to the server's own setting.";
-
     public static final String IDLE_IN_TRANSACTION_TIMEOUT = "jdbc.idle.in.transaction.timeout.ms";
-    private static final String IDLE_IN_TRANSACTION_TIMEOUT_DOC =
-            "The server ends a session that holds a transaction open"
-                    + " without working (idle_in_transaction_session_timeout). 0 leaves it to the server's own setting.";
-
     public static final String MIGRATION_TIMEOUT = "jdbc.migration.timeout.ms";
-    private static final String MIGRATION_TIMEOUT_DOC =
-            "How long one statement of a migration (`shelfmark init`, `upgrade-schema`) or of an import (`migrate`) may run, and how long a migration waits for another one to end.";
 
     public static final String GRANT_BROKER = "jdbc.grant.broker";
-    private static final String GRANT_BROKER_DOC =
-            "For `shelfmark init` and `shelfmark upgrade-schema` only: existing roles that are"
-                    + " given a broker's rights (read and write the catalogue, no DDL).";
-
     public static final String GRANT_AUDITOR = "jdbc.grant.auditor";
-    private static final String GRANT_AUDITOR_DOC =
-            "For `shelfmark init` and `shelfmark upgrade-schema` only: existing roles that are"
-                    + " given an auditor's rights (read only).";
+
+    private static final ConfigDef.Validator VALID_URL = ConfigDef.LambdaValidator.with(
+            (name, url) -> PostgresUrl.of(String.valueOf(url)), () -> "a jdbc:postgresql: URL without secrets");
+
+    private static final ConfigDef.Validator VALID_SCHEMA = ConfigDef.LambdaValidator.with(
+            (name, schema) -> new SchemaName((String) Objects.requireNonNull(schema)),
+            () -> "a plain lower-case identifier");
 
     private static final ConfigDef.Validator ROLES = ConfigDef.LambdaValidator.with(
             (name, roles) -> {
@@ -109,74 +63,69 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
             () -> "names of roles");
 
     public static ConfigDef definition() {
-        ConfigDef address = new ConfigDef()
-                .define(
-                        URL,
-                        ConfigDef.Type.STRING,
-                        ConfigDef.NO_DEFAULT_VALUE,
-                        ConfigDef.LambdaValidator.with(
-                                (name, url) -> {
-                                    if (url != null) {
-                                        PostgresUrl.check((String) url);
-                                    }
-                                },
-                                () -> "a jdbc:postgresql: URL without secrets"),
-                        Importance.HIGH,
-                        URL_DOC);
-        return LoginSettings.define(address)
-                .define(SSL_PASSWORD, ConfigDef.Type.PASSWORD, null, Importance.LOW, SSL_PASSWORD_DOC)
-                .define(
-                        SCHEMA,
-                        ConfigDef.Type.STRING,
-                        "shelfmark",
-                        ConfigDef.LambdaValidator.with(
-                                (name, schema) -> new SchemaName((String) Objects.requireNonNull(schema)),
-                                () -> "a plain lower-case identifier"),
-                        Importance.MEDIUM,
-                        SCHEMA_DOC)
-                .define(
-                        POOL_MAX_SIZE,
-                        ConfigDef.Type.INT,
-                        10,
-                        Range.between(1, 1000),
-                        Importance.MEDIUM,
-                        POOL_MAX_SIZE_DOC)
-                .define(POOL_WAIT, ConfigDef.Type.LONG, 5_000L, millis(250), Importance.MEDIUM, POOL_WAIT_DOC)
-                .define(POOL_IDLE, ConfigDef.Type.LONG, 300_000L, millis(10_000), Importance.LOW, POOL_IDLE_DOC)
-                .define(
-                        POOL_MAX_LIFETIME,
-                        ConfigDef.Type.LONG,
-                        1_800_000L,
-                        millis(30_000),
-                        Importance.LOW,
-                        POOL_MAX_LIFETIME_DOC)
-                .define(CONNECT_TIMEOUT, ConfigDef.Type.LONG, 5_000L, millis(1), Importance.MEDIUM, CONNECT_TIMEOUT_DOC)
-                .define(LOGIN_TIMEOUT, ConfigDef.Type.LONG, 10_000L, millis(1), Importance.MEDIUM, LOGIN_TIMEOUT_DOC)
-                .define(SOCKET_TIMEOUT, ConfigDef.Type.LONG, 30_000L, millis(1), Importance.MEDIUM, SOCKET_TIMEOUT_DOC)
-                .define(
-                        STATEMENT_TIMEOUT,
-                        ConfigDef.Type.LONG,
-                        20_000L,
-                        millis(0),
-                        Importance.MEDIUM,
-                        STATEMENT_TIMEOUT_DOC)
-                .define(LOCK_TIMEOUT, ConfigDef.Type.LONG, 10_000L, millis(0), Importance.MEDIUM, LOCK_TIMEOUT_DOC)
-                .define(
-                        IDLE_IN_TRANSACTION_TIMEOUT,
-                        ConfigDef.Type.LONG,
-                        60_000L,
-                        millis(0),
-                        Importance.LOW,
-                        IDLE_IN_TRANSACTION_TIMEOUT_DOC)
-                .define(
-                        MIGRATION_TIMEOUT,
-                        ConfigDef.Type.LONG,
-                        600_000L,
-                        millis(1_000),
-                        Importance.LOW,
-                        MIGRATION_TIMEOUT_DOC)
-                .define(GRANT_BROKER, ConfigDef.Type.LIST, List.of(), ROLES, Importance.MEDIUM, GRANT_BROKER_DOC)
-                .define(GRANT_AUDITOR, ConfigDef.Type.LIST, List.of(), ROLES, Importance.LOW, GRANT_AUDITOR_DOC);
+        return new ConfigDef()
+                .define(URL, ConfigDef.Type.STRING, ConfigDef.NO_DEFAULT_VALUE, VALID_URL, Importance.HIGH, """
+                        Where PostgreSQL is: jdbc:postgresql://host:port/database. Several hosts may be given; only a \
+                        primary is used. TLS is set up with pgjdbc's parameters, such as \
+                        ?sslmode=verify-full&sslrootcert=/path/ca.pem, and sslcert and sslkey for a client certificate; one \
+                        that pgjdbc does not know is refused. Behind PgBouncer in transaction mode add prepareThreshold=0 \
+                        (or set its max_prepared_statements), and set the three limits that travel as connection options to \
+                        0: jdbc.statement.timeout.ms, jdbc.lock.timeout.ms, jdbc.idle.in.transaction.timeout.ms; set them on \
+                        the role instead. A user or password in the URL is refused: URLs are logged and listed in plain \
+                        text.""")
+                .define(USER, ConfigDef.Type.STRING, null, Importance.HIGH, """
+                        The role to connect as. For brokers: one with a broker's rights, not the owner.""")
+                .define(PASSWORD, ConfigDef.Type.PASSWORD, null, Importance.HIGH, """
+                        Its password, if it has one, read once at start-up. Overrides jdbc.password.file and \
+                        jdbc.credentials.provider.class.""")
+                .define(PASSWORD_FILE, ConfigDef.Type.STRING, null, Importance.HIGH, """
+                        A file whose first line is the password. It is read for each new connection, so a rotated password \
+                        needs no restart; connections that are open stay open.""")
+                .define(PROVIDER_CLASS, ConfigDef.Type.STRING, null, Importance.LOW, """
+                        A class that gives each new connection its login, for short-lived tokens. It implements \
+                        dev.shelfmark.jdbc.connection.CredentialsProvider, and its jar lies in the plugin's directory.""")
+                .define(PROVIDER_CONFIG, ConfigDef.Type.PASSWORD, null, Importance.LOW, """
+                        A text that is passed to jdbc.credentials.provider.class.""")
+                .define(SSL_PASSWORD, ConfigDef.Type.PASSWORD, null, Importance.LOW, """
+                        The password of the client key that the URL's sslkey names, if it has one.""")
+                .define(SCHEMA, ConfigDef.Type.STRING, "shelfmark", VALID_SCHEMA, Importance.MEDIUM, """
+                        The schema that holds the catalogue. Several Kafka clusters may share one.""")
+                .define(POOL_MAX_SIZE, ConfigDef.Type.INT, 10, Range.between(1, 1000), Importance.MEDIUM, """
+                        How many connections a broker opens at most. The server's max_connections must allow for all \
+                        brokers.""")
+                .define(POOL_WAIT, ConfigDef.Type.LONG, 5_000L, millis(250), Importance.MEDIUM, """
+                        How long a request waits for a free connection, a new one included, before it fails as unavailable.""")
+                .define(POOL_IDLE, ConfigDef.Type.LONG, 300_000L, millis(10_000), Importance.LOW, """
+                        An idle connection is closed after this time. An idle broker holds none.""")
+                .define(POOL_MAX_LIFETIME, ConfigDef.Type.LONG, 1_800_000L, millis(30_000), Importance.LOW, """
+                        A connection is replaced at this age, so that brokers notice changed addresses.""")
+                .define(CONNECT_TIMEOUT, ConfigDef.Type.LONG, 5_000L, millis(1), Importance.MEDIUM, """
+                        How long opening a TCP connection to one host may take. Rounded up to whole seconds.""")
+                .define(LOGIN_TIMEOUT, ConfigDef.Type.LONG, 10_000L, millis(1), Importance.MEDIUM, """
+                        How long connecting may take in all: every host, TLS and authentication. Rounded up to whole \
+                        seconds.""")
+                .define(SOCKET_TIMEOUT, ConfigDef.Type.LONG, 30_000L, millis(1), Importance.MEDIUM, """
+                        How long to wait for the server's next byte before the connection is closed. Rounded up to whole \
+                        seconds. Must be longer than jdbc.statement.timeout.ms: if the server gives up first, the outcome is \
+                        known.""")
+                .define(STATEMENT_TIMEOUT, ConfigDef.Type.LONG, 20_000L, millis(0), Importance.MEDIUM, """
+                        The server ends a statement that runs longer (statement_timeout). 0 leaves it to the server's own \
+                        setting.""")
+                .define(LOCK_TIMEOUT, ConfigDef.Type.LONG, 10_000L, millis(0), Importance.MEDIUM, """
+                        The server ends a statement that waits longer for a lock (lock_timeout). 0 leaves it to the server's \
+                        own setting.""")
+                .define(IDLE_IN_TRANSACTION_TIMEOUT, ConfigDef.Type.LONG, 60_000L, millis(0), Importance.LOW, """
+                        The server ends a session that holds a transaction open without working \
+                        (idle_in_transaction_session_timeout). 0 leaves it to the server's own setting.""")
+                .define(MIGRATION_TIMEOUT, ConfigDef.Type.LONG, 600_000L, millis(1_000), Importance.LOW, """
+                        How long one statement of a migration (`shelfmark init`, `upgrade-schema`) or of an import \
+                        (`migrate`) may run, and how long a migration waits for another one to end.""")
+                .define(GRANT_BROKER, ConfigDef.Type.LIST, List.of(), ROLES, Importance.MEDIUM, """
+                        For `shelfmark init` and `shelfmark upgrade-schema` only: existing roles that are given a broker's \
+                        rights (read and write the catalogue, no DDL).""")
+                .define(GRANT_AUDITOR, ConfigDef.Type.LIST, List.of(), ROLES, Importance.LOW, """
+                        For `shelfmark init` and `shelfmark upgrade-schema` only: existing roles that are given an auditor's \
+                        rights (read only).""");
     }
 
     /** At most a day: longer than any sensible limit, and short enough for APIs that take milliseconds as an int. */
@@ -187,12 +136,13 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
     /**
      * Creates the settings from parsed values.
      *
-     * @throws ConfigException if the socket timeout is not longer than the statement timeout
+     * @throws ConfigException if settings contradict each other
      */
     public static JdbcStoreConfig of(Map<String, Object> values) {
         JdbcStoreConfig config = new JdbcStoreConfig(values, STATEMENT_TIMEOUT);
-        // Refuses login settings that contradict each other.
-        LoginSettings.of(values);
+        if (values.get(PASSWORD_FILE) != null && values.get(PROVIDER_CLASS) != null) {
+            throw new ConfigException("set " + PASSWORD_FILE + " or " + PROVIDER_CLASS + ", not both");
+        }
         if (config.duration(SOCKET_TIMEOUT).compareTo(config.duration(STATEMENT_TIMEOUT)) <= 0) {
             throw new ConfigException(SOCKET_TIMEOUT + " (" + values.get(SOCKET_TIMEOUT) + ") must be longer than "
                     + STATEMENT_TIMEOUT + " (" + values.get(STATEMENT_TIMEOUT)
@@ -203,7 +153,7 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
 
     /** Returns the servers, the database and the schema. */
     public String address() {
-        return ServerAddress.of(url()) + "/" + schema().name();
+        return url() + "/" + schema().name();
     }
 
     /** Whether no limit is sent to the server, as for a pooler that accepts no connection options. */
@@ -221,6 +171,8 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
         long socket = statement + duration(SOCKET_TIMEOUT).toMillis();
         Map<String, Object> longer = new HashMap<>(values);
         longer.put(SOCKET_TIMEOUT, socket);
+        // A migration holds its lock on one connection, and reads on another.
+        longer.put(POOL_MAX_SIZE, Math.max(2, poolMaxSize()));
         if (!limitless()) {
             longer.put(STATEMENT_TIMEOUT, statement);
             longer.put(IDLE_IN_TRANSACTION_TIMEOUT, socket);
@@ -228,12 +180,14 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
         return new JdbcStoreConfig(longer, MIGRATION_TIMEOUT);
     }
 
-    String url() {
-        return (String) value(URL);
+    PostgresUrl url() {
+        return PostgresUrl.of((String) value(URL));
     }
 
-    LoginSettings login() {
-        return LoginSettings.of(values);
+    /** Returns a text or a secret; null if it is not set. */
+    @Nullable
+    String text(String name) {
+        return values.get(name) instanceof Password secret ? secret.value() : (String) values.get(name);
     }
 
     public SchemaName schema() {

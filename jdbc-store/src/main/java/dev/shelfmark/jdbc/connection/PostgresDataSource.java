@@ -1,19 +1,22 @@
 package dev.shelfmark.jdbc.connection;
 
+import dev.shelfmark.jdbc.connection.CredentialsProvider.Login;
 import dev.shelfmark.store.StoreContext;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Properties;
-import org.apache.kafka.common.config.types.Password;
 import org.postgresql.Driver;
 import org.postgresql.PGProperty;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * Opens connections with the driver of this class loader. pgjdbc's own data sources go through {@code DriverManager},
- * which offers the URL to every driver in the process, and HikariCP overwrites their login timeout.
+ * which offers the URL to every driver in the process, and HikariCP overwrites their login timeout. So the superclass
+ * only supplies the rest of the interface; its properties are not used.
  */
-public final class PostgresDataSource extends PlainDataSource {
+public final class PostgresDataSource extends PGSimpleDataSource {
 
     /**
      * Plans each statement once, because one plan is right for all values and planning takes several times as long as
@@ -38,8 +41,7 @@ public final class PostgresDataSource extends PlainDataSource {
     private static final String WARNINGS = " -c client_min_messages=warning";
 
     private final Driver driver = new Driver();
-    private final String url;
-    private final ServerAddress server;
+    private final PostgresUrl url;
     private final String defaultUser;
     private final CredentialsProvider credentials;
     private final Properties properties;
@@ -47,29 +49,20 @@ public final class PostgresDataSource extends PlainDataSource {
 
     public PostgresDataSource(JdbcStoreConfig config, String applicationName) {
         this.url = config.url();
-        this.server = ServerAddress.of(url);
-        String user = config.login().user();
+        String user = config.text(JdbcStoreConfig.USER);
         this.defaultUser = user == null ? System.getProperty("user.name", "") : user;
-        this.credentials = config.login().provider();
-        this.readOnce = config.login().password() != null && applicationName.startsWith(StoreContext.BROKER);
+        this.credentials = Logins.of(config);
+        this.readOnce =
+                config.text(JdbcStoreConfig.PASSWORD) != null && applicationName.startsWith(StoreContext.BROKER);
         this.properties = properties(config, applicationName);
-        if (!provesTheServer(url)) {
+        if (!url.provesTheServer()) {
             PGProperty.REQUIRE_AUTH.set(properties, "!password");
         }
     }
 
-    /** Whether TLS proves whose server it is. Any other server could ask for the password itself, and would get it. */
-    private static boolean provesTheServer(String url) {
-        Properties parameters = Driver.parseURL(url, null);
-        String mode = parameters == null ? null : PGProperty.SSL_MODE.getOrDefault(parameters);
-        return mode != null && mode.startsWith("verify-");
-    }
-
     private static Properties properties(JdbcStoreConfig config, String applicationName) {
         Properties properties = new Properties();
-        if (config.values().get(JdbcStoreConfig.SSL_PASSWORD) instanceof Password password) {
-            PGProperty.SSL_PASSWORD.set(properties, password.value());
-        }
+        PGProperty.SSL_PASSWORD.set(properties, config.text(JdbcStoreConfig.SSL_PASSWORD));
         PGProperty.APPLICATION_NAME.set(properties, applicationName);
         PGProperty.TARGET_SERVER_TYPE.set(properties, "primary");
         PGProperty.CONNECT_TIMEOUT.set(properties, seconds(config.duration(JdbcStoreConfig.CONNECT_TIMEOUT)));
@@ -78,69 +71,57 @@ public final class PostgresDataSource extends PlainDataSource {
         PGProperty.TCP_KEEP_ALIVE.set(properties, true);
         // Details quote whole rows, and a RemoteStorageManager's metadata may contain keys.
         PGProperty.LOG_SERVER_ERROR_DETAIL.set(properties, false);
-        String options = options(config);
-        if (!options.isEmpty()) {
-            PGProperty.OPTIONS.set(properties, options);
-        }
+        // Some poolers accept no options. The role's own settings then apply.
+        PGProperty.OPTIONS.set(properties, config.limitless() ? null : options(config));
         return properties;
     }
 
     /**
      * Returns the session's settings as connection options: limits, planning, row security and search path. With a
-     * transaction pooler, SET would be lost or would affect other clients. Returns an empty text if there is no limit,
-     * for poolers that accept no options: the role's own settings then apply.
+     * transaction pooler, SET would be lost or would affect other clients.
      */
     private static String options(JdbcStoreConfig config) {
-        return config.limitless()
-                ? ""
-                : PLANS
-                        + WHOLE_ANSWERS
-                        + OWN_NAMES
-                        + WARNINGS
-                        + limit("statement_timeout", config.duration(JdbcStoreConfig.STATEMENT_TIMEOUT))
-                        + limit("lock_timeout", config.duration(JdbcStoreConfig.LOCK_TIMEOUT))
-                        + limit(
-                                "idle_in_transaction_session_timeout",
-                                config.duration(JdbcStoreConfig.IDLE_IN_TRANSACTION_TIMEOUT));
+        Duration idle = config.duration(JdbcStoreConfig.IDLE_IN_TRANSACTION_TIMEOUT);
+        return PLANS
+                + WHOLE_ANSWERS
+                + OWN_NAMES
+                + WARNINGS
+                + limit("statement_timeout", config.duration(JdbcStoreConfig.STATEMENT_TIMEOUT))
+                + limit("lock_timeout", config.duration(JdbcStoreConfig.LOCK_TIMEOUT))
+                + limit("idle_in_transaction_session_timeout", idle);
     }
 
     private static String limit(String name, Duration limit) {
         return limit.isZero() ? "" : " -c " + name + "=" + limit.toMillis();
     }
 
-    private static int seconds(Duration duration) {
+    static int seconds(Duration duration) {
         return Math.toIntExact((duration.toMillis() + 999) / 1000);
     }
 
     /**
      * Opens a connection, with a login requested for it.
      *
-     * @throws SQLException with a message that names the address, the role, the cause and the next step
+     * @throws ConnectFailure with a message that names the address, the role, the cause and the next step
      */
     @Override
-    public Connection getConnection() throws SQLException {
+    public Connection getConnection() throws ConnectFailure {
         Login login = login();
         String user = login.user() == null ? defaultUser : login.user();
         Properties mine = new Properties();
         mine.putAll(properties);
         PGProperty.USER.set(mine, user);
-        if (login.password() != null) {
-            PGProperty.PASSWORD.set(mine, login.password());
-        }
+        PGProperty.PASSWORD.set(mine, login.password());
         try {
             return connected(mine);
         } catch (SQLException e) {
-            throw new ConnectFailure(server, user, ConnectAdvice.of(e, login.password(), readOnce), e.getSQLState(), e);
+            throw new ConnectFailure(url, user, ConnectAdvice.of(e, login.password(), readOnce), e.getSQLState(), e);
         }
     }
 
-    private Login login() throws SQLException {
+    private Login login() throws ConnectFailure {
         try {
-            return credentials.login(new CredentialsProvider.Address(
-                    server.firstHost(),
-                    server.firstPort(),
-                    server.database() == null ? defaultUser : server.database(),
-                    defaultUser));
+            return credentials.login(url.firstServer(defaultUser));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw failure("interrupted while it was asked for a login", e);
@@ -150,10 +131,7 @@ public final class PostgresDataSource extends PlainDataSource {
     }
 
     private Connection connected(Properties mine) throws SQLException {
-        Connection connection = driver.connect(url, mine);
-        if (connection == null) {
-            throw new SQLException("pgjdbc does not accept the URL in " + JdbcStoreConfig.URL, "08001");
-        }
+        Connection connection = Objects.requireNonNull(driver.connect(url.text(), mine), "the driver has parsed it");
         try {
             StatementPooling.refuseUnlessSafe(connection);
             return connection;
@@ -164,23 +142,13 @@ public final class PostgresDataSource extends PlainDataSource {
     }
 
     /** Returns a failure to connect that does not come from the driver. */
-    SQLException failure(String why, Throwable cause) {
-        return new ConnectFailure(server, defaultUser, why, "08001", cause);
+    ConnectFailure failure(String why, Throwable cause) {
+        return new ConnectFailure(url, defaultUser, why, "08001", cause);
     }
 
     /** Names the server, the database and the role, for messages. */
     @Override
     public String toString() {
-        return "PostgreSQL at " + server + " as " + defaultUser;
-    }
-
-    /** The server that the URL names. */
-    ServerAddress server() {
-        return server;
-    }
-
-    @Override
-    public int getLoginTimeout() {
-        return Integer.parseInt(properties.getProperty(PGProperty.LOGIN_TIMEOUT.getName()));
+        return "PostgreSQL at " + url + " as " + defaultUser;
     }
 }

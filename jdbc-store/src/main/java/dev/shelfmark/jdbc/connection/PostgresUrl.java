@@ -1,7 +1,7 @@
 package dev.shelfmark.jdbc.connection;
 
 import java.util.Arrays;
-import java.util.LinkedHashMap;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,13 +14,21 @@ import org.postgresql.Driver;
 import org.postgresql.PGProperty;
 
 /**
- * Checks {@link JdbcStoreConfig#URL}. URLs appear in logs, process lists and {@code DescribeConfigs}, so they must not
- * contain secrets. Parameters that have a setting of their own are refused too, because the URL would silently override
- * the setting.
+ * The value of {@link JdbcStoreConfig#URL}, as pgjdbc parses it. URLs appear in logs, process lists and
+ * {@code DescribeConfigs}, so they must not contain secrets. Parameters that have a setting of their own are refused too,
+ * because the URL would silently override the setting.
  */
-final class PostgresUrl {
+record PostgresUrl(String text, Properties parsed) {
 
-    private static final Map<PGProperty, String> SETTINGS = settings();
+    private static final Map<PGProperty, String> SETTINGS = new EnumMap<>(Map.of(
+            PGProperty.USER, JdbcStoreConfig.USER,
+            PGProperty.PASSWORD, JdbcStoreConfig.PASSWORD,
+            PGProperty.SSL_PASSWORD, JdbcStoreConfig.SSL_PASSWORD,
+            PGProperty.CURRENT_SCHEMA, JdbcStoreConfig.SCHEMA,
+            PGProperty.CONNECT_TIMEOUT, JdbcStoreConfig.CONNECT_TIMEOUT,
+            PGProperty.LOGIN_TIMEOUT, JdbcStoreConfig.LOGIN_TIMEOUT,
+            PGProperty.SOCKET_TIMEOUT, JdbcStoreConfig.SOCKET_TIMEOUT,
+            PGProperty.OPTIONS, JdbcStoreConfig.STATEMENT_TIMEOUT + " and its neighbours"));
 
     /** Third-party classes, which may have URL parameters of their own. */
     private static final Set<PGProperty> PLUGGED_IN = Set.of(
@@ -31,22 +39,8 @@ final class PostgresUrl {
             PGProperty.SSL_PASSWORD_CALLBACK,
             PGProperty.XML_FACTORY_FACTORY);
 
-    private PostgresUrl() {}
-
-    private static Map<PGProperty, String> settings() {
-        Map<PGProperty, String> settings = new LinkedHashMap<>();
-        settings.put(PGProperty.USER, JdbcStoreConfig.USER);
-        settings.put(PGProperty.PASSWORD, JdbcStoreConfig.PASSWORD);
-        settings.put(PGProperty.SSL_PASSWORD, JdbcStoreConfig.SSL_PASSWORD);
-        settings.put(PGProperty.CURRENT_SCHEMA, JdbcStoreConfig.SCHEMA);
-        settings.put(PGProperty.CONNECT_TIMEOUT, JdbcStoreConfig.CONNECT_TIMEOUT);
-        settings.put(PGProperty.LOGIN_TIMEOUT, JdbcStoreConfig.LOGIN_TIMEOUT);
-        settings.put(PGProperty.SOCKET_TIMEOUT, JdbcStoreConfig.SOCKET_TIMEOUT);
-        settings.put(PGProperty.OPTIONS, JdbcStoreConfig.STATEMENT_TIMEOUT + " and its neighbours");
-        return settings;
-    }
-
-    static void check(String url) {
+    /** @throws ConfigException if the URL is refused */
+    static PostgresUrl of(String url) {
         String hint = "the URL has the form jdbc:postgresql://host:port/database?parameter=value&...";
         if (!url.startsWith("jdbc:postgresql:")) {
             throw refused(hint);
@@ -89,6 +83,32 @@ final class PostgresUrl {
                     + " must be primary or left out: a standby lags behind, and a"
                     + " catalogue read from it may lack segments that exist");
         }
+        return new PostgresUrl(url, parsed);
+    }
+
+    /** Whether TLS proves whose server it is. Any other server could ask for the password itself, and would get it. */
+    boolean provesTheServer() {
+        return parsed.getProperty(PGProperty.SSL_MODE.getName(), "").startsWith("verify-");
+    }
+
+    CredentialsProvider.Address firstServer(String user) {
+        int port = Integer.parseInt(list(PGProperty.PG_PORT)[0]);
+        String database = parsed.getProperty(PGProperty.PG_DBNAME.getName(), user);
+        return new CredentialsProvider.Address(list(PGProperty.PG_HOST)[0], port, database, user);
+    }
+
+    /** Returns the servers and the database, such as {@code db-1:5432,db-2:5432/kafka}. */
+    @Override
+    public String toString() {
+        String[] hosts = list(PGProperty.PG_HOST);
+        String[] ports = list(PGProperty.PG_PORT);
+        Arrays.setAll(hosts, i -> hosts[i] + ":" + ports[Math.min(i, ports.length - 1)]);
+        String database = parsed.getProperty(PGProperty.PG_DBNAME.getName());
+        return String.join(",", hosts) + (database == null ? "" : "/" + database);
+    }
+
+    private String[] list(PGProperty property) {
+        return String.valueOf(property.getOrDefault(parsed)).split(",", -1);
     }
 
     /**

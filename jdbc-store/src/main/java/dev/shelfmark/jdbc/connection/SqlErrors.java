@@ -47,13 +47,14 @@ public final class SqlErrors {
 
     private SqlErrors() {}
 
-    /**
-     * Returns the SQLSTATE of a serialization failure or a deadlock, after which the request can be repeated safely;
-     * null for other failures.
-     */
-    static @Nullable String repeatable(SQLException failure) {
-        String state = failure.getSQLState();
-        return state != null && CONFLICTS.contains(state) && !(failure instanceof ConnectFailure) ? state : null;
+    /** Returns the SQLSTATE, or an empty text. */
+    static String state(SQLException failure) {
+        return failure.getSQLState() == null ? "" : failure.getSQLState();
+    }
+
+    /** Whether it is a serialization failure or a deadlock, after which the request can be repeated safely. */
+    static boolean repeatable(SQLException failure) {
+        return CONFLICTS.contains(state(failure)) && !(failure instanceof ConnectFailure);
     }
 
     /** Whether the server ended a statement because it took, or waited, too long. */
@@ -67,13 +68,13 @@ public final class SqlErrors {
      * @param database the server, the database and the role, for messages
      * @param limit the setting that limits how long a statement may run, for messages
      */
-    public static StoreException translate(Request request, Throwable failure, String database, String limit) {
+    static StoreException translate(Request request, Throwable failure, String database, String limit) {
         ConnectFailure unconnected = Causes.first(failure, ConnectFailure.class);
         if (unconnected != null) {
-            return unconnected(unconnected);
+            return unconnected.translate();
         }
         SQLException sql = Causes.first(failure, SQLException.class);
-        String state = sql == null || sql.getSQLState() == null ? "" : sql.getSQLState();
+        String state = sql == null ? "" : state(sql);
         Throwable cause = sql == null ? failure : sql;
         // Users know the partition, but not the request's internal name.
         String about = request.subject() instanceof PartitionKey partition ? partition + ": " : "";
@@ -92,18 +93,9 @@ public final class SqlErrors {
         return new StoreException.Unavailable(what, cause);
     }
 
-    private static StoreException unconnected(ConnectFailure failure) {
-        String state = String.valueOf(failure.getSQLState());
-        String message = String.valueOf(failure.getMessage());
-        boolean denied = state.startsWith("28") || state.equals("3D000") || state.equals(NO_RIGHT);
-        return denied
-                ? new StoreException.AccessDenied(message, failure)
-                : new StoreException.Unavailable(message, failure);
-    }
-
     /** Whether the connection cannot be used any more. */
     static boolean broken(SQLException failure) {
-        String state = String.valueOf(failure.getSQLState());
+        String state = state(failure);
         return state.startsWith("08") || state.startsWith("57P") || SESSION_ENDED.contains(state);
     }
 

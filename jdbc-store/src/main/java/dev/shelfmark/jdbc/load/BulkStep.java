@@ -143,10 +143,7 @@ final class BulkStep {
         try (SegmentCopy copy = new SegmentCopy(session.connection().unwrap(PGConnection.class), schema)) {
             for (PartitionLoad load : loads) {
                 long id = id(load);
-                for (SegmentRecord segment : load.added()) {
-                    copy.add(id, segment);
-                }
-                for (SegmentRecord segment : load.replaced()) {
+                for (SegmentRecord segment : load.written()) {
                     copy.add(id, segment);
                 }
             }

@@ -91,7 +91,7 @@ public final class JdbcBulkLoader implements BulkLoader {
     private final Duration term;
     private boolean closed;
 
-    /** Creates a loader that does not hold the claim yet. It owns the database, and closes it. */
+    /** Creates a loader that does not hold the claim yet. */
     public JdbcBulkLoader(Database database, String clusterId, ClusterState during, Duration term) {
         this.database = database;
         this.clusterId = clusterId;
@@ -99,21 +99,13 @@ public final class JdbcBulkLoader implements BulkLoader {
         this.term = term;
     }
 
-    /** Takes the claim. Unless that succeeds, this loader is closed. */
+    /** Takes the claim, unless someone else's is still valid. */
     public LoadClaim claim(String holder) {
-        boolean granted = false;
-        try {
-            Optional<LoadClaim> claim = database.run(
-                    Request.ownersChange("claim", clusterId),
-                    session -> sql(session, CLAIM).bind("holder", holder).find(this::claimInForce));
-            granted = claim.orElse(null) instanceof LoadClaim.Granted;
-            return claim.orElseThrow(() -> new StoreException.Unavailable(
-                    "the claim on the import of " + clusterId + " changed hands just now: try again", null));
-        } finally {
-            if (!granted) {
-                database.close();
-            }
-        }
+        Optional<LoadClaim> claim = database.run(
+                Request.ownersChange("claim", clusterId),
+                session -> sql(session, CLAIM).bind("holder", holder).find(this::claimInForce));
+        return claim.orElseThrow(() -> new StoreException.Unavailable(
+                "the claim on the import of " + clusterId + " changed hands just now: try again", null));
     }
 
     private LoadClaim claimInForce(ResultSet row) throws SQLException {
@@ -188,24 +180,19 @@ public final class JdbcBulkLoader implements BulkLoader {
     private static List<List<PartitionLoad>> steps(List<PartitionLoad> loads) {
         List<List<PartitionLoad>> steps = new ArrayList<>();
         Set<PartitionKey> keys = new HashSet<>();
-        int from = 0;
-        for (int i = 0; i < loads.size(); i++) {
-            PartitionLoad load = loads.get(i);
+        for (PartitionLoad load : loads) {
             if (load.size() > MAX_SEGMENTS_PER_LOAD) {
                 throw new StoreException.Unsupported(
                         load.size() + " segments in one load of " + load.key() + "; at most " + MAX_SEGMENTS_PER_LOAD
                                 + " are possible",
                         null);
             }
-            if (!keys.add(load.key())) {
-                steps.add(loads.subList(from, i));
-                from = i;
+            if (steps.isEmpty() || keys.contains(load.key())) {
+                steps.add(new ArrayList<>());
                 keys.clear();
-                keys.add(load.key());
             }
-        }
-        if (from < loads.size()) {
-            steps.add(loads.subList(from, loads.size()));
+            keys.add(load.key());
+            steps.get(steps.size() - 1).add(load);
         }
         return steps;
     }
@@ -239,6 +226,9 @@ public final class JdbcBulkLoader implements BulkLoader {
      * {@code LOADED}.
      */
     private LoadResult change(String operation, long rows, Session.Work<LoadResult> work) {
+        if (closed) {
+            throw new StoreException.Unavailable("the loader is closed", null);
+        }
         return database.transaction(Request.ownersChange(operation, clusterId), session -> {
             LoadResult result = permitted(session);
             if (result == LoadResult.LOADED) {
@@ -264,9 +254,8 @@ public final class JdbcBulkLoader implements BulkLoader {
     public void close() {
         if (!closed) {
             closed = true;
-            try (database) {
-                database.update(Request.ownersChange("import.release", clusterId), session -> sql(session, RELEASE));
-            }
+
+            database.update(Request.ownersChange("import.release", clusterId), session -> sql(session, RELEASE));
         }
     }
 }

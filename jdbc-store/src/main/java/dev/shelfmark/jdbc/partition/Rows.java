@@ -105,12 +105,8 @@ public final class Rows {
         Long[] boxedOffsets = array(row.getArray("epoch_start_offsets"), new Long[0]);
         int[] epochs = new int[boxedEpochs.length];
         long[] offsets = new long[boxedOffsets.length];
-        for (int i = 0; i < epochs.length; i++) {
-            epochs[i] = boxedEpochs[i];
-        }
-        for (int i = 0; i < offsets.length; i++) {
-            offsets[i] = boxedOffsets[i];
-        }
+        Arrays.setAll(epochs, i -> boxedEpochs[i]);
+        Arrays.setAll(offsets, i -> boxedOffsets[i]);
         return LeaderEpochs.of(epochs, offsets);
     }
 

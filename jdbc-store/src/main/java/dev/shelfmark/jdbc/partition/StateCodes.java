@@ -5,7 +5,8 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.util.Locale;
-import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,15 +27,7 @@ public final class StateCodes {
     }
 
     public static PartitionDeletion partitionDeletion(@Nullable Integer code) {
-        if (code == null) {
-            return PartitionDeletion.NONE;
-        }
-        return switch (code) {
-            case 0 -> PartitionDeletion.DELETE_PARTITION_MARKED;
-            case 1 -> PartitionDeletion.DELETE_PARTITION_STARTED;
-            case 2 -> PartitionDeletion.DELETE_PARTITION_FINISHED;
-            default -> throw unknown("partition deletion", code);
-        };
+        return constant(PartitionDeletion.values(), StateCodes::code, "partition deletion", code);
     }
 
     /** Returns the name in lower case. Renaming a constant therefore changes the schema. */
@@ -43,24 +36,23 @@ public final class StateCodes {
     }
 
     public static ClusterState clusterState(String word) {
-        return constant(ClusterState.values(), "cluster state", word);
+        return constant(ClusterState.values(), StateCodes::word, "cluster state", word);
     }
 
     public static BrokerHeartbeat.Mode mode(String word) {
-        return constant(BrokerHeartbeat.Mode.values(), "broker's mode", word);
+        return constant(BrokerHeartbeat.Mode.values(), StateCodes::word, "broker's mode", word);
     }
 
-    private static <E extends Enum<E>> E constant(E[] known, String what, String word) {
-        return Stream.of(known)
-                .filter(constant -> word(constant).equals(word))
-                .findFirst()
-                .orElseThrow(() -> unknown(what, word));
-    }
-
-    private static StoreException unknown(String what, Object value) {
-        return new StoreException.Corrupt(
+    private static <E> E constant(
+            E[] known, Function<E, @Nullable Object> stored, String what, @Nullable Object value) {
+        for (E constant : known) {
+            if (Objects.equals(stored.apply(constant), value)) {
+                return constant;
+            }
+        }
+        throw new StoreException.Corrupt(
                 "the catalogue holds the " + what + " '" + value
-                        + "', which this build does not know: was it written by a newer" + " one?",
+                        + "', which this build does not know: was it written by a newer one?",
                 null);
     }
 }

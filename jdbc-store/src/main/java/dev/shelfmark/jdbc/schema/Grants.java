@@ -12,6 +12,7 @@ import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Grants the rights that brokers and auditors need, and no more. Brokers get no DDL, DELETE only for purges, and cannot
@@ -19,19 +20,20 @@ import java.util.List;
  */
 public final class Grants {
 
-    private static final List<String> BROKER = List.of(
-            "grant usage on schema <schema> to <role>",
-            "grant select on <schema>.schema_history, <schema>.cluster to <role>",
-            "grant select, insert, update on <schema>.topic_partition, <schema>.epoch_highest_offset to <role>",
-            "grant select, insert, update, delete on <schema>.segment to <role>",
-            "grant select, insert, update on <schema>.broker_heartbeat to <role>",
-            "grant select, insert on <schema>.catalogue_id to <role>",
-            "grant select, insert, update on <schema>.broker_progress to <role>",
-            "grant select, insert, delete on <schema>.state_change to <role>",
-            // The purge locks rows, which requires the UPDATE privilege on some column.
-            "grant update (expires_at) on <schema>.state_change to <role>",
-            "grant select, insert, delete on <schema>.state_change_group to <role>",
-            "grant update (expires_at) on <schema>.state_change_group to <role>");
+    /** A privilege on a table. */
+    record Right(String privilege, String table) {}
+
+    /** What a broker needs. It is granted here, and {@link StartupChecks} names what is missing. */
+    static final List<Right> OF_BROKERS = Stream.of(
+                    rights("select", SchemaMigrator.HISTORY, "cluster"),
+                    rights("select, insert", "catalogue_id"),
+                    rights("select, insert, update", "topic_partition", "epoch_highest_offset"),
+                    rights("select, insert, update", "broker_heartbeat", "broker_progress"),
+                    rights("select, insert, update, delete", "segment"),
+                    // The purge locks rows, which requires the UPDATE privilege on some column.
+                    rights("select, insert, delete, update (expires_at)", "state_change", "state_change_group"))
+            .flatMap(rights -> rights)
+            .toList();
 
     private static final List<String> AUDITOR = List.of(
             "grant usage on schema <schema>, <audit> to <role>",
@@ -54,13 +56,20 @@ public final class Grants {
 
     private Grants() {}
 
+    private static Stream<Right> rights(String privileges, String... tables) {
+        return Stream.of(privileges.split(", "))
+                .flatMap(privilege -> Stream.of(tables).map(table -> new Right(privilege, table)));
+    }
+
     /** Grants all configured rights, and revokes none. Returns a line for each role whose rights have changed. */
     public static List<String> apply(Database database) {
         SchemaName schema = database.config().schema();
+        List<String> broker = new ArrayList<>(List.of("grant usage on schema <schema> to <role>"));
+        OF_BROKERS.forEach(on -> broker.add("grant " + on.privilege() + " on <schema>." + on.table() + " to <role>"));
         return database.transaction(Request.ownersChange("grant", schema.name()), session -> {
             List<String> done = new ArrayList<>();
             for (String role : database.config().list(JdbcStoreConfig.GRANT_BROKER)) {
-                if (grant(session, schema, BROKER, role)) {
+                if (grant(session, schema, broker, role)) {
                     done.add("rights of a broker: " + role);
                 }
             }

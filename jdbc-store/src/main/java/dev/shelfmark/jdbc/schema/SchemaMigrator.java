@@ -84,6 +84,7 @@ public final class SchemaMigrator {
     /** Migrates the schema. Returns a line for each migration that was applied. */
     public List<String> migrate() {
         return guarded(Request.ownersChange("migration", schema.name()), lock -> {
+            // The pool rolls this transaction back when it gets the connection back, which releases the lock.
             lock.connection().setAutoCommit(false);
             awaitOthers(lock);
             int found = database.connected(this::found);
@@ -169,7 +170,7 @@ public final class SchemaMigrator {
                             + e.getMessage(),
                     e);
         } catch (FlywayException | SQLException e) {
-            throw SqlErrors.translate(request, e, database.dataSource().toString(), JdbcStoreConfig.MIGRATION_TIMEOUT);
+            throw database.translate(request, e);
         }
     }
 }

@@ -5,11 +5,10 @@ import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.connection.SchemaName;
 import dev.shelfmark.jdbc.connection.Session;
-import dev.shelfmark.jdbc.connection.Sql;
+import dev.shelfmark.jdbc.partition.Columns;
 import dev.shelfmark.store.StoreException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +32,7 @@ public final class StartupChecks {
             where row_security_active(cast(format('%I.%I', cast(:schemaName as text), table_name) as regclass))
             """;
 
+    /** {@code missing} has the rights that a broker needs and this role lacks, such as {@code delete on segment}. */
     private static final String SERVER = """
             select pg_is_in_recovery() as in_recovery,
                    current_setting('transaction_read_only')::boolean as read_only,
@@ -41,19 +41,7 @@ public final class StartupChecks {
                    has_table_privilege(format('%I.cluster', cast(:schemaName as text)), 'update') as owner,
                    current_user as role,
                    (select string_agg(privilege || ' on ' || table_name, ', ' order by table_name, privilege)
-                    from (values
-                      ('cluster', 'select'),
-                      ('topic_partition', 'select'), ('topic_partition', 'insert'), ('topic_partition', 'update'),
-                      ('segment', 'select'), ('segment', 'insert'), ('segment', 'update'), ('segment', 'delete'),
-                      ('epoch_highest_offset', 'select'), ('epoch_highest_offset', 'insert'),
-                      ('epoch_highest_offset', 'update'),
-                      ('state_change', 'select'), ('state_change', 'insert'), ('state_change', 'delete'),
-                      ('state_change_group', 'select'), ('state_change_group', 'insert'), ('state_change_group', 'delete'),
-                      ('state_change', 'update (expires_at)'), ('state_change_group', 'update (expires_at)'),
-                      ('broker_heartbeat', 'select'), ('broker_heartbeat', 'insert'), ('broker_heartbeat', 'update'),
-                      ('catalogue_id', 'select'), ('catalogue_id', 'insert'),
-                      ('broker_progress', 'select'), ('broker_progress', 'insert'), ('broker_progress', 'update')
-                    ) as needed (table_name, privilege)
+                    from unnest(:tables, :privileges) as needed (table_name, privilege)
                     cross join lateral format('%I.%I', cast(:schemaName as text), table_name) as qualified
                     where not case privilege
                                 when 'update (expires_at)'
@@ -61,36 +49,6 @@ public final class StartupChecks {
                                 else has_table_privilege(cast(qualified as regclass), privilege)
                               end) as missing,
                    (""" + HIDDEN + ") as hidden";
-
-    /**
-     * The state of the server, and the rights of the current role.
-     *
-     * @param owner whether the role may change the state of a cluster, as the schema's owner may
-     * @param missing privileges that a broker needs and this role lacks, such as {@code delete on segment}; null for none
-     * @param hidden tables in which a policy hides rows from this role; null for none
-     */
-    private record ServerStatus(
-            boolean inRecovery,
-            boolean readOnly,
-            String synchronousCommit,
-            long statementTimeoutMillis,
-            String role,
-            boolean owner,
-            @Nullable String missing,
-            @Nullable String hidden) {
-
-        static ServerStatus of(ResultSet row) throws SQLException {
-            return new ServerStatus(
-                    row.getBoolean("in_recovery"),
-                    row.getBoolean("read_only"),
-                    row.getString("synchronous_commit"),
-                    row.getLong("statement_timeout_ms"),
-                    row.getString("role"),
-                    row.getBoolean("owner"),
-                    row.getString("missing"),
-                    row.getString("hidden"));
-        }
-    }
 
     private final Database database;
     private final SchemaName schema;
@@ -113,71 +71,81 @@ public final class StartupChecks {
     /** Also throws unless this role sees every row. */
     public void requireReadable() {
         requireVersion();
-        refuseHidden(query(HIDDEN, row -> Optional.ofNullable(row.getString(1))).orElse(null));
+        database.run(VERIFY, session -> {
+            session.sql(HIDDEN).bind("schemaName", schema.name()).forEach(row -> refuseHidden(row.getString(1)));
+            return true;
+        });
     }
 
     /** Also throws unless this role has a broker's rights on a primary. Warns about risky settings. */
     public void requireWritable(boolean broker) {
         requireVersion();
-        ServerStatus server = query(SERVER, ServerStatus::of);
-        if (server.inRecovery() || server.readOnly()) {
+        database.run(VERIFY, session -> {
+            Columns.arrays(session.sql(SERVER).bind("schemaName", schema.name()), Grants.OF_BROKERS)
+                    .texts("tables", Grants.Right::table)
+                    .texts("privileges", Grants.Right::privilege)
+                    .sql()
+                    .forEach(server -> check(server, broker));
+            return true;
+        });
+    }
+
+    private void check(ResultSet server, boolean broker) throws SQLException {
+        String role = server.getString("role");
+        String missing = server.getString("missing");
+        boolean standby = server.getBoolean("in_recovery");
+        if (standby || server.getBoolean("read_only")) {
             throw new StoreException.Unavailable(
-                    "the server is " + (server.inRecovery() ? "a standby" : "read-only") + ": " + JdbcStoreConfig.URL
+                    "the server is " + (standby ? "a standby" : "read-only") + ": " + JdbcStoreConfig.URL
                             + " must lead to the primary",
                     null);
         }
-        if (server.missing() != null && server.missing().contains("insert on segment, update on segment")) {
+        if (missing != null && missing.contains("insert on segment, update on segment")) {
             throw new StoreException.AccessDenied(
-                    "the role " + server.role() + " may only read the catalogue, as an auditor's does: "
+                    "the role " + role + " may only read the catalogue, as an auditor's does: "
                             + (broker
                                     ? "use the broker's role in " + JdbcStoreConfig.USER
                                     : "log in as the owner (--user)"),
                     null);
         }
-        if (server.missing() != null) {
+        if (missing != null) {
             throw new StoreException.AccessDenied(
-                    "the role " + server.role() + " lacks " + server.missing() + " in the schema " + schema.name()
+                    "the role " + role + " lacks " + missing + " in the schema " + schema.name()
                             + ": set " + JdbcStoreConfig.GRANT_BROKER
                             + " and run 'shelfmark upgrade-schema' as the owner",
                     null);
         }
-        refuseHidden(server.hidden());
-        warn(server, broker);
+        refuseHidden(server.getString("hidden"));
+        warn(server, role, broker);
     }
 
-    private void warn(ServerStatus server, boolean broker) {
-        if (broker && server.owner()) {
+    private void warn(ResultSet server, String role, boolean broker) throws SQLException {
+        if (broker && server.getBoolean("owner")) {
             LOG.warn(
                     "The role {} has the owner's rights, so whoever reads this broker's settings can open, close or drop the"
                             + " catalogue: use the broker's role in {}",
-                    server.role(),
+                    role,
                     JdbcStoreConfig.USER);
         }
-        if (server.synchronousCommit().equals("off")) {
+        if (server.getString("synchronous_commit").equals("off")) {
             LOG.warn(
                     "synchronous_commit is off for the role {}: PostgreSQL then acknowledges changes of the catalogue that a"
                             + " crash of the server can take back, while the segments that they name stay or are gone. Set it to on.",
-                    server.role());
+                    role);
         }
         long statementTimeoutMillis =
                 database.config().duration(JdbcStoreConfig.STATEMENT_TIMEOUT).toMillis();
-        if (statementTimeoutMillis > 0 && server.statementTimeoutMillis() != statementTimeoutMillis) {
+        if (statementTimeoutMillis > 0 && server.getLong("statement_timeout_ms") != statementTimeoutMillis) {
             LOG.warn(
                     "{} is {}, but the server's statement_timeout for the role {} is {} ms: a pooler has dropped the connection's"
                             + " options, and {} and {} with it. Set the three limits on the role, and these settings to 0.",
                     JdbcStoreConfig.STATEMENT_TIMEOUT,
                     statementTimeoutMillis,
-                    server.role(),
-                    server.statementTimeoutMillis(),
+                    role,
+                    server.getLong("statement_timeout_ms"),
                     JdbcStoreConfig.LOCK_TIMEOUT,
                     JdbcStoreConfig.IDLE_IN_TRANSACTION_TIMEOUT);
         }
-    }
-
-    private <T> T query(String text, Sql.RowMapper<T> mapper) {
-        return database.run(
-                VERIFY,
-                session -> session.sql(text).bind("schemaName", schema.name()).one(mapper));
     }
 
     private void refuseHidden(@Nullable String tables) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.shelfmark.jdbc.JdbcStoreProvider;
+import dev.shelfmark.jdbc.connection.CredentialsProvider.Login;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
 import dev.shelfmark.store.CatalogueStore;
@@ -48,7 +49,7 @@ final class CredentialsTest {
         String role = "rotating_" + database.name();
         database.execute("create role " + role + " login password 'first' in role broker");
         Path file = Files.writeString(directory.resolve("password"), "first\n");
-        try (CatalogueStore store = store(role, LoginSettings.PASSWORD_FILE, file.toString())) {
+        try (CatalogueStore store = store(role, JdbcStoreConfig.PASSWORD_FILE, file.toString())) {
             store.verify();
             database.execute("alter role " + role + " password 'second'");
             Files.writeString(file, "second\n");
@@ -71,7 +72,7 @@ final class CredentialsTest {
     void aPasswordFileThatIsMissingIsNamed() {
         Path missing = directory.resolve("missing");
         try (CatalogueStore store =
-                store("broker", LoginSettings.PASSWORD_FILE, missing.toString(), JdbcStoreConfig.POOL_WAIT, "500")) {
+                store("broker", JdbcStoreConfig.PASSWORD_FILE, missing.toString(), JdbcStoreConfig.POOL_WAIT, "500")) {
             assertThatThrownBy(store::verify)
                     .isInstanceOf(StoreException.Unavailable.class)
                     .hasMessageContaining(" as broker: ")
@@ -83,9 +84,9 @@ final class CredentialsTest {
     void aProviderThatIsNamedIsAskedForEachConnection() {
         try (CatalogueStore store = store(
                 "nobody",
-                LoginSettings.PROVIDER_CLASS,
+                JdbcStoreConfig.PROVIDER_CLASS,
                 Counting.class.getName(),
-                LoginSettings.PROVIDER_CONFIG,
+                JdbcStoreConfig.PROVIDER_CONFIG,
                 "broker")) {
             store.verify();
             endSessions("broker");
@@ -97,17 +98,17 @@ final class CredentialsTest {
 
     @Test
     void aProviderThatCannotBeMadeIsRefusedWithTheReason() {
-        assertThatThrownBy(() -> store("broker", LoginSettings.PROVIDER_CLASS, "com.example.None"))
+        assertThatThrownBy(() -> store("broker", JdbcStoreConfig.PROVIDER_CLASS, "com.example.None"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("there is no such class in the plugin's directory");
-        assertThatThrownBy(() -> store("broker", LoginSettings.PROVIDER_CLASS, "java.lang.Object"))
+        assertThatThrownBy(() -> store("broker", JdbcStoreConfig.PROVIDER_CLASS, "java.lang.Object"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("does not implement " + CredentialsProvider.class.getName());
         assertThatThrownBy(() -> store(
                         "broker",
-                        LoginSettings.PROVIDER_CLASS,
+                        JdbcStoreConfig.PROVIDER_CLASS,
                         Counting.class.getName(),
-                        LoginSettings.PASSWORD_FILE,
+                        JdbcStoreConfig.PASSWORD_FILE,
                         "/x"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("not both");

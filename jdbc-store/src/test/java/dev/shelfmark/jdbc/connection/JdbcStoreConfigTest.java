@@ -167,7 +167,7 @@ final class JdbcStoreConfigTest {
                 "jdbc:postgresql://[::1]:5432/db?prepareThreshold=0&sslrootcert=/x/ca.pem"
             })
     void otherParametersPass(String url) {
-        assertThat(parse(JdbcStoreConfig.URL, url).url()).isEqualTo(url);
+        assertThat(parse(JdbcStoreConfig.URL, url).url().text()).isEqualTo(url);
     }
 
     @ParameterizedTest

@@ -60,7 +60,7 @@ final class PortableSqlTest {
 
     @Test
     void nothingThatOthersLack() {
-        assertThat(sources().count()).isGreaterThan(50);
+        assertThat(sources().count()).isGreaterThan(30);
         assertThat(sources().flatMap(file -> unportable(file).stream())).isEmpty();
     }
 }

@@ -1,0 +1,71 @@
+package dev.shelfmark.jdbc.connection;
+
+import dev.shelfmark.jdbc.connection.CredentialsProvider.Login;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.kafka.common.config.ConfigException;
+
+/** Where the login of a new connection comes from: a fixed password, else a file, else a class. */
+final class Logins {
+
+    private Logins() {}
+
+    /** @throws ConfigException if the named class cannot be used */
+    static CredentialsProvider of(JdbcStoreConfig config) {
+        String password = config.text(JdbcStoreConfig.PASSWORD);
+        String file = config.text(JdbcStoreConfig.PASSWORD_FILE);
+        String className = config.text(JdbcStoreConfig.PROVIDER_CLASS);
+        if (password == null && file != null) {
+            return address -> new Login(null, firstLine(file));
+        } else if (password == null && className != null) {
+            return named(className, Objects.requireNonNullElse(config.text(JdbcStoreConfig.PROVIDER_CONFIG), ""));
+        }
+        return address -> new Login(null, password);
+    }
+
+    private static String firstLine(String file) throws IOException {
+        String named = JdbcStoreConfig.PASSWORD_FILE + "=" + file;
+        Optional<String> first;
+        try {
+            first = Files.readString(Path.of(file)).lines().findFirst();
+        } catch (NoSuchFileException e) {
+            throw new IOException(named + " does not exist", e);
+        } catch (IOException | IllegalArgumentException e) {
+            // Neither message quotes the file's contents.
+            throw new IOException("cannot read " + named + ": " + e, e);
+        }
+        return first.filter(line -> !line.isEmpty())
+                .orElseThrow(() -> new IOException("the first line of " + named + " is empty"));
+    }
+
+    private static CredentialsProvider named(String name, String config) {
+        try {
+            // Uses the plugin's class loader, whatever the calling thread's is.
+            CredentialsProvider provider = Class.forName(name)
+                    .asSubclass(CredentialsProvider.class)
+                    .getConstructor()
+                    .newInstance();
+            provider.configure(config);
+            return provider;
+        } catch (ClassNotFoundException e) {
+            throw refused(name, "there is no such class in the plugin's directory", e);
+        } catch (ClassCastException e) {
+            throw refused(name, "it does not implement " + CredentialsProvider.class.getName(), e);
+        } catch (ReflectiveOperationException | LinkageError e) {
+            throw refused(
+                    name, "it cannot be made: it must be public, with a public constructor without parameters", e);
+        } catch (IllegalArgumentException e) {
+            throw refused(name, JdbcStoreConfig.PROVIDER_CONFIG + " is refused: " + e.getMessage(), e);
+        }
+    }
+
+    private static ConfigException refused(String name, String why, Throwable cause) {
+        ConfigException refused = new ConfigException(JdbcStoreConfig.PROVIDER_CLASS, name, why);
+        refused.initCause(cause);
+        return refused;
+    }
+}

@@ -1,0 +1,67 @@
+package dev.shelfmark.jdbc.connection;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.time.Duration;
+
+/**
+ * Connections that give HikariCP nothing to log. It would warn of each connection that the server has closed, with
+ * advice that does not apply. It would also hide a failure to connect until the caller's wait is over, and log it with a
+ * stack trace once a minute. No setting prevents either.
+ */
+final class QuietConnections {
+
+    private QuietConnections() {}
+
+    /** Wraps a driver's connection, which calls {@code dead} instead of throwing if the pool's test finds it dead. */
+    static Connection watched(Connection connection, Runnable dead) {
+        return proxy((proxy, method, arguments) -> {
+            try {
+                Object result = method.invoke(connection, arguments);
+                if (method.getName().equals("isValid") && Boolean.FALSE.equals(result)) {
+                    dead.run();
+                }
+                return result;
+            } catch (InvocationTargetException e) {
+                // The pool sets a timeout before and after its test.
+                if (method.getName().equals("setNetworkTimeout") && connection.isClosed()) {
+                    return null;
+                }
+                throw e.getTargetException();
+            }
+        });
+    }
+
+    /**
+     * Returns a stand-in that carries a failure through the pool, so that the caller can unwrap it at once. It answers
+     * only what the pool asks of a new connection.
+     *
+     * @param networkTimeout that of real connections: the pool reads it from its first connection and applies it to all
+     */
+    static Connection failed(ConnectFailure failure, Duration networkTimeout) {
+        return proxy((proxy, method, arguments) -> switch (method.getName()) {
+            case "isWrapperFor" -> arguments[0] == ConnectFailure.class;
+            case "unwrap" -> failure;
+            case "getNetworkTimeout" -> Math.toIntExact(networkTimeout.toMillis());
+            case "getTransactionIsolation" -> Connection.TRANSACTION_READ_COMMITTED;
+            case "getAutoCommit", "isClosed" -> true;
+            case "isReadOnly", "isValid" -> false;
+            case "setNetworkTimeout", "close", "abort", "clearWarnings" -> null;
+            case "getWarnings", "getCatalog", "getSchema" -> null;
+            case "toString" -> "no connection";
+            default -> throw failure;
+        });
+    }
+
+    private static Connection proxy(InvocationHandler handler) {
+        InvocationHandler withIdentity = (proxy, method, arguments) -> switch (method.getName()) {
+            case "equals" -> proxy == arguments[0];
+            case "hashCode" -> System.identityHashCode(proxy);
+            default -> handler.invoke(proxy, method, arguments);
+        };
+        ClassLoader loader = QuietConnections.class.getClassLoader();
+        return (Connection) Proxy.newProxyInstance(loader, new Class<?>[] {Connection.class}, withIdentity);
+    }
+}
