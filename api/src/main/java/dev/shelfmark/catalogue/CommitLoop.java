@@ -102,11 +102,9 @@ final class CommitLoop {
      * would be refused or ignored.
      */
     private Optional<PartitionUpdate> foldFromMemory(PartitionKey key, String topicName, List<MetadataEvent> events) {
-        CachedPartition cached = cache.getIfPresent(key);
-        if (cached == null) {
-            return Optional.empty();
-        }
-        return cached.fold(topicName, events).filter(update -> update.changesSomething() && allDone(update));
+        return ifCached(key)
+                .flatMap(cached -> cached.fold(topicName, events))
+                .filter(update -> update.changesSomething() && allDone(update));
     }
 
     private static boolean allDone(PartitionUpdate update) {

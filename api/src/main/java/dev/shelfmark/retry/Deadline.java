@@ -6,15 +6,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** A point in time after which a caller gives up, by {@link System#nanoTime}. */
-public final class Deadline {
+public record Deadline(long atNanos) {
 
     private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-
-    private final long atNanos;
-
-    private Deadline(long atNanos) {
-        this.atNanos = atNanos;
-    }
 
     /** Creates a deadline that passes after a duration from now. */
     public static Deadline in(Duration duration) {

@@ -10,7 +10,6 @@ import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.plugin.writes.Report;
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.retry.QuietLog;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import java.time.Duration;
@@ -43,7 +42,6 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     private final TopicManager topic;
     private final BridgedWrites writes;
     private final Duration lease;
-    private final QuietLog failures = new QuietLog(Duration.ofMinutes(10));
 
     /** The last poll that timed out. */
     private volatile @Nullable CompletableFuture<ClusterSnapshot> silent;
@@ -92,7 +90,6 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
 
     @Override
     public void observed(ClusterSnapshot next) {
-        ClusterSnapshot before = permits.snapshot();
         if (next.source() == SourceOfTruth.CATALOGUE || !managerIsOf(next)) {
             topic.drop();
         }
@@ -101,7 +98,6 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
             topicRevision = next.revision();
             topic.open();
         }
-        next.logIfNews(before, failures, () -> log(before, next));
         writes.observed(next);
     }
 
@@ -115,28 +111,6 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         return next.source() != SourceOfTruth.TOPIC
                 || next.revision() == topicRevision
                 || (next.revision() == topicRevision + 1 && next.state() != ClusterState.BRIDGED);
-    }
-
-    private void log(ClusterSnapshot before, ClusterSnapshot next) {
-        ClusterState state = next.state();
-        if (state == null) {
-            LOG.warn("Cluster {}: closed: {}", config.clusterId(), next.reason());
-            return;
-        }
-        String meaning = switch (state) {
-            case IMPORTING, BRIDGED -> "reads and writes use Kafka's metadata topic";
-            case READY -> "reads and writes use the catalogue";
-            case DRAINING_TO_READY -> "reads use Kafka's metadata topic; writes wait until the cutover is done";
-            case DRAINING_TO_BRIDGED -> "reads use the catalogue; writes wait until the rollback is done";
-            case RESTORING -> "closed: a backup is being restored";
-        };
-        LOG.info(
-                "Cluster {}: {} (revision {}), was {}: {}",
-                config.clusterId(),
-                state,
-                next.revision(),
-                before.state() == null ? "unknown" : before.state() + " (revision " + before.revision() + ")",
-                meaning);
     }
 
     @Override

@@ -99,17 +99,42 @@ public final class ClusterGate implements ClusterWatch.ClusterObserver {
             whenChanged.run();
         }
         snapshot = next;
-        if (!bridge) {
-            next.logIfNews(before, failures, () -> log(before, next));
+        // A change of the record is always news. Failures whose reasons differ only in numbers count as the same.
+        ClusterState state = next.state();
+        if (state == null) {
+            failures.log(next.reason().replaceAll("[0-9]+", "#"), omitted -> warnClosed(next));
+        } else if (state != before.state() || next.revision() != before.revision()) {
+            failures.reset();
+            if (bridge) {
+                String was =
+                        before.state() == null ? "unknown" : before.state() + " (revision " + before.revision() + ")";
+                LOG.info(
+                        "Cluster {}: {} (revision {}), was {}: {}",
+                        clusterId,
+                        state,
+                        next.revision(),
+                        was,
+                        inBridgeMode(state));
+            } else if (!opens(next)) {
+                warnClosed(next);
+            } else if (!opens(before)) {
+                LOG.info("Cluster {}: the catalogue is ready", clusterId);
+            }
         }
     }
 
-    private void log(ClusterSnapshot before, ClusterSnapshot next) {
-        if (opens(next) && !opens(before)) {
-            LOG.info("Cluster {}: the catalogue is ready", clusterId);
-        } else if (!opens(next)) {
-            LOG.warn("Cluster {}: the catalogue is not ready: {}", clusterId, reason(next));
-        }
+    private void warnClosed(ClusterSnapshot seen) {
+        LOG.warn("Cluster {}: the catalogue is not ready: {}", clusterId, reason(seen));
+    }
+
+    private static String inBridgeMode(ClusterState state) {
+        return switch (state) {
+            case IMPORTING, BRIDGED -> "reads and writes use Kafka's metadata topic";
+            case READY -> "reads and writes use the catalogue";
+            case DRAINING_TO_READY -> "reads use Kafka's metadata topic; writes wait until the cutover is done";
+            case DRAINING_TO_BRIDGED -> "reads use the catalogue; writes wait until the rollback is done";
+            case RESTORING -> "closed: a backup is being restored";
+        };
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.shelfmark.plugin.cluster;
 import dev.shelfmark.catalogue.SeenVersions;
 import dev.shelfmark.plugin.config.PluginThreads;
 import dev.shelfmark.plugin.config.RlmmConfig;
-import dev.shelfmark.retry.QuietLog;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -121,19 +120,6 @@ public final class ClusterWatch implements AutoCloseable {
         /** Returns where writes may go: nowhere while the cluster drains. */
         public SourceOfTruth writable() {
             return state != null && state.draining() ? SourceOfTruth.NOWHERE : source();
-        }
-
-        /**
-         * Writes a log message if this poll is news. A change of the cluster's record always is. Failures are limited
-         * by their reason; reasons that differ only in numbers count as the same.
-         */
-        public void logIfNews(ClusterSnapshot before, QuietLog failures, Runnable message) {
-            if (state == null) {
-                failures.log(reason.replaceAll("[0-9]+", "#"), omitted -> message.run());
-            } else if (state != before.state || revision != before.revision) {
-                failures.reset();
-                message.run();
-            }
         }
     }
 

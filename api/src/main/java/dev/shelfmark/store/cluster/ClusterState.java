@@ -14,24 +14,22 @@ package dev.shelfmark.store.cluster;
  */
 public enum ClusterState {
     /** The metadata topic's history is being imported. The catalogue is incomplete. */
-    IMPORTING(SourceOfTruth.TOPIC, false),
+    IMPORTING(SourceOfTruth.TOPIC),
     /** A cutover is under way: the last writes are being imported. Reads use the topic; writes wait. */
-    DRAINING_TO_READY(SourceOfTruth.TOPIC, true),
+    DRAINING_TO_READY(SourceOfTruth.TOPIC),
     /** The catalogue is the source of truth. */
-    READY(SourceOfTruth.CATALOGUE, false),
+    READY(SourceOfTruth.CATALOGUE),
     /** A rollback is under way: the last writes are being exported. Reads use the catalogue; writes wait. */
-    DRAINING_TO_BRIDGED(SourceOfTruth.CATALOGUE, true),
+    DRAINING_TO_BRIDGED(SourceOfTruth.CATALOGUE),
     /** The topic is the source of truth again. The catalogue stays as it was at the rollback. */
-    BRIDGED(SourceOfTruth.TOPIC, false),
+    BRIDGED(SourceOfTruth.TOPIC),
     /** A backup was restored and is not reconciled with the remote storage yet. No broker answers. */
-    RESTORING(SourceOfTruth.NOWHERE, false);
+    RESTORING(SourceOfTruth.NOWHERE);
 
     private final SourceOfTruth sourceOfTruth;
-    private final boolean draining;
 
-    ClusterState(SourceOfTruth sourceOfTruth, boolean draining) {
+    ClusterState(SourceOfTruth sourceOfTruth) {
         this.sourceOfTruth = sourceOfTruth;
-        this.draining = draining;
     }
 
     /** Returns where every acknowledged change is. */
@@ -41,7 +39,7 @@ public enum ClusterState {
 
     /** Whether the source of truth is about to change. Brokers then begin no write. */
     public boolean draining() {
-        return draining;
+        return this == DRAINING_TO_READY || this == DRAINING_TO_BRIDGED;
     }
 
     /** Where brokers in bridge mode read, and write unless the cluster is draining. */

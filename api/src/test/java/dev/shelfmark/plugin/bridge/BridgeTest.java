@@ -11,11 +11,13 @@ import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.bridge.SwitchableProvider.Server;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.DeletionReason;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -421,6 +423,22 @@ final class BridgeTest {
             assertThatThrownBy(() -> done(update(finished(started(10))))).hasMessageContaining("segment");
             done(update(finished(segment)));
         });
+    }
+
+    /** Only the calling thread tells the reason, and the bridge writes on its own. */
+    @Test
+    void theHistorySaysWhyASegmentWasDeleted() throws Exception {
+        start(ClusterState.READY);
+        RemoteLogSegmentMetadata segment = started(0);
+        done(broker.addRemoteLogSegmentMetadata(segment));
+        onMetadataThread(() -> done(update(new RemoteLogSegmentMetadataUpdate(
+                segment.remoteLogSegmentId(), 1, Optional.empty(), RemoteLogSegmentState.DELETE_SEGMENT_STARTED, 1))));
+
+        CatalogueListing listing = new InMemoryCatalogueStore(server.database, Retention.NONE, StoreListener.NONE);
+        assertThat(listing.history(KafkaMapping.key(cluster, partition)))
+                .last()
+                .extracting("change.reason")
+                .isEqualTo(DeletionReason.TOPIC_DELETION);
     }
 
     private static void slowPoll() {
