@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. Before {@link #configure}, reads and writes throw {@link IllegalStateException}.
  */
-public final class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManager {
+public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManager {
 
     private final FollowerPolls polls = new FollowerPolls();
     private final EarlyRetention earlyRetention = EarlyRetention.ofThisBroker();
@@ -242,7 +242,7 @@ public final class CatalogueRemoteLogMetadataManager implements RemoteLogMetadat
         }
     }
 
-    private CataloguePlugin plugin() {
+    final CataloguePlugin plugin() {
         if (plugin == null) {
             throw new IllegalStateException("the plugin was not configured");
         }

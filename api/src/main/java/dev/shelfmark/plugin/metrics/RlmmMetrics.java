@@ -4,15 +4,16 @@ import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.store.StoreListener;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.DoubleAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import javax.management.JMException;
 import javax.management.ObjectName;
-import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.Gauge;
 import org.apache.kafka.common.metrics.JmxReporter;
 import org.apache.kafka.common.metrics.KafkaMetricsContext;
@@ -24,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The plugin's metrics. They are JMX beans named {@code dev.shelfmark:type=catalogue,broker=…}.
- * Values are computed when they are read.
+ * The plugin's metrics. They are JMX beans named {@code dev.shelfmark:type=catalogue,broker=…}, and are also published
+ * among the broker's own metrics if it supports that. Values are computed when they are read.
  */
 public final class RlmmMetrics implements StoreListener, CatalogueListener, AutoCloseable {
 
@@ -37,8 +38,8 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     private final Map<String, DoubleAdder> counters = new ConcurrentHashMap<>();
     private final LedPartitions led = new LedPartitions(System::nanoTime);
 
-    /** Publishes the metrics that were created before {@link #publishAsJmx}. */
-    private final List<Runnable> early = new ArrayList<>();
+    private final List<Published> published = new ArrayList<>();
+    private final List<BiConsumer<Metric, Gauge<?>>> publishers = new ArrayList<>();
 
     private @Nullable Metrics jmx;
     private @Nullable ObjectName ledBean;
@@ -50,8 +51,11 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
             return;
         }
         MetricConfig config = new MetricConfig().tags(Map.of("broker", Integer.toString(brokerId)));
-        jmx = new Metrics(config, List.of(new JmxReporter()), Time.SYSTEM, new KafkaMetricsContext("dev.shelfmark"));
-        early.forEach(Runnable::run);
+        Metrics beans =
+                new Metrics(config, List.of(new JmxReporter()), Time.SYSTEM, new KafkaMetricsContext("dev.shelfmark"));
+        jmx = beans;
+        publishTo((metric, gauge) -> beans.addMetric(
+                beans.metricName(metric.name(), GROUP, metric.description(), metric.tags()), null, gauge));
         try {
             ObjectName name = new ObjectName("dev.shelfmark:type=partitions,broker=" + brokerId);
             ManagementFactory.getPlatformMBeanServer().registerMBean(led, name);
@@ -65,25 +69,52 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
         return led;
     }
 
+    /**
+     * A metric.
+     *
+     * @param name its name
+     * @param description what it measures
+     * @param tags its tags, in order
+     */
+    public record Metric(String name, String description, LinkedHashMap<String, String> tags) {}
+
+    private record Published(Metric metric, Gauge<?> gauge) {}
+
+    /** Publishes all current and future metrics to {@code publisher} too. */
+    public synchronized void publishTo(BiConsumer<Metric, Gauge<?>> publisher) {
+        publishers.add(publisher);
+        published.forEach(each -> tell(publisher, each));
+    }
+
+    /**
+     * Publishes a metric. Never throws: metrics are created during reads and writes, which must not fail because of
+     * them.
+     */
+    private void tell(BiConsumer<Metric, Gauge<?>> publisher, Published each) {
+        if (closed) {
+            // Nobody would unregister it.
+            return;
+        }
+        try {
+            publisher.accept(each.metric(), each.gauge());
+        } catch (RuntimeException | Error e) {
+            LOG.warn("The metric {} can't be published", each.metric().name(), e);
+        }
+    }
+
     /** Publishes a value. */
     public void gauge(String name, String description, Supplier<? extends Number> value) {
         publish(name, description, Map.of(), value);
     }
 
-    /** Never throws: metrics are created during reads and writes, which must not fail because of them. */
     private synchronized void publish(
             String name, String description, Map<String, String> tags, Supplier<? extends Number> value) {
-        try {
-            if (jmx == null) {
-                early.add(() -> publish(name, description, tags, value));
-            } else if (!closed) {
-                // Sorted, so that a bean's name does not depend on the order of the map.
-                MetricName metric = jmx.metricName(name, GROUP, description, new TreeMap<>(tags));
-                jmx.addMetric(metric, null, (Gauge<Number>) (config, nowMs) -> value.get());
-            }
-        } catch (RuntimeException | Error e) {
-            LOG.warn("The metric {} can't be published", name, e);
-        }
+        // Sorted, so that a bean's name does not depend on the order of the map.
+        LinkedHashMap<String, String> ordered = new LinkedHashMap<>(new TreeMap<>(tags));
+        Published each =
+                new Published(new Metric(name, description, ordered), (Gauge<Number>) (config, nowMs) -> value.get());
+        published.add(each);
+        publishers.forEach(publisher -> tell(publisher, each));
     }
 
     /** Returns the latencies of a call by the broker. */

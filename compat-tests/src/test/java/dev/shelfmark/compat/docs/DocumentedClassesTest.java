@@ -35,6 +35,7 @@ final class DocumentedClassesTest {
             "ReplicaNotAvailableException",
             "TierStateMachine",
             "TopicBasedRemoteLogMetadataManager",
+            "Monitorable",
             "Describe",
             "TransactWriteItems");
 

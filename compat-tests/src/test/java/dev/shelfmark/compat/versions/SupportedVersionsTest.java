@@ -1,6 +1,8 @@
 package dev.shelfmark.compat.versions;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.compat.plugin.HarnessStoreProvider;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SupportedVersionsTest {
 
     private static final Path APIS = Path.of("target", "kafka-apis");
+    private static final String MONITORABLE = "dev.shelfmark.MonitorableCatalogueRemoteLogMetadataManager";
 
     @ParameterizedTest
     @ValueSource(strings = {"4.0", "4.1", "4.2", "4.3"})
@@ -58,6 +61,15 @@ class SupportedVersionsTest {
                             .filter(line -> !line.startsWith("next: "))
                             .map(line -> line.replace(", txnIdxEmpty=true", ""))
                             .toList());
+        }
+    }
+
+    @Test
+    void needs_the_broker_metrics_interface_only_in_the_class_that_offers_it() throws Exception {
+        try (URLClassLoader first = loader("4.0");
+                URLClassLoader second = loader("4.1")) {
+            assertThatThrownBy(() -> first.loadClass(MONITORABLE)).isInstanceOf(NoClassDefFoundError.class);
+            assertThatCode(() -> second.loadClass(MONITORABLE)).doesNotThrowAnyException();
         }
     }
 
