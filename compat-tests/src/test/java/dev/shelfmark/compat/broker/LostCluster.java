@@ -38,14 +38,7 @@ final class LostCluster {
 
     LostCluster(TestCluster cluster, CatalogueServer catalogue) throws IOException {
         this.cluster = cluster;
-        String page = Files.readString(Path.of("../docs/restore.md"));
-        int start = page.indexOf("## The whole cluster is lost");
-        commands = Pattern.compile("(?s)```sh\n(.*?)```")
-                .matcher(page.substring(start, page.indexOf("\n## ", start)))
-                .results()
-                .flatMap(block -> block.group(1).replace("\\\n", "").strip().lines())
-                .map(String::strip)
-                .toList();
+        commands = commands("The whole cluster is lost");
         assertThat(commands).hasSameSizeAs(Step.values());
 
         Path work = ShelfmarkCommand.in(cluster.directory().resolve("tool"), catalogue.ownerSettings(), "")
@@ -58,6 +51,18 @@ final class LostCluster {
         placeholders.put("broker:9092", cluster.bootstrapServers());
         placeholders.put("s3://tiered", cluster.remoteTier().toString());
         placeholders.put("/opt/kafka", KafkaDistribution.locate().directory().toString());
+    }
+
+    /** Every command below a heading of the page. */
+    static List<String> commands(String heading) throws IOException {
+        String page = Files.readString(Path.of("../docs/restore.md"));
+        int start = page.indexOf("## " + heading);
+        return Pattern.compile("(?s)```sh\n(.*?)```")
+                .matcher(page.substring(start, page.indexOf("\n## ", start)))
+                .results()
+                .flatMap(block -> block.group(1).replace("\\\n", "").strip().lines())
+                .map(String::strip)
+                .toList();
     }
 
     /** Describes a cluster whose brokers stay registered on a busy machine. */

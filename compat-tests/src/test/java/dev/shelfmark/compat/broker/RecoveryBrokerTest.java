@@ -1,18 +1,20 @@
 package dev.shelfmark.compat.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.servers.ChildProcess;
 import dev.shelfmark.servers.LocalPostgres;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.bucket.DirectoryStorage;
 import dev.shelfmark.tool.bucket.StoredObject;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -20,10 +22,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,11 +42,17 @@ class RecoveryBrokerTest {
     private static final String DATABASE = "The database is older, or lost";
     private static final String REGION = "The region is lost, but the bucket is not";
 
+    /** The classes that Kafka's scripts start. */
+    private static final Map<String, String> SCRIPTS = Map.of(
+            "kafka-leader-election.sh", "org.apache.kafka.tools.LeaderElectionCommand",
+            "kafka-topics.sh", "org.apache.kafka.tools.TopicCommand",
+            "kafka-consumer-groups.sh", "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand");
+
     @Test
     void postgresIsLostThenOlderThenTheRegionIsLost() throws IOException {
         SkippedBackEnds.abortIfNamed("postgres");
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
-                TestCluster cluster = start(catalogue);
+                TestCluster cluster = start(catalogue, 1);
                 Site site = new Site(catalogue, cluster, "--aiven-custom-metadata", "REMOTE_SIZE,OBJECT_KEY")) {
             site.recoverFrom(() -> lose(catalogue), DATABASE);
 
@@ -59,7 +70,7 @@ class RecoveryBrokerTest {
     void anOlderDynamoDbTableComesBackWhileTheBrokerIsDown() throws IOException {
         SkippedBackEnds.abortIfNamed("dynamodb");
         try (CatalogueServer catalogue = DynamoDbCatalogue.start();
-                TestCluster cluster = start(catalogue);
+                TestCluster cluster = start(catalogue, 1);
                 Site site = new Site(catalogue, cluster, "--aiven-custom-metadata", "REMOTE_SIZE,OBJECT_KEY");
                 TableBackup backup = TableBackup.of(catalogue.ownerSettings())) {
             site.work();
@@ -75,14 +86,25 @@ class RecoveryBrokerTest {
         }
     }
 
-    private static TestCluster start(CatalogueServer catalogue) {
+    @Test
+    void aRegionComesBackFromOneOfTwoBrokersThenAGroupPassesAGap() throws IOException {
+        SkippedBackEnds.abortIfNamed("postgres");
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
+                TestCluster cluster = start(catalogue, 2);
+                Site site = new Site(catalogue, cluster, "--aiven-custom-metadata", "REMOTE_SIZE,OBJECT_KEY")) {
+            site.loseRegionAndTheLastLeader(() -> lose(catalogue));
+            site.loseASegment();
+        }
+    }
+
+    private static TestCluster start(CatalogueServer catalogue, int brokers) {
         return TestCluster.builder()
-                .brokers(1)
+                .brokers(brokers)
                 .catalogue(catalogue.brokerProperties())
                 .startAfter(catalogue::register);
     }
 
-    /** A broker with a topic that keeps its records and one whose records expire, and their operator. */
+    /** Brokers with a topic that keeps its records and one whose records expire, and their operator. */
     private static final class Site implements AutoCloseable {
 
         private static final int RECORDS = 400;
@@ -108,14 +130,22 @@ class RecoveryBrokerTest {
             Path tool = ShelfmarkCommand.in(cluster.directory().resolve("tool"), catalogue.ownerSettings(), "")
                     .directory();
             this.placeholders = Map.of(
-                    "owner.properties", tool.resolve(ShelfmarkCommand.CONFIG).toString(),
-                    "plan.jsonl", tool.resolve("plan.jsonl").toString(),
-                    "broker:9092", cluster.bootstrapServers(),
-                    "s3://tiered", cluster.remoteTier().toAbsolutePath().toString(),
-                    "CLUSTER", cluster.clusterId());
-            this.kept = cluster.create(TopicSpec.named("kept", 1));
+                    "owner.properties",
+                    tool.resolve(ShelfmarkCommand.CONFIG).toString(),
+                    "plan.jsonl",
+                    tool.resolve("plan.jsonl").toString(),
+                    "broker:9092",
+                    cluster.bootstrapServers(),
+                    "BROKER",
+                    cluster.bootstrapServers(),
+                    "s3://tiered",
+                    cluster.remoteTier().toAbsolutePath().toString(),
+                    "CLUSTER",
+                    cluster.clusterId());
+            Integer[] replicas = cluster.brokers().stream().map(Broker::id).toArray(Integer[]::new);
+            this.kept = cluster.create(TopicSpec.named("kept", replicas));
             this.expiring =
-                    cluster.create(TopicSpec.named("expiring", 1).with("retention.bytes", "" + RETENTION_BYTES));
+                    cluster.create(TopicSpec.named("expiring", replicas).with("retention.bytes", "" + RETENTION_BYTES));
             this.keptRecords = new Ledger(kept, 0);
             this.expiringRecords = new Ledger(expiring, 0);
 
@@ -150,7 +180,11 @@ class RecoveryBrokerTest {
         }
 
         private long localBytes() {
-            return Kafka.answer(cluster.admin().describeLogDirs(List.of(1)).allDescriptions(), "the logs' sizes")
+            return Kafka.answer(
+                            cluster.admin()
+                                    .describeLogDirs(List.of(expiring.leader(0).id()))
+                                    .allDescriptions(),
+                            "the logs' sizes")
                     .values()
                     .stream()
                     .flatMap(directories -> directories.values().stream())
@@ -206,6 +240,80 @@ class RecoveryBrokerTest {
             verify();
         }
 
+        /** There are copies of the first broker and the controller, for which only the second broker is in sync. */
+        void loseRegionAndTheLastLeader(Runnable loseDatabase) throws IOException {
+            Broker controller = cluster.controller().orElseThrow();
+            Broker copied = cluster.broker(1);
+            Broker empty = cluster.broker(2);
+            awaitInSync(1, 2);
+            long end = kept.offsets(0).end();
+            copied.kill();
+            awaitInSync(2);
+            work();
+            List<String> withinCopy = liveRows(kept).stream()
+                    .filter(row -> row.endOffset() < end)
+                    .map(row -> TextualId.of(row.segmentId()))
+                    .toList();
+            controller.kill();
+            empty.kill();
+            FileTrees.delete(empty.data());
+            loseDatabase.run();
+
+            controller.start();
+            copied.start();
+            cluster.awaitUp(copied);
+            cluster.awaitDown(empty);
+            List<String> commands = LostCluster.commands(REGION);
+            String elect = commands.get(0);
+            String showLeaderless = commands.get(1);
+            assertThat(run(showLeaderless)).contains("kept", "expiring");
+            TwoBrokers.eventually("leaders", () -> {
+                run(elect);
+                assertThat(run(showLeaderless)).isBlank();
+            });
+            empty.format(cluster.clusterId());
+            empty.start();
+            cluster.awaitUp(empty);
+            assertThat(commands.stream().skip(2).map(this::run).collect(Collectors.joining()))
+                    .contains("x OUTSIDE_LOG", "is ready");
+
+            assertThat(kept.offsets(0).end()).isEqualTo(end);
+            assertThat(kept.remoteSegments(0)).hasSameElementsAs(withinCopy);
+            keptRecords.lost(end);
+            expiringRecords.lost(expiring.offsets(0).end());
+            awaitInSync(1, 2);
+            kept.lead(0, 2, List.of(2, 1));
+            work();
+            verify();
+        }
+
+        /** Retires a segment whose objects are gone, and runs the command that {@code repair} prints for consumers. */
+        void loseASegment() {
+            SegmentRecord lost = liveRows(kept).get(1);
+            objectsOfKept().stream()
+                    .filter(key -> key.contains(TextualId.of(lost.segmentId())))
+                    .forEach(new DirectoryStorage(cluster.remoteTier())::delete);
+
+            String output = shelfmark("shelfmark repair --config owner.properties --bootstrap-server broker:9092"
+                            + " --bucket s3://tiered --age 1m --retire kept --yes")
+                    .exits(1)
+                    .output();
+            Matcher printed =
+                    Pattern.compile("kafka-consumer-groups.sh .* kept:0 .*").matcher(output);
+            assertThat(printed.find()).as(output).isTrue();
+            run(printed.group());
+
+            assertThat(Kafka.answer(
+                                    cluster.admin()
+                                            .listConsumerGroupOffsets("GROUP")
+                                            .partitionsToOffsetAndMetadata(),
+                                    "the group's offsets")
+                            .values())
+                    .map(OffsetAndMetadata::offset)
+                    .containsExactly(lost.endOffset() + 1);
+            keptRecords.verify(lost.endOffset() + 1, "read_committed");
+        }
+
         private Set<String> objectsOfKept() {
             return new DirectoryStorage(cluster.remoteTier())
                     .list("kept-")
@@ -216,8 +324,12 @@ class RecoveryBrokerTest {
         void startBroker() {
             cluster.broker(1).start();
             cluster.awaitUp(cluster.broker(1));
-            kept.awaitInSync(0, Set.of(1));
-            expiring.awaitInSync(0, Set.of(1));
+            awaitInSync(1);
+        }
+
+        private void awaitInSync(Integer... brokers) {
+            kept.awaitInSync(0, Set.of(brokers));
+            expiring.awaitInSync(0, Set.of(brokers));
         }
 
         void verify() {
@@ -227,36 +339,42 @@ class RecoveryBrokerTest {
             assertThat(kept.offsets(0).start()).isLessThanOrEqualTo(DELETED_RECORDS);
         }
 
-        /** Runs the {@code shelfmark} commands of these sections, which must succeed, and returns what they print. */
+        /** Runs the commands of these sections, which must succeed, and returns what they print. */
         private String follow(String... sections) throws IOException {
-            String page = Files.readString(Path.of("../docs/restore.md")).replace("\\\n", " ");
             StringBuilder output = new StringBuilder();
             for (String section : sections) {
-                List<String> commands = page.lines()
-                        .dropWhile(line -> !line.equals("## " + section))
-                        .skip(1)
-                        .takeWhile(line -> !line.startsWith("## "))
-                        .map(String::strip)
-                        .filter(line -> line.startsWith("shelfmark "))
-                        .toList();
-                assertThat(commands).as(section).isNotEmpty();
-                commands.forEach(command -> output.append(run(command)));
+                LostCluster.commands(section).forEach(command -> output.append(run(command)));
             }
             return output.toString();
         }
 
+        private String runKafkas(String mainClass, Stream<String> arguments) {
+            Path output = cluster.directory().resolve("script-" + UUID.randomUUID());
+            Stream<String> java = Stream.of(
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "-XX:TieredStopAtLevel=1",
+                    "-cp",
+                    KafkaDistribution.locate().classPath(),
+                    mainClass);
+            ChildProcess.run(output, Stream.concat(java, arguments).toList());
+            return contentOf(output.toFile());
+        }
+
         private String run(String command) {
-            Stream<String> words = Pattern.compile("'[^']*'|\\S+")
-                    .matcher(command)
-                    .results()
-                    .skip(1)
-                    .map(word ->
-                            placeholders.getOrDefault(word.group(), word.group().replace("'", "")));
+            String mainClass = SCRIPTS.get(command.substring(0, command.indexOf(' ')));
+            return mainClass == null ? shelfmark(command).exits(0).output() : runKafkas(mainClass, arguments(command));
+        }
+
+        private Stream<String> arguments(String command) {
+            return Stream.of(command.split(" +")).skip(1).map(word -> placeholders.getOrDefault(word, word));
+        }
+
+        private ShelfmarkCommand.Result shelfmark(String command) {
             Stream<String> more = command.contains("--bucket") ? bucketOptions.stream() : Stream.empty();
-            ShelfmarkCommand.Result result =
-                    ShelfmarkCommand.inProcess(CLOCK, Stream.concat(words, more).toArray(String[]::new));
+            ShelfmarkCommand.Result result = ShelfmarkCommand.inProcess(
+                    CLOCK, Stream.concat(arguments(command), more).toArray(String[]::new));
             System.err.println("$ " + command + "\n" + result.output());
-            return result.exits(0).output();
+            return result;
         }
 
         @Override

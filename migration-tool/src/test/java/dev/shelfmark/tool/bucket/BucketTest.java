@@ -2,6 +2,7 @@ package dev.shelfmark.tool.bucket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.servers.S3Server;
@@ -16,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -211,6 +213,29 @@ final class BucketTest {
             upload(PATH, empty);
             assertThat(only(open("")).txnIndexEmpty()).isTrue();
         }
+    }
+
+    /** Key, sizes, manifest and custom metadata are those of an upload by Aiven's plugin, at its commit 8fb15816. */
+    @Test
+    void readsAnEncryptedAndCompressedUploadOfTheRealPlugin() throws Exception {
+        String path = "prod/eu-orders-1-_.x-" + TOPIC_ID + "/7/00000000000000000100-_--_AAAAAAAAAAAAAAAA-w";
+        put(path + ".log", "x".repeat(293));
+        put(path + ".indexes", "x".repeat(171));
+        put(
+                path + ".rsm-manifest",
+                contentOf(getClass().getResource("aiven.rsm-manifest")).strip());
+        byte[] custom = Base64.getDecoder()
+                .decode("AwACwBkBCQlwcm9kL2V1LQJSUm9yZGVycy0xLV8ueC0tXy1fQUFBQUFBQUFBQUFBQUFBLV"
+                        + "93LzcvMDAwMDAwMDAwMDAwMDAwMDAxMDAtXy0tX0FBQUFBQUFBQUFBQUFBQUEtdw==");
+
+        Bucket bucket = open("--prefix prod/eu- --aiven-custom-metadata REMOTE_SIZE,OBJECT_PREFIX,OBJECT_KEY");
+
+        assertThat(KafkaMapping.record(bucket.describe(list(bucket).get(0))))
+                .returns(119L, SegmentRecord::endOffset)
+                .returns(Map.of(2, 100L, 4, 110L), row -> row.leaderEpochs().toMap())
+                .returns(282, SegmentRecord::sizeInBytes)
+                .returns(false, SegmentRecord::txnIndexEmpty)
+                .returns(CustomMetadata.of(custom), SegmentRecord::customMetadata);
     }
 
     @Test
