@@ -1,5 +1,5 @@
 # Sourced by the commands of this checkout: finds a JDK, and builds what is missing or older than the sources.
-# Needs $root and the $modules to build; gives $java, $class_path_file, class_path, is_stale, build and fail.
+# Needs $root and the $modules to build; defines $java, $class_path_file, class_path, is_stale, build and fail.
 # shellcheck shell=bash disable=SC2034,SC2154
 
 class_path_file=$root/compat-tests/target/class-path
@@ -17,10 +17,10 @@ if [ -n "${JAVA_HOME:-}" ]; then
   javac=$JAVA_HOME/bin/javac
 fi
 command -v "$java" >/dev/null 2>&1 ||
-  fail "no Java found ($java); install a JDK 17 or newer, and put it on the PATH or let JAVA_HOME name it"
+  fail "no Java found ($java); install a JDK 17 or newer, and put it on the PATH or set JAVA_HOME"
 version=$("$java" -version 2>&1 | sed -n 's/.*version "\([0-9]*\).*/\1/p' | head -n 1) || version=""
 [ "${version:-0}" -ge 17 ] ||
-  fail "$java is of version ${version:-unknown}; Shelfmark needs a JDK 17 or newer: put one on the PATH or let JAVA_HOME name it"
+  fail "$java is version ${version:-unknown}; Shelfmark needs a JDK 17 or newer: put one on the PATH or set JAVA_HOME"
 
 # Whether a file of the last build is missing or older than the sources.
 is_stale() { # FILE
@@ -33,7 +33,7 @@ is_stale() { # FILE
   return 1
 }
 
-# Maven leaves a file as old as it is when its content stays the same; FILEs are told to be of this build.
+# Builds, then touches each FILE, because Maven keeps the timestamp of a file whose content is unchanged.
 build() { # FILE ...
   command -v "$javac" >/dev/null 2>&1 ||
     fail "Shelfmark is not built yet and $javac is missing: this is a Java runtime only; install a JDK 17 or newer"
@@ -45,7 +45,7 @@ build() { # FILE ...
     fail "only $((free / 1024)) MiB are free on the disk of $root; building needs $((build_needs_kib / 1024)) MiB"
   log=$(mktemp)
   begun=$SECONDS
-  printf 'Building Shelfmark (only when its sources changed; the first time Maven also fetches what it needs) ...\n' >&2
+  printf 'Building Shelfmark (only after its sources change; the first build also downloads dependencies) ...\n' >&2
   rm -rf "$root"/migration-tool/target/shelfmark-*/
   if ! (cd "$root" && mvn -B -q -Pquick -pl "${modules// /,}" -am package) \
     >"$log" 2>&1; then

@@ -118,7 +118,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- For SupportedVersionsTest: the API jars of older brokers, each version apart. -->
+          <!-- For SupportedVersionsTest: the API jars of older brokers, in a directory for each version. -->
           <execution>
             <id>copy-older-apis</id>
             <goals>
@@ -191,7 +191,7 @@
               <silent>true</silent>
             </configuration>
           </execution>
-          <!-- For ObservabilityBrokerTest, which puts it into a broker. -->
+          <!-- For ObservabilityBrokerTest, which attaches it to a broker. -->
           <execution>
             <id>copy-jmx-exporter</id>
             <goals>

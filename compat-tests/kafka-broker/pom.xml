@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  The broker that real-broker tests and the quickstart start as processes of their own: Kafka's published jars with
+  The broker that the tests and the quickstart run in child processes: Kafka's published jars with
   exactly the dependencies that they declare. It has no parent on purpose: the versions managed there (another Caffeine, another
   Jackson) would replace those that a broker really ships, and hide a clash with the plugin's.
 -->
@@ -16,7 +16,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <kafka.broker.version>4.4.0</kafka.broker.version>
-    <!-- The binding that Kafka's own release adds to its dependencies; of the version of their log4j-core. -->
+    <!-- Kafka's release adds this binding. Its version must match Kafka's log4j-core. -->
     <log4j.version>2.25.5</log4j.version>
   </properties>
 

@@ -13,14 +13,14 @@
   <name>Shelfmark: Kafka's integration tests of tiered storage, run against the plugin</name>
 
   <properties>
-    <!-- Kafka's harness waits for brokers that need the whole machine. -->
+    <!-- Kafka's harness times out unless its brokers have the whole machine. -->
     <tests.forks>1</tests.forks>
-    <!-- Kafka's harness names directories with the digits of the JVM's language, and then looks for others. -->
+    <!-- Kafka's harness cannot find its own directories in a locale with non-ASCII digits. -->
     <tests.language>-Duser.language=en</tests.language>
     <!-- Tests only: there is nothing to install. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Kafka's harness works with brokers and with a JUnit of its own time only. -->
+    <!-- Kafka's harness needs the versions of the broker and JUnit that it was built with. -->
     <kafka.version>${kafka.tests.version}</kafka.version>
     <junit.version>${kafka.tests.junit.version}</junit.version>
   </properties>
@@ -31,7 +31,7 @@
       <artifactId>shelfmark-api</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Its way to start a PostgreSQL server, without what the rest of it needs. -->
+    <!-- Only for starting PostgreSQL, so its other dependencies are excluded. -->
     <dependency>
       <groupId>dev.shelfmark</groupId>
       <artifactId>shelfmark-compat-tests</artifactId>

@@ -13,7 +13,7 @@
   <name>Shelfmark: Kafka's unit tests of metadata managers, run against the plugin</name>
 
   <properties>
-    <!-- Kafka's harness names directories with the digits of the JVM's language, and then looks for others. -->
+    <!-- Kafka's harness cannot find its own directories in a locale with non-ASCII digits. -->
     <tests.language>-Duser.language=en</tests.language>
     <!-- Tests only: there is nothing to install. -->
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -26,7 +26,7 @@
       <artifactId>shelfmark-api</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Its way to start a PostgreSQL server, without what the rest of it needs. -->
+    <!-- Only for starting PostgreSQL, so its other dependencies are excluded. -->
     <dependency>
       <groupId>dev.shelfmark</groupId>
       <artifactId>shelfmark-compat-tests</artifactId>
@@ -49,7 +49,7 @@
       <scope>test</scope>
     </dependency>
 
-    <!-- The broker's own classes, of the version that is supported... -->
+    <!-- The broker's classes, from the supported version. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
@@ -71,7 +71,7 @@
       <version>${kafka.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- ...and Kafka's tests, of the last version that publishes them. -->
+    <!-- Kafka's tests, from the last version that publishes them. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>

@@ -54,7 +54,7 @@
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
     </dependency>
-    <!-- S3Proxy writes its answers with it. -->
+    <!-- S3Proxy needs it to write responses. -->
     <dependency>
       <groupId>tools.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-xml</artifactId>

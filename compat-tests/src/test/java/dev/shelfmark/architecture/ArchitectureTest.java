@@ -19,12 +19,12 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * The arrows between modules and packages, as docs/ARCHITECTURE.md draws them: plugin, catalogue, store, driver, and never back. Whoever
- * needs an arrow that is refused here moves a class to where both may see it.
+ * The dependencies in docs/ARCHITECTURE.md point one way: plugin, catalogue, store, driver. If a rule fails, move the
+ * class to a package that both sides may use.
  */
 final class ArchitectureTest {
 
-    /** What ships: neither the kit for stores nor the benchmark nor any test. */
+    /** The released classes, without the test kit, the benchmark and the tests. */
     private static final JavaClasses PRODUCT = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("dev.shelfmark")
@@ -68,7 +68,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void noPackagesUseEachOther() {
+    void packagesHaveNoCycles() {
         slices().assignedFrom(new PackageOf()).should().beFreeOfCycles().check(PRODUCT);
     }
 
@@ -87,7 +87,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void theStoresInterfaceKnowsNobody() {
+    void theStoreInterfaceIsIndependent() {
         classes()
                 .that()
                 .resideInAnyPackage(STORE_SPI)
@@ -105,7 +105,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void theCatalogueKnowsOnlyTheStoresInterface() {
+    void theCatalogueDependsOnlyOnTheStoreInterface() {
         noClasses()
                 .that()
                 .resideInAPackage("dev.shelfmark.catalogue..")
@@ -120,7 +120,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void storesKnowOnlyTheirInterface() {
+    void storesDependOnlyOnTheirInterface() {
         for (String store : STORES) {
             noClasses()
                     .that()
@@ -138,7 +138,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void nobodyKnowsAStoreOrTheTool() {
+    void nothingDependsOnAStoreOrTheTool() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages("dev.shelfmark.jdbc..", "dev.shelfmark.dynamodb..", TOOL)
@@ -168,7 +168,7 @@ final class ArchitectureTest {
 
     /** Settings are Kafka's ConfigDef everywhere; its other classes are for the plugin and the tool. */
     @Test
-    void theCatalogueAndTheStoresKnowNothingOfKafkaButSettings() {
+    void theCatalogueAndTheStoresUseKafkaOnlyForSettings() {
         noClasses()
                 .that()
                 .resideInAnyPackage(
@@ -184,7 +184,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void driversAreKnownToTheirStoresOnly() {
+    void onlyStoresUseTheirDrivers() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("dev.shelfmark.jdbc..")
@@ -202,9 +202,9 @@ final class ArchitectureTest {
                 .check(PRODUCT);
     }
 
-    /** So that the tests of another project's store need none of ours. */
+    /** Another project must be able to test its store without ours. */
     @Test
-    void theKitForStoresKnowsNoDatabaseAndNoBroker() {
+    void theStoreKitDependsOnNoDatabaseOrBroker() {
         noClasses()
                 .that()
                 .resideInAnyPackage(KIT)
@@ -223,7 +223,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void noRoomUsesTheRootThatPutsItTogether() {
+    void noSubpackageUsesItsRootPackage() {
         for (String root : List.of("dev.shelfmark.jdbc", "dev.shelfmark.dynamodb", "dev.shelfmark.tool")) {
             noClasses()
                     .that()
@@ -252,7 +252,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void whatTheTasksShareUsesNoTask() {
+    void sharedCodeDependsOnNoTask() {
         noClasses()
                 .that()
                 .resideInAnyPackage(

@@ -1,4 +1,4 @@
-/** Which package may know which, held by a test. */
+/** Tests the dependencies between packages. */
 @NullMarked
 package dev.shelfmark.architecture;
 

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** {@code shelfmark check} on every store, while brokers copy and delete. */
-@DisplayName("Audit: check finds what is planted, and nothing in a catalogue that is well and busy")
+@DisplayName("Audit: check finds planted faults, and none in a healthy, busy catalogue")
 abstract class AuditContract extends StoreContract {
 
     private static final int BUSY_PARTITIONS = 3;
@@ -119,7 +119,7 @@ abstract class AuditContract extends StoreContract {
         return Segments.in(state, Segments.started(start, end));
     }
 
-    /** What the planted partitions must be found to have. */
+    /** Plants faults and returns the expected findings. */
     private Map<String, Kind> plant(String clusterId) {
         Map<Kind, SegmentRecord[]> faults = Map.of(
                 Kind.GAP,
@@ -158,8 +158,7 @@ abstract class AuditContract extends StoreContract {
     }
 
     @Test
-    @DisplayName(
-            "Each planted fault is found once, by its name, and work in flight is none, however often it is looked at")
+    @DisplayName("Every check finds each planted fault once, and does not report work in flight")
     void plantedAndBusy() throws Exception {
         String clusterId = newCluster();
         Map<String, Kind> expected = plant(clusterId);

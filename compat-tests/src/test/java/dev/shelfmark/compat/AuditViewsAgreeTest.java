@@ -44,7 +44,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@code shelfmark check} and the view {@code shelfmark_audit.anomalies} say the same of catalogues in which anything may be wrong. */
+/** {@code shelfmark check} and the view {@code shelfmark_audit.anomalies} agree on randomly damaged catalogues. */
 @Timeout(300)
 final class AuditViewsAgreeTest {
 
@@ -68,7 +68,7 @@ final class AuditViewsAgreeTest {
     }
 
     @Test
-    void bothSayTheSame() {
+    void checkAndTheViewAgree() {
         try (PostgresServer server = PostgresServer.find();
                 PostgresDatabase database = new PostgresDatabase(server)) {
             try (StoreAdministration administration = provider.administration(context(database.ownerSettings()))) {
@@ -98,12 +98,12 @@ final class AuditViewsAgreeTest {
             Set<String> check = check(database);
             Set<String> view = view(database);
 
-            assertThat(without(check, view)).as("what only check tells").isEmpty();
+            assertThat(without(check, view)).as("findings of check only").isEmpty();
             assertThat(without(view, check))
-                    .as("what only the view tells")
+                    .as("findings of the view only")
                     .allMatch(row -> row.matches("(OVERLAP|SUPERSEDED|LOG_START_NOT_READABLE|SMALL_SEGMENTS) .*"));
             assertThat(check.stream().map(row -> row.split(" ", 2)[0]).collect(Collectors.toSet()))
-                    .as("kinds that were there to be found")
+                    .as("kinds that occurred")
                     .containsExactlyInAnyOrder(
                             "GAP",
                             "DANGLING_COPY",
@@ -120,7 +120,7 @@ final class AuditViewsAgreeTest {
         return all.stream().filter(row -> !others.contains(row)).collect(Collectors.toSet());
     }
 
-    /** A chain of segments as leaders make it, of which some are missing, doubled, moved or in another state. */
+    /** A chain of segments, some of which are missing, duplicated, moved or in another state. */
     private void plant(TestPartition partition, int count) {
         List<SegmentRecord> segments = new ArrayList<>();
         Map<Integer, Long> highest = new HashMap<>();
@@ -138,8 +138,7 @@ final class AuditViewsAgreeTest {
                 continue;
             }
             if (accident == 1 && i == count - 1) {
-                // The last one, since of what is damaged neither can tell what it holds, and each guesses in its own
-                // way.
+                // Only the last one: the command and the view guess a damaged row's offsets differently.
                 epochs.replaceAll((each, from) -> from + random.nextInt(2));
                 epochs.put(epoch + 9, start + 9 + random.nextInt(4));
             }
@@ -228,7 +227,7 @@ final class AuditViewsAgreeTest {
     }
 
     private static String row(Object kind, @Nullable Object... values) {
-        // Of a damaged row the command tells what it can read, and the view what stands there.
+        // For a damaged row, the command reports what it can parse, and the view the raw values.
         boolean damaged = kind.toString().equals(Kind.UNREADABLE_ROW.name());
         return kind + " "
                 + Stream.of(values)

@@ -51,8 +51,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code shelfmark repair} on every store: after lost heads and answers, beside a broker, and killed at each commit. */
-@DisplayName("Repair: mends rows and heads, and ends the same wherever it was cut short")
+/** {@code shelfmark repair} on every store: with lost heads, lost responses, a concurrent broker and kills. */
+@DisplayName("Repair: mends rows and heads, with the same result wherever it is interrupted")
 abstract class RepairContract extends StoreContract {
 
     private static final String TOPIC = "orders";
@@ -164,7 +164,7 @@ abstract class RepairContract extends StoreContract {
     }
 
     @Test
-    void aLostHeadIsCountedAnewWhereverTheRunIsKilled() throws IOException {
+    void aLostHeadIsRebuiltWhereverTheRunIsKilled() throws IOException {
         beheaded();
         AtomicInteger commits = new AtomicInteger();
         afterCommit = commits::incrementAndGet;
@@ -249,7 +249,7 @@ abstract class RepairContract extends StoreContract {
     }
 
     @Test
-    void whatABrokerCommitsMeanwhileIsNotOverwritten() throws IOException {
+    void aConcurrentCommitIsNotOverwritten() throws IOException {
         SegmentRecord contested = row(segment(0));
         row(segment(100));
         row(upload(segment(200)));

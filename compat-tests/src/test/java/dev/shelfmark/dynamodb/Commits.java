@@ -16,7 +16,7 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Small commits to a partition of a cluster of their own. */
+/** Builds small commits for a partition of a new cluster. */
 final class Commits {
 
     private Commits() {}
@@ -46,7 +46,7 @@ final class Commits {
         long version = expected + Math.max(1, segments.length);
         PartitionHead head =
                 new PartitionHead(version, "orders", live, 99, PartitionDeletion.NONE, new TreeMap<>(highest));
-        // As the catalogue stamps them, whatever versions a test has given them.
+        // Sets the versions as the catalogue does, overriding the test's.
         List<StateChange> changes = IntStream.range(0, segments.length)
                 .<StateChange>mapToObj(i -> new StateChange.OfSegment(
                         expected + 1 + i,

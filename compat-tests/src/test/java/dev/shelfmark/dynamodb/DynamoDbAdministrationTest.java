@@ -43,7 +43,7 @@ import software.amazon.awssdk.services.dynamodb.model.ProjectionType;
 import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 
-/** The table: created, verified, brought up to date, refused. */
+/** Creating, verifying, upgrading and refusing a table. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
 final class DynamoDbAdministrationTest {
@@ -81,7 +81,7 @@ final class DynamoDbAdministrationTest {
     }
 
     @Test
-    void finishesWhatWasCutShort() {
+    void finishesAnInterruptedMigration() {
         Map<String, String> settings = Map.of(DynamoDbStoreConfig.TABLE, newTable());
         ScriptedAnswers answers = new ScriptedAnswers();
         answers.fail("DescribeTimeToLive", 400, "AccessDeniedException");
@@ -119,13 +119,13 @@ final class DynamoDbAdministrationTest {
                 client.describeTable(request -> request.tableName(table)).table();
         assertThat(description.deletionProtectionEnabled()).isTrue();
         assertThat(description.provisionedThroughput())
-                .as("is left as it was")
+                .as("unchanged")
                 .satisfies(units -> assertThat(units.writeCapacityUnits())
                         .isEqualTo(documented.provisionedThroughput().writeCapacityUnits()));
     }
 
     @Test
-    void manyAtOnceAllSucceed() throws Exception {
+    void concurrentMigrationsAllSucceed() throws Exception {
         String table = newTable();
         ExecutorService executor = Executors.newFixedThreadPool(4);
         try {
@@ -169,10 +169,10 @@ final class DynamoDbAdministrationTest {
                 .hasMessageContaining("layout");
     }
 
-    /** What is not in an index is read as if nobody had ever written it. */
+    /** An attribute that an index omits would be read as absent. */
     @ParameterizedTest
     @EnumSource(names = {"KEYS_ONLY", "INCLUDE"})
-    void aTableWhoseIndexesHoldNoWholeItemsIsRefused(ProjectionType held) {
+    void aTableWithPartialProjectionsIsRefused(ProjectionType held) {
         String table = newTable();
         Map<String, String> settings = Map.of(DynamoDbStoreConfig.TABLE, table);
         CreateTableRequest right = TableLayout.create(table);
@@ -192,9 +192,9 @@ final class DynamoDbAdministrationTest {
         assertThatThrownBy(administration::migrate).isInstanceOf(StoreException.SchemaMismatch.class);
     }
 
-    /** Text sorts other than numbers do: after version 9 comes version 89. */
+    /** Strings sort differently from numbers, so versions would be out of order. */
     @Test
-    void aTableWhoseKeysAreOfOtherTypesIsRefused() {
+    void aTableWithOtherKeyTypesIsRefused() {
         String table = newTable();
         Map<String, String> settings = Map.of(DynamoDbStoreConfig.TABLE, table);
         CreateTableRequest right = TableLayout.create(table);
@@ -211,9 +211,9 @@ final class DynamoDbAdministrationTest {
         assertThatThrownBy(administration::migrate).isInstanceOf(StoreException.SchemaMismatch.class);
     }
 
-    /** Nothing that is due would be removed, and something that is not might. */
+    /** Expired items would stay, and others might be removed. */
     @Test
-    void aTableFromWhichItemsExpireByAnotherAttributeIsRefused() {
+    void aTableWithAnotherTtlAttributeIsRefused() {
         String table = newTable();
         Map<String, String> settings = Map.of(DynamoDbStoreConfig.TABLE, table);
         client.createTable(TableLayout.create(table));
@@ -229,7 +229,7 @@ final class DynamoDbAdministrationTest {
     }
 
     @Test
-    void aTableThatIsNotThereIsRefused() {
+    void aMissingTableIsRefused() {
         CatalogueStore store =
                 dynamoDb.store(dynamoDb.context(StoreListener.NONE, Map.of(DynamoDbStoreConfig.TABLE, newTable())));
 
@@ -308,7 +308,7 @@ final class DynamoDbAdministrationTest {
 
     /** Only creating a table may take as long as a migration. */
     @Test
-    void whoWaitsForATableInVainIsToldTheSettingThatLimitedTheWait() {
+    void aTimeoutWhileWaitingForATableNamesItsSetting() {
         StoreAdministration administration = dynamoDb.administration(
                 Map.of(DynamoDbStoreConfig.TABLE, newTable(), DynamoDbStoreConfig.CALL_TIMEOUT, "5000"));
 

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
-/** History that is brought in: one holder, fenced; whole loads; progress that a kill does not lose. */
+/** Bulk loads have one fenced holder, apply atomically, and keep their progress after a kill. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
 final class DynamoDbBulkLoaderTest {
@@ -94,7 +94,7 @@ final class DynamoDbBulkLoaderTest {
         assertThat(first.renew()).isEqualTo(LoadResult.CLAIM_LOST);
         first.close();
         assertThat(second.renew())
-                .as("the former holder's end gives nothing back")
+                .as("closing the former holder does not release the claim")
                 .isEqualTo(LoadResult.LOADED);
         assertThat(second.empty()).isTrue();
         assertThat(second.checkpoints()).isEmpty();
@@ -127,7 +127,7 @@ final class DynamoDbBulkLoaderTest {
     }
 
     @Test
-    void loadsManyPartitionsAndWhatTheyHoldCanBeRead() {
+    void manyLoadedPartitionsCanBeRead() {
         BulkLoader loader = claim("anna", TERM);
         List<PartitionLoad> loads = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
@@ -149,9 +149,9 @@ final class DynamoDbBulkLoaderTest {
                 .containsEntry(loads.get(7).key(), loads.get(7).nextOffset());
     }
 
-    /** A RemoteStorageManager may keep much in its metadata; a transaction takes 4 MB, however few actions it has. */
+    /** Custom metadata can be large, and a transaction is limited to 4 MB. */
     @Test
-    void largeLoadsShareNoTransactionThatCanNotTakeThem() {
+    void largeLoadsAreSplitAcrossTransactions() {
         BulkLoader loader = claim("anna", TERM);
         List<PartitionLoad> loads = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
@@ -205,7 +205,7 @@ final class DynamoDbBulkLoaderTest {
                 new Selection.WithTxnIndex(0, 10, null));
     }
 
-    /** A record that is taken away leaves nothing behind that a reader could find. */
+    /** A removed record leaves no tombstone that a reader could find. */
     @ParameterizedTest
     @MethodSource("selectionsOfLiveSegments")
     void aLoadThatOnlyRemovesIsReadWholeOrNotAtAll(Selection selection) {
@@ -248,7 +248,7 @@ final class DynamoDbBulkLoaderTest {
         return new PartitionHead(version, "orders", live, 99, PartitionDeletion.NONE, new TreeMap<>());
     }
 
-    /** What is read while something is loaded before a request of the reader's is of the version that the head says. */
+    /** Runs a load before each request of a read in turn. The result must match its head's version. */
     private void assertWhole(PartitionKey key, Selection selection, int request, PartitionLoad load) {
         ScriptedAnswers reading = new ScriptedAnswers();
         before(
@@ -284,7 +284,7 @@ final class DynamoDbBulkLoaderTest {
         assertThat(read(key)).isEmpty();
     }
 
-    /** The rule is in {@link dev.shelfmark.compat.store.LoadingContract}; this is about what it leaves in the table. */
+    /** Checks the items in the table. {@link dev.shelfmark.compat.store.LoadingContract} checks the behaviour. */
     @Test
     void progressThatACheckpointCoversIsDeletedBeforeTheNext() {
         BulkLoader loader = claim("anna", TERM);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the store's operations are billed; docs/dynamodb.md computes the monthly bill from these numbers. */
+/** The capacity units of each operation. docs/dynamodb.md computes the monthly bill from them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class DynamoDbCapacityTest {
 

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
-/** What DynamoDB's refusals and lost answers become. */
+/** How the store reports DynamoDB's errors and lost responses. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
 final class DynamoDbFailuresTest {
@@ -77,7 +77,7 @@ final class DynamoDbFailuresTest {
                 "RequestLimitExceeded",
                 "TransactionInProgressException"
             })
-    void throttledIsTriedAgain(String code) {
+    void throttlingIsRetried(String code) {
         answers.fail("GetItem", 400, code);
 
         assertThat(version(store, key)).isZero();
@@ -87,7 +87,7 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
-    void throttledForGoodIsUnavailable() {
+    void persistentThrottlingIsUnavailable() {
         for (int i = 0; i < 8; i++) {
             answers.cancel("ThrottlingError", "None", "None");
         }
@@ -98,7 +98,7 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
-    void conflictingTransactionIsTriedAgain() {
+    void aTransactionConflictIsRetried() {
         answers.cancel("None", "TransactionConflict", "None");
 
         assertThat(store.commit(key, first)).isEqualTo(COMMITTED);
@@ -116,7 +116,7 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
-    void unclearForGoodIsUnknown() {
+    void persistentServerErrorsGiveAnUnknownOutcome() {
         for (int i = 0; i < 8; i++) {
             answers.fail("TransactWriteItems", 500, "InternalServerError");
         }
@@ -127,9 +127,9 @@ final class DynamoDbFailuresTest {
         assertThat(version(store, key)).as("it was applied").isEqualTo(1);
     }
 
-    /** DynamoDB says so of a request that it has already: somebody between us has sent it twice. */
+    /** DynamoDB returns this error for a duplicate request, which a proxy may have sent. */
     @Test
-    void stillInProgressForGoodIsUnknown() {
+    void aTransactionThatStaysInProgressHasAnUnknownOutcome() {
         for (int i = 0; i < 8; i++) {
             answers.fail("TransactWriteItems", 400, "TransactionInProgressException");
         }
@@ -140,7 +140,7 @@ final class DynamoDbFailuresTest {
 
     /** A table of another account is named by its ARN. */
     @Test
-    void theTableIsTheOneThatWasAskedByWhateverNameItAnswers() {
+    void aResponseMayNameTheTableByItsArn() {
         store = dynamoDb.store(StoreListener.NONE, new TableByArn(dynamoDb.table()));
         assertThat(store.commit(key, first)).isEqualTo(COMMITTED);
         List<SegmentRecord> found = new ArrayList<>();
@@ -158,7 +158,7 @@ final class DynamoDbFailuresTest {
         assertThatThrownBy(() -> store.commit(key, first)).isInstanceOf(StoreException.OutcomeUnknown.class);
     }
 
-    /** A server that does not honour the token: the failed condition of the repeat is our own first attempt's doing. */
+    /** If the server ignores the token, the retry's condition fails because the first attempt was applied. */
     @Test
     void ownFirstAttemptIsRecognisedWithoutTheToken() {
         store = store(answers, new TokenDropper());
@@ -204,7 +204,7 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
-    void aClockThatIsOffIsCorrectedOrNamed() {
+    void clockSkewIsCorrectedOrReported() {
         answers.fail("GetItem", 400, "RequestTimeTooSkewed");
         assertThat(version(store, key)).isZero();
 
@@ -217,7 +217,7 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
-    void unprocessedKeysAreAskedForAgain() {
+    void unprocessedKeysAreRetried() {
         store.commit(key, first);
         String open = "{\"Responses\":{},\"UnprocessedKeys\":{\"" + dynamoDb.table()
                 + "\":{\"ConsistentRead\":true,\"Keys\":["
@@ -254,7 +254,7 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
-    void nobodyListeningIsUnavailableEvenForACommit() {
+    void aRefusedConnectionIsUnavailableEvenForACommit() {
         store = dynamoDb.store(dynamoDb.context(
                 StoreListener.NONE,
                 Map.of(DynamoDbStoreConfig.ENDPOINT, "http://127.0.0.1:1", DynamoDbStoreConfig.MAX_ATTEMPTS, "2")));
@@ -265,7 +265,7 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
-    void anAccountsEndpointThatIsUnknownIsNamed() {
+    void anUnresolvableAccountEndpointIsNamed() {
         String host = "111122223333.ddb.eu-west-1.invalid";
         store = dynamoDb.store(dynamoDb.context(
                 StoreListener.NONE,
@@ -324,10 +324,10 @@ final class DynamoDbFailuresTest {
                 .version();
     }
 
-    /** As something between us and DynamoDB may answer. */
+    /** A proxy may send such a response. */
     @ParameterizedTest
     @ValueSource(strings = {"<html>sign in</html>", "", "null", "[]"})
-    void anAnswerThatIsNotDynamoDbsIsNoAnswer(String body) {
+    void aForeignResponseIsAFailure(String body) {
         store = dynamoDb.store(
                 dynamoDb.context(StoreListener.NONE, Map.of(DynamoDbStoreConfig.MAX_ATTEMPTS, "1")), answers);
         store.commit(key, Commits.commit(0, 0, Map.of()));
@@ -346,10 +346,10 @@ final class DynamoDbFailuresTest {
                 .isInstanceOf(StoreException.OutcomeUnknown.class);
     }
 
-    /** The SDK ends a request by interrupting the thread that waits for it, and takes the interrupt back afterwards: not somebody else's. */
+    /** The SDK times out a request by interrupting its thread, then clears the flag. Other interrupts must survive. */
     @ParameterizedTest
     @ValueSource(ints = {1_000, 60_000})
-    void anInterruptWhileAnAnswerIsWaitedForIsNotForgotten(int requestTimeout) throws Exception {
+    void anInterruptDuringARequestIsKept(int requestTimeout) throws Exception {
         assertThat(interrupted(requestTimeout, store -> store.read(key, new Selection.HeadOnly(), unused -> {})))
                 .isInstanceOf(StoreException.Unavailable.class);
         assertThat(interrupted(requestTimeout, store -> store.commit(key, Commits.commit(0, 0, Map.of()))))

@@ -18,7 +18,7 @@ import java.util.UUID;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
-/** A server and a table name of its own for one test class; whatever is opened is closed with it. */
+/** A server and a table name for one test class. Closing it closes everything that it opened. */
 final class DynamoDbFixture implements AutoCloseable {
 
     private final DynamoDbServer server = DynamoDbServer.start();
@@ -68,7 +68,7 @@ final class DynamoDbFixture implements AutoCloseable {
         return closing(administration, administration::close);
     }
 
-    /** For looking at items, and for changing them behind the store's back. */
+    /** A client for reading and changing items directly. */
     DynamoDbClient client() {
         DynamoDbStoreConfig config =
                 new DynamoDbStoreConfig(context(StoreListener.NONE, Map.of()).config());

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
-/** Items that can't be understood are told of, and end no listing. */
+/** A listing reports unreadable items and continues. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class DynamoDbListingTest {
 
@@ -43,7 +43,7 @@ final class DynamoDbListingTest {
     }
 
     @Test
-    void aSegmentOfAStateThatNoBuildKnows() {
+    void aSegmentWithAnUnknownState() {
         CatalogueStore store = dynamoDb.store(StoreListener.NONE);
         PartitionKey key = Commits.partition();
         SegmentRecord spoiled = Commits.segment(1, 0, SegmentState.COPY_SEGMENT_FINISHED, 1);
@@ -69,7 +69,7 @@ final class DynamoDbListingTest {
     }
 
     @Test
-    void aPartitionWhoseHeadIsLostOrNotUnderstood() {
+    void aPartitionWithALostOrUnreadableHead() {
         CatalogueStore store = dynamoDb.store(StoreListener.NONE);
         String clusterId = "cluster-" + UUID.randomUUID();
         PartitionKey sound = new PartitionKey(clusterId, new UUID(1, 1), 0);

@@ -48,7 +48,7 @@ import software.amazon.awssdk.services.dynamodb.model.GetItemRequest;
 import software.amazon.awssdk.services.dynamodb.model.QueryRequest;
 import software.amazon.awssdk.services.dynamodb.model.TransactWriteItemsRequest;
 
-/** The IAM policies, held against the calls that are really made. */
+/** Compares the IAM policies with the calls that the store makes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class DynamoDbRightsTest {
 
@@ -71,7 +71,7 @@ final class DynamoDbRightsTest {
                 .isEqualTo(without(allowed(AccessPolicy.BROKER), "DescribeTable"));
     }
 
-    /** Whoever narrows a broker to its own cluster goes by the page. */
+    /** Operators restrict a broker to its own cluster with the keys on that page. */
     @Test
     void aBrokerTouchesThePartitionKeysThatThePageNames() throws IOException {
         UsedPartitionKeys used = new UsedPartitionKeys();

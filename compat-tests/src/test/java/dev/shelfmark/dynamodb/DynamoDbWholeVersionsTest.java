@@ -36,8 +36,8 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
- * Reads while a commit is visible in part, as DynamoDB shows it while it applies a transaction. The emulators apply transactions
- * in one step, so the tests put single items back to what they were before the commit.
+ * Reads of a partly visible commit, as DynamoDB shows it during a transaction. Emulators apply transactions in one
+ * step, so the tests revert single items.
  */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -127,7 +127,7 @@ final class DynamoDbWholeVersionsTest {
 
     @ParameterizedTest
     @MethodSource("selectionsOfSegments")
-    void aDeletedSegmentThatIsPurgedIsMissedByNobody(Selection selection) {
+    void aPurgedSegmentDoesNotFailARead(Selection selection) {
         PartitionKey key = started();
         commit(key, Commits.commit(1, 1, Map.of(), FINISHED));
         commit(key, Commits.commit(2, 0, Map.of(), DELETED));
@@ -174,7 +174,7 @@ final class DynamoDbWholeVersionsTest {
     }
 
     @Test
-    void whatALostHeadLeavesBehindShowsThatThePartitionIsNotNew() {
+    void leftoverItemsExposeALostHead() {
         PartitionKey key = started();
         commit(key, Commits.commit(1, 1, Map.of(4, 49L, 5, 99L), FINISHED));
         client.deleteItem(request ->
@@ -247,7 +247,7 @@ final class DynamoDbWholeVersionsTest {
         return dynamoDb.store(StoreListener.NONE, answers);
     }
 
-    /** From a store that did not make the commit: whoever made it knows that it is whole. */
+    /** Reads through another store, because the one that made the commit knows that it is complete. */
     private void assertNoAnswer(PartitionKey key, Selection selection) {
         CatalogueStore reader = dynamoDb.store(StoreListener.NONE);
         assertThatThrownBy(() -> reader.read(key, selection, unused -> {}))

@@ -17,8 +17,8 @@ import software.amazon.awssdk.core.interceptor.SdkExecutionAttribute;
 import software.amazon.awssdk.http.SdkHttpResponse;
 
 /**
- * Lets real requests reach the server and replaces what comes back, as if DynamoDB had answered so: what an emulator never does,
- * such as throttling, and what happens after a change was applied, such as an error of the other side.
+ * Lets requests reach the server and replaces the responses. This simulates throttling, and server errors after a
+ * change was applied.
  */
 final class ScriptedAnswers implements ExecutionInterceptor {
 

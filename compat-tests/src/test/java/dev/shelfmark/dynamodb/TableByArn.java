@@ -11,7 +11,7 @@ import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.http.SdkHttpResponse;
 
-/** Makes any server one that answers with the table's ARN where it was asked by name, as a table can be named either way. */
+/** Makes responses name the table by its ARN, even if the request used its name. */
 record TableByArn(String table) implements ExecutionInterceptor {
 
     @Override

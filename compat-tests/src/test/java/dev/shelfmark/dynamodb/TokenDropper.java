@@ -6,7 +6,7 @@ import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.services.dynamodb.model.TransactWriteItemsRequest;
 
-/** Makes any server one that does not know client tokens: each attempt gets another. */
+/** Simulates a server that ignores client tokens, by giving each attempt a new one. */
 final class TokenDropper implements ExecutionInterceptor {
 
     @Override

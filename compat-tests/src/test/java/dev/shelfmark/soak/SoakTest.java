@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A minute of {@code bin/soak}, and what it says of a catalogue that has lost a segment. */
+/** Runs {@code bin/soak} briefly, with and without a planted fault. */
 @Tag("long")
 final class SoakTest {
 

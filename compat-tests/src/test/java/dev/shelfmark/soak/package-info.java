@@ -1,4 +1,4 @@
-/** The short form of the soak. */
+/** A short soak test. */
 @NullMarked
 package dev.shelfmark.soak;
 

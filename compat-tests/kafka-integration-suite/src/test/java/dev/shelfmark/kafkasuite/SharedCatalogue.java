@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** One PostgreSQL server for all tests of the run, each of which is a Kafka cluster of its own in the same catalogue. */
+/** One PostgreSQL server for the whole run. Each test is a separate Kafka cluster in the same catalogue. */
 public final class SharedCatalogue implements BeforeAllCallback {
 
     private @Nullable JdbcCatalogue catalogue;
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        // Kept at the root, JUnit closes it after the last test.
+        // JUnit closes the root's store after the last test.
         catalogue = context.getRoot()
                 .getStore(ExtensionContext.Namespace.GLOBAL)
                 .getOrComputeIfAbsent(JdbcCatalogue.class, unused -> JdbcCatalogue.start(), JdbcCatalogue.class);

@@ -1,6 +1,4 @@
-/**
- * Puts the brokers of Kafka's own tests on a catalogue in PostgreSQL. The tests' harness calls in; below lies the plugin.
- */
+/** Connects the brokers of Kafka's own tests to a catalogue in PostgreSQL. */
 @NullMarked
 package dev.shelfmark.kafkasuite;
 

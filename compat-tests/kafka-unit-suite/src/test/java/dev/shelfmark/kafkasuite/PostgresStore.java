@@ -3,7 +3,7 @@ package dev.shelfmark.kafkasuite;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import java.util.Map;
 
-/** A PostgreSQL server of its own. */
+/** A PostgreSQL server for this run. */
 final class PostgresStore implements SuiteStore {
 
     private final JdbcCatalogue catalogue = JdbcCatalogue.start();

@@ -5,9 +5,9 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A Kafka cluster of which the catalogue holds nothing yet, ready to be used.
+ * A ready Kafka cluster without segments.
  *
- * @param settings what the plugin of one of its brokers is configured with, beside what every broker passes
+ * @param settings the plugin's settings, apart from those that every broker passes
  */
 public record SuiteCluster(Map<String, Object> settings) {
 
@@ -15,7 +15,7 @@ public record SuiteCluster(Map<String, Object> settings) {
         settings = Map.copyOf(settings);
     }
 
-    /** One that no test has seen before. */
+    /** Registers a new cluster. */
     public static SuiteCluster registerNew() {
         String clusterId = Uuid.randomUuid().toString();
         Map<String, Object> settings = new HashMap<>(Shared.STORE.register(clusterId));
@@ -23,7 +23,7 @@ public record SuiteCluster(Map<String, Object> settings) {
         return new SuiteCluster(settings);
     }
 
-    /** The run's store. Kafka's tests make their manager themselves, so that there is no other way to hand it over. */
+    /** The run's store. It is static because Kafka's tests create their manager themselves. */
     static SuiteStore store() {
         return Shared.STORE;
     }

@@ -6,8 +6,8 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * What goes on around Kafka's tests: the run's store is closed after the last one, and the run fails when Kafka's own manager comes first on
- * the class path: the tests would pass, and have tested Kafka. JUnit finds it as a service, as it finds what Kafka's tests themselves need.
+ * Closes the store after the last test. Fails the run if Kafka's own manager comes first on the class path, because the
+ * tests would then pass without testing the plugin. JUnit loads it as a service.
  */
 public final class SuiteExtension implements BeforeAllCallback {
 
@@ -18,10 +18,10 @@ public final class SuiteExtension implements BeforeAllCallback {
     public void beforeAll(ExtensionContext context) {
         Class<?> tested = TopicBasedRemoteLogMetadataManager.class;
         if (!CatalogueRemoteLogMetadataManager.class.isAssignableFrom(tested)) {
-            throw new IllegalStateException("not the plugin is tested, but " + tested + " from "
+            throw new IllegalStateException("instead of the plugin, the tests would run " + tested + " from "
                     + tested.getProtectionDomain().getCodeSource());
         }
-        // Kept at the root, JUnit closes it at the end of the run.
+        // JUnit closes the root's store after the last test.
         context.getRoot()
                 .getStore(ExtensionContext.Namespace.GLOBAL)
                 .computeIfAbsent(SuiteStore.class, unused -> SuiteCluster.store(), SuiteStore.class);

@@ -5,10 +5,10 @@ import java.util.Map;
 /** The store that the build has chosen for this run. */
 sealed interface SuiteStore extends AutoCloseable permits MemoryStore, PostgresStore {
 
-    /** What the build sets: {@code memory} or {@code jdbc}. */
+    /** The system property that selects the store: {@code memory} or {@code jdbc}. */
     String PROPERTY = "shelfmark.suite.store";
 
-    /** Starts it. */
+    /** Starts the selected store. */
     static SuiteStore start() {
         String name = System.getProperty(PROPERTY, "");
         return switch (name) {

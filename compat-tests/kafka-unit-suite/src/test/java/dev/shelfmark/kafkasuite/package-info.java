@@ -1,6 +1,4 @@
-/**
- * Gives Kafka's own tests a catalogue. The stand-in for Kafka's manager calls in; below lies a store, in memory or PostgreSQL.
- */
+/** Provides a catalogue for Kafka's own tests, in memory or in PostgreSQL. */
 @NullMarked
 package dev.shelfmark.kafkasuite;
 

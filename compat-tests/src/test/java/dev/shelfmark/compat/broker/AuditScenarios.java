@@ -54,7 +54,7 @@ abstract class AuditScenarios {
     }
 
     @Test
-    void findsWhatIsPlantedAndNothingElse() {
+    void findsOnlyThePlantedFaults() {
         try (CatalogueServer catalogue = store.get();
                 TestCluster cluster = TestCluster.builder()
                         .brokers(2)

@@ -68,7 +68,7 @@ final class CopiesBrokerTest {
     }
 
     @Test
-    void aBrokerWithoutItsCheckpointsDoesNotBelieveAnEmptyCatalogue() throws IOException {
+    void aBrokerWithoutCheckpointsRefusesAnEmptyCatalogue() throws IOException {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = on(catalogue).startAfter(catalogue::register)) {
             String empty = copyDatabase(catalogue);

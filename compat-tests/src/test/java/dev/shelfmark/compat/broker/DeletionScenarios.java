@@ -6,7 +6,7 @@ import dev.shelfmark.store.SegmentState;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What is deleted leaves the remote tier and the catalogue, and nothing else does. */
+/** Deletions remove exactly the right segments from the remote tier and the catalogue. */
 abstract class DeletionScenarios {
 
     private static final int HUNDREDS = 300;

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Real brokers whose catalogue is in DynamoDB. The audit beside brokers is the same on each store, and runs on PostgreSQL. */
+/** Real brokers with a catalogue in DynamoDB. The audit scenarios run on PostgreSQL only. */
 @Tag("long")
 class DynamoDbBrokerTest {
 

@@ -6,12 +6,12 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import java.util.UUID;
 
-/** What a broker reports, for tests that write to a catalogue beside the brokers. */
+/** Builds a broker's events, for tests that write to the catalogue directly. */
 final class Events {
 
     private Events() {}
 
-    /** The copy of a segment of these offsets, all of leader epoch 0, begins. */
+    /** The start of an upload in leader epoch 0. */
     static MetadataEvent added(UUID segment, long startOffset, long endOffset) {
         return added(segment, startOffset, endOffset, System.currentTimeMillis());
     }

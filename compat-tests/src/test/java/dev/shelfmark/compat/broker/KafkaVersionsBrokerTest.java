@@ -59,7 +59,7 @@ final class KafkaVersionsBrokerTest {
                 ledger.verify();
                 tierMore(topic, ledger);
             }
-            // Under its first leader Kafka has only ever been told that nothing is tiered.
+            // Under the first leader, the only answer that Kafka has received is that nothing is tiered.
             TieredTopic limited = cluster.create(new TopicSpec("limited", spec.replicas(), spec.config()));
             try (Ledger ledger = new Ledger(limited, 0)) {
                 tierMore(limited, ledger);
@@ -73,9 +73,9 @@ final class KafkaVersionsBrokerTest {
         }
     }
 
-    /** Before 4.4 Kafka counts what is both local and tiered twice until it has begun to copy (KAFKA-20732). */
+    /** Before 4.4, Kafka counts segments that are in both tiers twice until it begins to copy (KAFKA-20732). */
     @Test
-    void retentionBySizeKeepsWhatIsWithinTheLimitAfterAStartWithoutTheDatabase() {
+    void retentionBySizeDeletesNothingExtraAfterAStartDuringAnOutage() {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
                         .kafka(release("4.3.1"))
@@ -105,7 +105,7 @@ final class KafkaVersionsBrokerTest {
         }
     }
 
-    /** Maven fetches the release's jars unless they are there. */
+    /** Downloads the release's jars with Maven, if they are missing. */
     static KafkaDistribution release(String version) {
         Path module = KafkaDistribution.module().resolve("kafka-broker");
         Path release = module.resolve("target").resolve("kafka-" + version);

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** The main job on each store, as short as it can be: a broker tiers, is killed, and serves every record again. */
+/** The smoke test for each store: a broker tiers, is killed, and serves every record again. */
 class KilledBrokerTest {
 
     @Test

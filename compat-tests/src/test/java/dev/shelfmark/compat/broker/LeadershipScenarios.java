@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The leader changes, by order, by death, or to a broker that never had the partition. */
+/** Leadership moves: by election, after a crash, or to a new replica. */
 abstract class LeadershipScenarios {
 
     @Test

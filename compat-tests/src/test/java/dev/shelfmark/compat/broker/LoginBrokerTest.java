@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Brokers that want a login: the command takes Kafka's own client settings, and a wrong password is one line without it. */
+/** The command logs in with Kafka's client settings. A wrong password gives a one-line error that omits it. */
 @Tag("long")
 class LoginBrokerTest {
 
@@ -74,30 +74,30 @@ class LoginBrokerTest {
                     ShelfmarkCommand.in(directory, catalogue.ownerSettings(), cluster.securedBootstrapServers());
 
             Result untrusted = tool.run("migrate", "--import-only", "--command-config", tls(PASSWORD, another));
-            told(untrusted, 4, "no TLS connection", "certificat", "--command-config");
+            assertPrinted(untrusted, 4, "no TLS connection", "certificat", "--command-config");
             Result wrong =
                     tool.run("migrate", "--import-only", "--command-config", tls("wrong-but-secret", certificate));
-            told(wrong, 4, "refused the login", "--command-config");
+            assertPrinted(wrong, 4, "refused the login", "--command-config");
             Result locked = tool.run(
                     "migrate",
                     "--import-only",
                     "--command-config",
                     tls(PASSWORD, new Keystore(certificate.file(), "wrong-but-secret")));
-            told(locked, 2, "Failed to load SSL keystore", "password was incorrect");
+            assertPrinted(locked, 2, "Failed to load SSL keystore", "password was incorrect");
             Result plain = tool.run("migrate", "--import-only", "--command-config", login(PASSWORD));
-            told(plain, 4, "no answer from the brokers", "wants TLS");
+            assertPrinted(plain, 4, "no answer from the brokers", "wants TLS");
             Result unasked = ShelfmarkCommand.in(
                             directory.resolve("plain"), catalogue.ownerSettings(), cluster.bootstrapServers())
                     .run("migrate", "--import-only", "--command-config", tls(PASSWORD, certificate));
-            told(unasked, 4, "brokers", "--command-config");
+            assertPrinted(unasked, 4, "brokers", "--command-config");
 
             Result imported = tool.run("migrate", "--import-only", "--command-config", tls(PASSWORD, certificate));
-            told(imported, 0, "1 partitions match");
+            assertPrinted(imported, 0, "1 partitions match");
         }
     }
 
     @Test
-    void theRightsThatTheDocumentationNamesAreEnough() throws Exception {
+    void theDocumentedRightsAreEnough() throws Exception {
         try (CatalogueServer catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
                         .users(Map.of("ada", PASSWORD))
@@ -110,20 +110,20 @@ class LoginBrokerTest {
                     ShelfmarkCommand.in(directory, catalogue.ownerSettings(), cluster.securedBootstrapServers());
             String login = login(PASSWORD);
 
-            told(
+            assertPrinted(
                     tool.run("migrate", "--import-only", "--command-config", login),
                     4,
                     "do not let this login",
                     "grant the right");
             grant(cluster, "__remote_log_metadata", AclOperation.DESCRIBE);
-            told(
+            assertPrinted(
                     tool.run("migrate", "--import-only", "--command-config", login),
                     4,
                     "do not let this login",
                     "settings of topics");
             grant(cluster, "__remote_log_metadata", AclOperation.DESCRIBE_CONFIGS);
             grant(cluster, "__remote_log_metadata", AclOperation.READ);
-            told(tool.run("migrate", "--import-only", "--command-config", login), 0, "1 partitions match");
+            assertPrinted(tool.run("migrate", "--import-only", "--command-config", login), 0, "1 partitions match");
 
             cluster.broker(1).useCatalogue(MigrationBrokerTest.bridge(catalogue, TestCluster.KAFKAS_CATALOGUE));
             cluster.restart(cluster.broker(1));
@@ -132,17 +132,17 @@ class LoginBrokerTest {
             assertThat(tool.run("migrate", "--command-config", login).exits(4).output())
                     .contains("importing again", "do not let this login write");
             grant(cluster, "__remote_log_metadata", AclOperation.WRITE);
-            told(tool.run("migrate", "--command-config", login), 0, "the topic is fenced");
+            assertPrinted(tool.run("migrate", "--command-config", login), 0, "the topic is fenced");
 
             assertThat(tool.run("rollback", "--command-config", login).exits(4).output())
                     .contains("do not let this login delete")
                     .doesNotContain("writes wait");
             grant(cluster, "__remote_log_metadata", AclOperation.DELETE);
-            told(tool.run("rollback", "--command-config", login), 0, "is bridged");
+            assertPrinted(tool.run("rollback", "--command-config", login), 0, "is bridged");
         }
     }
 
-    /** A topic of which something is tiered. */
+    /** Creates a topic with tiered records. */
     private static void tiered(TestCluster cluster) {
         TieredTopic topic = cluster.create(TopicSpec.named("secured", 1));
         try (Ledger ledger = new Ledger(topic, 0)) {
@@ -160,7 +160,7 @@ class LoginBrokerTest {
                 .get();
     }
 
-    private static void told(Result result, int exit, String... texts) {
+    private static void assertPrinted(Result result, int exit, String... texts) {
         assertThat(result.exit()).as(result.output()).isEqualTo(exit);
         assertThat(result.output())
                 .contains(texts)

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The catalogue has lost what it knew of a partition: somebody truncated a table, or restored half a backup. */
+/** The catalogue has lost a partition, for example by a truncated table or an incomplete restore. */
 abstract class LostRecordsScenarios {
 
-    /** Kafka takes "nothing is tiered" as an order to begin the log at the first local offset, for good. */
+    /** If the answer is "nothing is tiered", Kafka permanently moves the log start to the first local offset. */
     @Test
     void theLogStartStaysWhereItIsAfterARestartAndAnElection(TwoBrokers brokers) {
         TieredTopic topic = brokers.create(TopicSpec.named("loses-records", 1, 2));

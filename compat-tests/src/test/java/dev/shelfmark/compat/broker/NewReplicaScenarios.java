@@ -13,8 +13,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 
 /**
- * A new replica starts behind the last tiered segment (KIP-1023) rather than at the leader's first local one: it looks up a segment that
- * another broker finished a moment ago.
+ * A new replica starts after the last tiered segment (KIP-1023), not at the leader's first local one. It must look up a
+ * segment that another broker has just finished.
  */
 abstract class NewReplicaScenarios {
 
@@ -33,8 +33,8 @@ abstract class NewReplicaScenarios {
     }
 
     @Test
-    void startsBehindTheSegmentThatWasFinishedAMomentAgo(TwoBrokers brokers) {
-        // What is tiered stays on the leader's disk for a while: what is only there is where a replica started before.
+    void startsAfterTheLastTieredSegment(TwoBrokers brokers) {
+        // Tiered segments stay on the leader's disk for a while. Without KIP-1023, a replica would copy them.
         TieredTopic topic = brokers.create(TopicSpec.named("joins-late", 1)
                 .with("local.retention.bytes", Integer.toString(4 * TopicSpec.SEGMENT_BYTES)));
         Broker leader = brokers.broker(1);
@@ -61,7 +61,7 @@ abstract class NewReplicaScenarios {
 
             long start = brokers.broker(2).baseOffsets(topic.partition(0)).get(0);
             assertThat(start)
-                    .as("the first offset on the new replica's disk; the leader stood at %s", finished)
+                    .as("the new replica's first local offset; the leader's offsets were %s", finished)
                     .isBetween(finished.latestTiered() + 1, topic.offsets(0).latestTiered() + 1);
             assertThat(ledger.verify().records()).isEqualTo(900);
 

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What comes with a release for those who watch, used by a real Prometheus on a real broker with the JMX exporter in it: each alert fires
- * when what it is about happens, and each query of the dashboard finds something.
+ * Tests the released alerts and dashboard with a real Prometheus, broker and JMX exporter. Each alert must fire, and
+ * each query must return data.
  */
 @Tag("long")
 final class ObservabilityBrokerTest {
@@ -49,7 +49,7 @@ final class ObservabilityBrokerTest {
             .resolve("observability")
             .resolve("jmx_prometheus_javaagent.jar");
     private static final Pattern ALERT = Pattern.compile("- alert: (\\w+)");
-    /** Counted after a deadlock between two transactions of the store, which nothing outside of it can bring about. */
+    /** Counted only after a deadlock within the store, which a test cannot provoke. */
     private static final String AFTER_A_DEADLOCK = "shelfmark_store_retries_total";
 
     private static final long LONG_AGO =
@@ -59,7 +59,7 @@ final class ObservabilityBrokerTest {
     private Path directory;
 
     @Test
-    void everyAlertFiresAndEveryQueryOfTheDashboardFindsSomething() throws Exception {
+    void everyAlertFiresAndEveryDashboardQueryReturnsData() throws Exception {
         SkippedBackEnds.abortIfNamed("postgres");
         Prometheus.abortIfMissing();
         Set<String> alerts = ALERT.matcher(Files.readString(RULES))
@@ -95,7 +95,7 @@ final class ObservabilityBrokerTest {
         }
     }
 
-    /** Another writer of whom the leader has not heard, until that is an alert, and then an outage. */
+    /** Writes without the leader's knowledge until an alert fires, then causes an outage. */
     private static void provoke(SingleBroker single, Prometheus prometheus) {
         TieredTopic topic = single.cluster().create(TopicSpec.named("watched", 1));
         TopicIdPartition partition = new TopicIdPartition(topic.id(), topic.partition(0));
@@ -113,10 +113,10 @@ final class ObservabilityBrokerTest {
                 ledger.write(50);
                 assertThat(prometheus.fired()).contains("ShelfmarkCommitConflicts");
             });
-            // The other writer's last change has outdated what the leader has in memory. Reading loads it again.
+            // The other writer's last change made the leader's cache stale. A read reloads it.
             ledger.verify();
             single.catalogue().stop();
-            // What it knows is older than 200 ms now: it asks for a lookup, and then answers from memory.
+            // The cache is now older than 200 ms, so a lookup tries the store and then answers from memory.
             assertThat(ledger.attempt(0, Duration.ofSeconds(10)))
                     .as("records read without the database")
                     .isPositive();
@@ -131,7 +131,7 @@ final class ObservabilityBrokerTest {
                 .untilAsserted(assertion);
     }
 
-    /** Puts the agent, as it comes from Maven Central, into a broker that runs already; the port on which it serves metrics. */
+    /** Attaches the JMX exporter to a running broker and returns its port. */
     private static int attach(Broker broker) throws Exception {
         int port = Ports.free();
         VirtualMachine machine = VirtualMachine.attach(Long.toString(broker.pid()));
@@ -143,7 +143,7 @@ final class ObservabilityBrokerTest {
         return port;
     }
 
-    /** Serves what the check wrote as node exporter would, hours after the check ended. */
+    /** Serves the check's metrics as node exporter would, hours after the check ended. */
     private static void serve(HttpServer server, String written) {
         byte[] late = written.replaceFirst(
                         "(?m)^(shelfmark_check_completed_timestamp_seconds) .*", "$1 " + LONG_AGO / 1000)
@@ -158,7 +158,7 @@ final class ObservabilityBrokerTest {
         server.start();
     }
 
-    /** What the check writes of a catalogue with an upload that never ended, and a record that should have been purged. */
+    /** The check's metrics for a catalogue with an unfinished upload and an overdue purge. */
     private String check(SingleBroker single) throws IOException {
         String cluster = single.cluster().clusterId();
         single.catalogue().register(cluster);

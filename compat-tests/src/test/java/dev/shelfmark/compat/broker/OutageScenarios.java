@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** The database goes away under a running broker, and under one that starts; clients notice at most that history has to wait. */
+/** The database fails while a broker runs, and while it starts. At worst, reads of tiered records wait. */
 abstract class OutageScenarios {
 
     private final Supplier<CatalogueServer> store;
@@ -41,7 +41,9 @@ abstract class OutageScenarios {
             assertThat(ledger.verify().records()).isEqualTo(600);
 
             database.stop();
-            assertThat(ledger.verify().records()).as("history, from memory").isEqualTo(600);
+            assertThat(ledger.verify().records())
+                    .as("tiered records, looked up in memory")
+                    .isEqualTo(600);
             ledger.write(300);
             assertThat(topic.offsets(0).start()).isZero();
             TwoBrokers.eventually(

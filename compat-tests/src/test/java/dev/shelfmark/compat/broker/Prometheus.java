@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Assumptions;
 
-/** A real Prometheus, found on the PATH, for whose alert rules a minute is a second. */
+/** A real Prometheus from the PATH. Minutes in its alert rules are shortened to seconds. */
 final class Prometheus implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -39,7 +39,7 @@ final class Prometheus implements AutoCloseable {
         this.address = "http://127.0.0.1:" + port + "/api/v1/";
     }
 
-    /** Aborts the test, loudly, on a machine without Prometheus. CI must have it. */
+    /** Aborts the test with a warning if Prometheus is missing. CI must have it. */
     static void abortIfMissing() {
         boolean there = Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, "prometheus")));
@@ -51,11 +51,11 @@ final class Prometheus implements AutoCloseable {
     }
 
     /**
-     * Starts it.
+     * Starts Prometheus.
      *
-     * @param directory for its files
+     * @param directory holds its files
      * @param rules the alert rules
-     * @param ports where it scrapes this machine once a second
+     * @param ports the local ports that it scrapes once a second
      */
     static Prometheus start(Path directory, Path rules, List<Integer> ports) {
         try {
@@ -94,7 +94,7 @@ final class Prometheus implements AutoCloseable {
                 ask("series?match[]=", "ALERTS{alertstate=\"firing\"}").findValuesAsText("alertname"));
     }
 
-    /** What a query finds now, an element for each series. */
+    /** Runs a query and returns one element for each series. */
     JsonNode query(String query) {
         return ask("query?query=", query).path("result");
     }

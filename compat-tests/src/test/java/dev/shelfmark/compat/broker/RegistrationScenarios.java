@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** A catalogue that does not know the cluster says nothing: a broker that took it for empty would delete the history. */
+/** The plugin gives no answers for an unknown cluster. An empty answer would make the broker drop tiered data. */
 abstract class RegistrationScenarios {
 
     private final Supplier<CatalogueServer> store;
@@ -78,10 +78,10 @@ abstract class RegistrationScenarios {
 
         ledger.write(100);
         assertThat(ledger.attempt(0, A_WHILE))
-                .as("records of the history, which only the catalogue could find")
+                .as("records read from the remote tier")
                 .isZero();
         assertThat(ledger.verify(localStart, "read_uncommitted").records()).isEqualTo((int) (700 - localStart));
-        SingleBroker.stays("the history and the local log", () -> {
+        SingleBroker.stays("the remote tier and the local log", () -> {
             assertThat(topic.offsets(0).start()).isZero();
             assertThat(topic.offsets(0).localStart()).isEqualTo(localStart);
             assertThat(topic.remoteSegments(0)).isEqualTo(remote);

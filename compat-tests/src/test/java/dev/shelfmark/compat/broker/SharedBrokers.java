@@ -11,8 +11,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * A store's {@link TwoBrokers} for the nested classes of a test class: started for the first test that asks for them, closed after
- * the class; their logs are printed after a failure. Nothing is started when the store's tests are skipped.
+ * Shares {@link TwoBrokers} among the nested classes of a test. Starts them on first use, prints their logs after a
+ * failure, and closes them after the class.
  */
 final class SharedBrokers implements BeforeAllCallback, ParameterResolver, AfterTestExecutionCallback {
 
@@ -20,9 +20,9 @@ final class SharedBrokers implements BeforeAllCallback, ParameterResolver, After
     private final Supplier<CatalogueServer> store;
 
     /**
-     * For one store.
+     * Creates the extension for one store.
      *
-     * @param backEnd as {@code -Dcompat.skip} names it
+     * @param backEnd its name for {@code -Dcompat.skip}
      */
     SharedBrokers(String backEnd, Supplier<CatalogueServer> store) {
         this.backEnd = backEnd;

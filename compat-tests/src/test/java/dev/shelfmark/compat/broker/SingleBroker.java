@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 
-/** One broker with a catalogue, for a test that takes one of them away. */
+/** One broker with its own catalogue, for tests that stop either. */
 final class SingleBroker implements AutoCloseable {
 
     /** Several of the broker's passes over every partition, at half a second each. */
@@ -41,7 +41,7 @@ final class SingleBroker implements AutoCloseable {
         return cluster.broker(1);
     }
 
-    /** That something holds now and goes on holding while the broker works. */
+    /** Asserts that a condition holds now and during the broker's next passes. */
     static void stays(String what, ThrowingRunnable assertion) {
         Awaitility.await(what)
                 .during(SEVERAL_PASSES)

@@ -36,7 +36,7 @@ final class TableBackup implements AutoCloseable {
                 .forEach(item -> items.add(WriteRequest.builder()
                         .putRequest(PutRequest.builder().item(item).build())
                         .build()));
-        // A real table is there with all its items at once. Brokers use none without its schema, so this comes last.
+        // A real restore is atomic. Brokers ignore a table without its schema item, so that comes last.
         items.sort(Comparator.comparing(TableBackup::ofSchema));
     }
 

@@ -16,8 +16,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What goes on whatever is done to the brokers: a producer that writes a few records at a time, and a consumer that reads the partition from offset 0
- * again and again, across what is tiered and what is not. Any error that reaches them is remembered: a lost record, a gap, an offset out of range.
+ * Background load: a producer writes small batches, and a consumer repeatedly reads both tiers from offset 0. Records
+ * any error, such as a gap or an offset out of range.
  */
 final class Traffic implements AutoCloseable {
 
@@ -34,7 +34,7 @@ final class Traffic implements AutoCloseable {
     private volatile boolean stopped;
     private final AtomicInteger readings = new AtomicInteger();
 
-    /** On the only partition of a topic, from now on; {@code reading} says whether its offset 0 stays. */
+    /** Starts on a topic's only partition. Set {@code reading} only if retention keeps offset 0. */
     Traffic(TieredTopic topic, boolean reading) {
         this.topic = topic;
         this.ledger = new Ledger(topic, 0);
@@ -96,19 +96,19 @@ final class Traffic implements AutoCloseable {
         }
     }
 
-    /** Fails when something went wrong. */
+    /** Fails if the producer or the consumer has failed. */
     void check() {
         Optional.ofNullable(failure.get()).ifPresent(e -> {
             throw new AssertionError("the traffic of " + topic + " met a failure", e);
         });
     }
 
-    /** How many times the consumer came from offset 0 to the end. */
+    /** How many times the consumer has read the whole partition. */
     int readings() {
         return readings.get();
     }
 
-    /** Ends both, and fails when something went wrong. */
+    /** Stops the producer and the consumer, and fails if either has failed. */
     Ledger stop() {
         end();
         check();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.store.SegmentRecord;
 import org.junit.jupiter.api.Test;
 
-/** Transactions stay whole when their records lie in both tiers. */
+/** Transactions stay atomic when their records span both tiers. */
 abstract class TransactionScenarios {
 
     @Test

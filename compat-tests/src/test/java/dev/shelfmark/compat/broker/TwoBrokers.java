@@ -17,8 +17,8 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 
 /**
- * Two brokers and a controller with a catalogue, shared by the tests that leave them as they found them: each has
- * topics of its own, and starts again what it killed.
+ * Two brokers, a controller and a catalogue that tests share. Each test uses its own topics and restarts any broker
+ * that it kills.
  */
 final class TwoBrokers implements AutoCloseable {
 
@@ -74,7 +74,7 @@ final class TwoBrokers implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    /** What must hold whenever nothing is under way: no object is forgotten, no readable segment lacks its object. */
+    /** Asserts that each object has a record, and each readable segment an object. */
     void assertCatalogueMatchesRemoteTier(TieredTopic topic) {
         Set<String> live = records(topic).stream()
                 .filter(record -> record.state().live())
@@ -86,7 +86,7 @@ final class TwoBrokers implements AutoCloseable {
                 .containsAll(ids(topic, SegmentState.COPY_SEGMENT_FINISHED));
     }
 
-    /** Waits until the last trace of a partition in the remote tier is a record of its deletion. */
+    /** Waits until a partition has no objects and only records of deleted segments. */
     void awaitAllDeleted(TieredTopic topic) {
         eventually("every remote segment of " + topic + " to be deleted", () -> {
             assertThat(topic.remoteSegments(0)).isEmpty();

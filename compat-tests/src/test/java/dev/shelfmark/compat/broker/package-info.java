@@ -1,4 +1,4 @@
-/** Tests with real brokers, tagged {@code broker}. Below them lie {@code dev.shelfmark.compat.broker} and a real database. */
+/** Tests with real brokers and a real database. */
 @NullMarked
 package dev.shelfmark.compat.broker;
 

@@ -16,14 +16,14 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.types.Password;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/configuration.md} says what the code does: it is made from the definitions of the settings. */
+/** {@code docs/configuration.md} is generated from the definitions of the settings. */
 class ConfigurationDocTest {
 
     private static final Path PAGE = Path.of("..", "docs", "configuration.md");
     private static final String WRITE = "shelfmark.docs.write";
 
     @Test
-    void the_page_is_what_the_definitions_make_of_it() throws IOException {
+    void thePageMatchesTheDefinitions() throws IOException {
         String page = page();
         if (Boolean.getBoolean(WRITE)) {
             Files.writeString(PAGE, page);
@@ -84,7 +84,7 @@ class ConfigurationDocTest {
         if (!key.hasDefault()) {
             return "required";
         }
-        // What would be shown of a password is not what it is.
+        // A password prints as a placeholder, not as its value.
         Object value = key.defaultValue instanceof Password secret ? secret.value() : key.defaultValue;
         return value == null || value.toString().isEmpty() ? "none" : "`" + cell(key.defaultValue.toString()) + "`";
     }

@@ -12,18 +12,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The classes, methods and packages that ARCHITECTURE.md and the pages that argue from the code name in backticks exist. */
+/** The classes, methods and packages that ARCHITECTURE.md and the design pages name in backticks exist. */
 final class DocumentedClassesTest {
 
     private static final List<String> PAGES =
             List.of("ARCHITECTURE.md", "why-the-bridge-is-safe.md", "unknown-outcomes.md", "reliability.md");
 
-    /** {@code Name}, {@code Name.member}, {@code Name.member()}: names with a small letter, so that constants are none. */
+    /** Matches {@code Name}, {@code Name.member} and {@code Name.member()}, but no constants. */
     private static final Pattern CLASS = Pattern.compile("`([A-Z]\\w*[a-z]\\w*)(?:\\.(\\w+))?(?:\\([^`]*\\))?`");
 
     private static final Pattern PACKAGE = Pattern.compile("`(dev\\.shelfmark(?:\\.[a-z]+)*)`");
 
-    /** Kafka's. */
+    /** Names that belong to Kafka. */
     private static final Set<String> OTHERS = Set.of(
             "RemoteDeleteLagSegments",
             "RemoteLogManager",

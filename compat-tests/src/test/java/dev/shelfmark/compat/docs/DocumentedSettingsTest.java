@@ -16,14 +16,14 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
-/** The broker settings that the pages tell people to copy, in properties files and for Strimzi, are such that broker and plugin take them. */
+/** The broker and the plugin accept the documented settings, both in properties files and for Strimzi. */
 class DocumentedSettingsTest {
 
     private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(properties|yaml)\\R(.*?)^ *```");
     private static final String PLUGIN = RlmmConfig.BROKER_PREFIX;
 
     @Test
-    void broker_and_plugin_take_them() throws IOException {
+    void theDocumentedSettingsAreAccepted() throws IOException {
         int examples = 0;
         for (Path page : Pages.all()) {
             Matcher block = BLOCK.matcher(Pages.read(page));
@@ -67,7 +67,7 @@ class DocumentedSettingsTest {
         }
     }
 
-    /** Without the prefix, and with what config providers put in place of references. */
+    /** Removes the prefix and resolves references to config providers. */
     private static Map<String, Object> asTheBrokerPasses(Map<String, String> settings) {
         Map<String, Object> passed = new HashMap<>(Map.of("cluster.id", "cluster", "node.id", "1"));
         settings.forEach((key, value) -> {

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Links within the documentation, and from messages in the code to it, lead somewhere. */
+/** Links within the documentation, and from messages in the code, have a target. */
 final class LinksTest {
 
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
@@ -62,7 +62,7 @@ final class LinksTest {
                         || anchors.computeIfAbsent(target, LinksTest::anchorsOf).contains(link.substring(hash + 1)));
     }
 
-    /** As GitHub makes them: lower case, no punctuation, a hyphen for a space, a number from the second of a name on. */
+    /** Builds anchors as GitHub does: lower case, no punctuation, hyphens for spaces, and numbered duplicates. */
     private static Set<String> anchorsOf(Path page) {
         Set<String> anchors = new HashSet<>();
         Map<String, Integer> seen = new HashMap<>();

@@ -9,14 +9,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Whoever searches docs/troubleshooting.md for the words of a broker's log finds them, and one page of steps. */
+/** docs/troubleshooting.md quotes the plugin's log correctly, and the recovery steps are on one page. */
 final class LoggedMessagesTest {
 
     private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\|[^|]*");
     private static final Pattern QUOTE = Pattern.compile("`([^`]+)`");
 
     @Test
-    void theQuotedWordsAreThePlugins() {
+    void quotesMatchThePluginsMessages() {
         String code = Pages.sources().stream()
                 .filter(file -> Pages.ROOT.relativize(file).toString().matches("(api|\\w+-store)/src/main/.*"))
                 .map(file -> Pages.read(file).replaceAll("\"\\s*\\+\\s*\"", ""))
@@ -34,7 +34,7 @@ final class LoggedMessagesTest {
                 .isEmpty();
     }
 
-    /** Copies of the steps once lacked one that was necessary. And zsh does not split a variable into words. */
+    /** Copies of the steps get out of date, and zsh does not split a variable into words. */
     @Test
     void theStepsOfARecoveryAreOnOnePageAndWorkInAnyShell() {
         Pattern steps = Pattern.compile("(?s)state set \\S+ restoring.{0,500}shelfmark repair");

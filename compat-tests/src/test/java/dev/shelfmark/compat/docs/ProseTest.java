@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Words that the glossary has replaced do not come back. A page or comment that needs one can quote it as code. */
 final class ProseTest {
 
-    /** Each with what to write in its place. */
+    /** Maps each replaced word to its replacement. */
     private static final List<Replaced> REPLACED = List.of(
             new Replaced("the truth", "source of truth"),
             new Replaced(
@@ -34,14 +34,14 @@ final class ProseTest {
             new Replaced("is told so|are told so|was told so", "gets an error"),
             new Replaced("nothing contradicts", "is consistent"));
 
-    /** Commands that have other names now; also not as code. */
+    /** Former command names, which may not even appear as code. */
     private static final Pattern RENAMED =
             Pattern.compile("shelfmark (?:ready|bridged|import|verify|cutover|export)\\b");
 
-    /** Generated from the code in whole or in large part: what they say is checked where it is written. */
+    /** Generated pages. Their text is checked in the source code. */
     private static final Set<String> GENERATED = Set.of("command.md", "configuration.md");
 
-    /** What a Java file says to people: comments and texts. */
+    /** Matches the comments and strings of a Java file. */
     private static final Pattern TEXTS_OF_JAVA =
             Pattern.compile("(?s)/\\*.*?\\*/|//[^\n]*|\"\"\".*?\"\"\"|\"(?:\\\\.|[^\"\\\\\n])*\"");
 
@@ -96,7 +96,7 @@ final class ProseTest {
                 .anyMatch(hit -> hit.startsWith("Some.java:3: 'in vain'"));
     }
 
-    /** All but comments and texts is blank; lines stay where they are. */
+    /** Blanks everything but comments and strings, and keeps the line numbers. */
     private static String texts(String source) {
         StringBuilder texts = new StringBuilder();
         Matcher text = TEXTS_OF_JAVA.matcher(source);

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What docs/troubleshooting.md quotes is what the command prints. {@code -Dshelfmark.docs=write} writes the quotes anew; read them before you keep
- * them.
+ * docs/troubleshooting.md quotes the command's output correctly. {@code -Dshelfmark.docs=write} regenerates the quotes;
+ * review them before you commit.
  */
 @Tag("long")
 class TroublesTest {
@@ -32,7 +32,7 @@ class TroublesTest {
     private static final boolean WRITE =
             System.getProperty("shelfmark.docs", "").equals("write");
 
-    /** What a line may not have: names of internal requests, classes and traces. */
+    /** Errors must not contain internal request names, class names or stack traces. */
     private static final Pattern INTERNAL =
             Pattern.compile("(?m)^\\s+at |Exception|verify failed|claim of|put\\.cluster|StoreException|org\\.|dev\\.");
 
@@ -83,7 +83,7 @@ class TroublesTest {
     }
 
     @Test
-    void thePageQuotesWhatTheCommandSays() throws IOException {
+    void quotesMatchTheCommandsOutput() throws IOException {
         String closedPort;
         try (ServerSocket socket = new ServerSocket(0)) {
             closedPort = Integer.toString(socket.getLocalPort());

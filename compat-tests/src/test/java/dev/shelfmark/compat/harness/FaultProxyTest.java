@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The proxy does what it says, on a server that answers each byte with its successor. */
+/** Tests the proxy against a server that answers each byte with its successor. */
 @Timeout(30)
 final class FaultProxyTest {
 
@@ -51,7 +51,7 @@ final class FaultProxyTest {
             try {
                 body.run();
             } catch (IOException e) {
-                // The connection was cut, which is what these tests do.
+                // These tests cut connections on purpose.
             }
         });
         thread.setDaemon(true);
@@ -75,7 +75,7 @@ final class FaultProxyTest {
         return socket.getInputStream().read();
     }
 
-    /** Whether the connection is at its end, in whatever way the system says so. */
+    /** Whether the connection was closed or reset. */
     private static boolean ended(Socket socket, int request) {
         try {
             return ask(socket, request) == -1;
@@ -106,7 +106,7 @@ final class FaultProxyTest {
     }
 
     @Test
-    void cutsWhatIsOpen() throws IOException {
+    void cutsOpenConnections() throws IOException {
         Socket socket = connect();
         assertThat(ask(socket, 1)).isEqualTo(2);
         proxy.cut();

@@ -11,7 +11,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.junit.jupiter.api.Test;
 
-/** The check itself: our rules against Kafka's cache on many sequences, and that it finds what is wrong. */
+/** Tests the model check itself: our rules agree with Kafka's cache, and a planted bug is found. */
 final class ModelCheckTest {
 
     /** Both brokers are this manager, which keeps its data when it is closed. */
@@ -50,7 +50,7 @@ final class ModelCheckTest {
                         "(?s)seed \\d+, shrunk to:\n  0: add S.*\n  1: S.*COPY_SEGMENT_FINISHED.*\nafter step 1, lookup.*");
     }
 
-    /** Answers an epoch's last offset with nothing. */
+    /** Finds no segment for an epoch's last offset. */
     private static final class OffByOneAtAnEpochsEnd extends NaiveCatalogue {
         @Override
         public Optional<RemoteLogSegmentMetadata> remoteLogSegmentMetadata(
@@ -61,7 +61,7 @@ final class ModelCheckTest {
     }
 
     @Test
-    void theShrinkerKeepsWhatIsNeeded() {
+    void shrinkingKeepsOnlyNeededOperations() {
         List<Operation> sequence = SequenceGenerator.sequence(3, new SequenceGenerator.Features(false, false));
         Operation needed = sequence.get(sequence.size() / 2);
         assertThat(ModelCheck.shrink(sequence, less -> less.contains(needed))).containsExactly(needed);

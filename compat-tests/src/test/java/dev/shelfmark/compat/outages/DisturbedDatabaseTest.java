@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Two real brokers whose way to the database is cut or goes silent. What must go on while the database
- * is silent is shown by its going on before the silence ends, not by a clock.
+ * Two real brokers whose database connections are cut or hang. Instead of measuring time, the tests require progress
+ * before they end the fault.
  */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -78,7 +78,7 @@ class DisturbedDatabaseTest {
     }
 
     @Test
-    void cutConnectionsAreOneLineOfOursAndNoneOfThePools() {
+    void cutConnectionsLogOneLineAndThePoolLogsNothing() {
         TieredTopic topic = tiered("cut", 1);
         Broker leader = topic.leader(0);
         int warned = leader.logLines("lost a connection to PostgreSQL").size();
@@ -101,7 +101,7 @@ class DisturbedDatabaseTest {
         TieredTopic topic = tiered("led", 1);
         way.blackHole();
         try (Flood readers = new Flood(cluster.bootstrapServers(), topic.leader(0), topic.partition(0), SERVED)) {
-            // Long enough that what is in memory must be looked at again.
+            // Long enough for the cache to need a version check.
             readers.measure(STALE.multipliedBy(2), Duration.ofMillis(1));
             try (Flood late = new Flood(cluster.bootstrapServers(), topic.leader(0), topic.partition(0), SERVED)) {
                 Awaitility.await("consumers to be served while the database is silent")
@@ -123,7 +123,7 @@ class DisturbedDatabaseTest {
             assertThat(ledger.verify().records()).isEqualTo(200);
         }
         way.blackHole();
-        // More than the broker has remote readers, all at a partition that no look at the database can vouch for.
+        // More consumers than the broker has remote readers, all on a partition that needs the database.
         topic.lead(0, 2, List.of(2, 1));
         try (Flood vain = new Flood(cluster.bootstrapServers(), cluster.broker(2), topic.partition(0), 2 * SERVED)) {
             vain.measure(Duration.ofSeconds(2), Duration.ofMillis(1));
@@ -131,9 +131,7 @@ class DisturbedDatabaseTest {
                 Awaitility.await("consumers of a partition in memory to be served")
                         .atMost(LIMIT)
                         .until(() -> readers.served() == SERVED);
-                assertThat(vain.records())
-                        .as("records that memory can't vouch for")
-                        .isZero();
+                assertThat(vain.records()).as("records that need the database").isZero();
             }
             Awaitility.await("reads to fail")
                     .atMost(LIMIT)
@@ -159,7 +157,7 @@ class DisturbedDatabaseTest {
                     new TopicSpec("created-in-silence", List.of(replicas), Map.of("min.insync.replicas", "2")));
             try (Ledger ledger = new Ledger(next, 0)) {
                 // Each broker applies the creation after the deletion, on the thread that waits for the database.
-                Awaitility.await("the new topic to take records")
+                Awaitility.await("the new topic to accept records")
                         .atMost(LIMIT)
                         .ignoreExceptions()
                         .until(() -> {

@@ -20,8 +20,8 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Consumers with Kafka's own settings, all at offset 0 of a partition whose beginning is in the remote tier: how many fetch
- * requests they send, and how many lines the broker logs.
+ * Consumers with default settings that all start at a tiered offset 0. Measures their fetch requests and the broker's
+ * log lines.
  */
 final class Flood implements AutoCloseable {
 
@@ -33,11 +33,11 @@ final class Flood implements AutoCloseable {
     private volatile boolean stopped;
 
     /**
-     * What was counted.
+     * The result of a measurement.
      *
-     * @param fetches fetch requests a second, of all consumers together
-     * @param lines lines of the broker's log a second
-     * @param records how many records came
+     * @param fetches fetch requests per second, of all consumers together
+     * @param lines lines per second in the broker's log
+     * @param records the number of records received
      */
     record Rate(double fetches, double lines, long records) {}
 
@@ -68,7 +68,7 @@ final class Flood implements AutoCloseable {
                 try {
                     records.addAndGet(consumer.poll(POLL).count());
                 } catch (RetriableException e) {
-                    // As a client that goes on after an error that may pass.
+                    // Continue, as a client does after a transient error.
                     retries.incrementAndGet();
                 }
             }
@@ -84,7 +84,7 @@ final class Flood implements AutoCloseable {
         }
     }
 
-    /** Starts so many consumers. */
+    /** Starts the consumers. */
     Flood(String bootstrapServers, Broker broker, TopicPartition partition, int consumers) {
         this.broker = broker;
         for (int i = 0; i < consumers; i++) {
@@ -92,7 +92,7 @@ final class Flood implements AutoCloseable {
         }
     }
 
-    /** Counts for a while, after a moment in which the consumers connect. */
+    /** Lets the consumers connect, then measures. */
     Rate measure(Duration warmUp, Duration duration) {
         pause(warmUp);
         double fetches = fetches();
@@ -103,12 +103,12 @@ final class Flood implements AutoCloseable {
         return new Rate((fetches() - fetches) / seconds, (lines() - lines) / seconds, records());
     }
 
-    /** How many records came to all consumers. */
+    /** The number of records that all consumers have received. */
     long records() {
         return readers.stream().mapToLong(reader -> reader.records.get()).sum();
     }
 
-    /** How many consumers got something. */
+    /** The number of consumers that have received a record. */
     long served() {
         return readers.stream().filter(reader -> reader.records.get() > 0).count();
     }

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Consumers of tiered records while the catalogue can't be asked: Kafka's own, whose metadata topic has no leader, and Shelfmark, whose
- * database is down, on the same machine in one run. Shelfmark must cause no more fetches and no more log lines than the default.
+ * Compares two outages: Kafka's manager without a leader for its topic, and Shelfmark without its database. Shelfmark
+ * must cause no more fetches and log lines than Kafka's manager.
  */
 @Tag("long")
 class FloodTest {
@@ -66,10 +66,10 @@ class FloodTest {
         }
         for (int consumers : CONSUMERS) {
             assertThat(rate(shelfmark, consumers).fetches())
-                    .as("fetches a second of %d consumers", consumers)
+                    .as("fetches per second of %d consumers", consumers)
                     .isLessThanOrEqualTo(SLACK * rate(kafka, consumers).fetches() + SLACK_PER_SECOND);
             assertThat(rate(shelfmark, consumers).lines())
-                    .as("broker log lines a second with %d consumers", consumers)
+                    .as("broker log lines per second with %d consumers", consumers)
                     .isLessThanOrEqualTo(SLACK * rate(kafka, consumers).lines() + SLACK_PER_SECOND);
         }
     }
@@ -138,14 +138,14 @@ class FloodTest {
             try (Flood flood =
                     new Flood(cluster.bootstrapServers(), cluster.broker(1), topic.partition(0), consumers)) {
                 Flood.Rate rate = flood.measure(WARM_UP, COUNTED);
-                assertThat(rate.records()).as("records that nobody can find").isZero();
+                assertThat(rate.records()).as("records read during the outage").isZero();
                 rates.put(consumers, rate);
             }
         }
         return rates;
     }
 
-    /** Every consumer of those that waited is served once the database is back. */
+    /** Every waiting consumer is served once the database is back. */
     private static void recovers(CatalogueServer catalogue, TestCluster cluster, TieredTopic topic) {
         try (Flood flood = new Flood(cluster.bootstrapServers(), cluster.broker(1), topic.partition(0), 10)) {
             flood.measure(WARM_UP, Duration.ofMillis(1));

@@ -1,4 +1,4 @@
-/** What an outage of the database does to real brokers and their clients, beside what it does to Kafka's own catalogue. */
+/** The effect of a database outage on real brokers and their clients. */
 @NullMarked
 package dev.shelfmark.compat.outages;
 

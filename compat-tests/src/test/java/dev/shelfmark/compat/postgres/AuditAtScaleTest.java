@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The audit's commands as they are distributed, with a heap that would not hold the segments, and an auditor's login.
- * {@code -Dcompat.audit.segments=1000000} makes it more; the heap stays the same.
+ * Runs the packaged audit commands as an auditor, with a heap too small for all segments. {@code
+ * -Dcompat.audit.segments=1000000} adds segments and keeps the heap.
  */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -147,7 +147,7 @@ final class AuditAtScaleTest {
         assertThat(compared.exit()).as(compared.err()).isZero();
     }
 
-    /** As a bucket's, from the keys that the segments' command told. */
+    /** Builds a bucket's listing from the keys that {@code segments} printed. */
     private Path listing(Path segments) throws IOException {
         Path listing = Files.createTempFile(directory, "listing", "");
         try (Stream<String> lines = Files.lines(segments);

@@ -19,7 +19,7 @@ import org.awaitility.Awaitility;
 /** A PgBouncer in front of a server, with transaction pooling, which stops when this JVM ends. */
 final class PgBouncer {
 
-    /** Names the program. */
+    /** The system property that names the program. */
     static final String PROGRAM = "compat.pgbouncer";
 
     private final int port;
@@ -28,7 +28,7 @@ final class PgBouncer {
         this.port = port;
     }
 
-    /** Whether a program is named: nothing else decides, so that a run which is meant for a pooler never passes without one. */
+    /** Whether the property is set. There is no fallback, so a run that asks for a pooler cannot pass without one. */
     static boolean named() {
         return System.getProperty(PROGRAM) != null;
     }
@@ -56,7 +56,7 @@ final class PgBouncer {
                     default_pool_size = 20
                     query_wait_timeout = 20
                     """.formatted(server.host(), server.port(), port, directory));
-            // It refuses to run as root, and then changes to another user, who has to read this.
+            // Started as root, PgBouncer switches to another user, who must be able to read this.
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
             Process process = new ProcessBuilder(command(directory))
                     .redirectErrorStream(true)
@@ -97,7 +97,7 @@ final class PgBouncer {
         return port;
     }
 
-    /** The settings that lead through it, as docs/postgresql.md says: for versions that know no prepared statements, and without start-up options. */
+    /** The settings for a pooler from docs/postgresql.md: no prepared statements and no start-up options. */
     Map<String, String> through(Map<String, String> settings, String url) {
         Map<String, String> pooled = new HashMap<>(settings);
         pooled.put("jdbc.url", url + "?prepareThreshold=0");

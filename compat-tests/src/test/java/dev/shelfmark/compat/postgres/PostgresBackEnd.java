@@ -21,8 +21,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The PostgreSQL store: a database for each theme, on one server for the whole run, which stops when this JVM ends. If
- * {@code -Dcompat.pgbouncer=PROGRAM} names one, brokers and auditors connect through a PgBouncer.
+ * Runs the suite on PostgreSQL, with one server for the run and a database for each contract. With {@code
+ * -Dcompat.pgbouncer=PROGRAM}, brokers and auditors connect through PgBouncer.
  */
 public final class PostgresBackEnd implements StoreBackEnd {
 
@@ -49,9 +49,9 @@ public final class PostgresBackEnd implements StoreBackEnd {
     }
 
     /**
-     * What a theme works with.
+     * One contract's database.
      *
-     * @param pooler what brokers and auditors go through, or null for nothing
+     * @param pooler the pooler for brokers and auditors, or null to connect directly
      */
     private record Harness(
             PostgresDatabase database, @Nullable PgBouncer pooler) implements CorruptibleHarness {
@@ -99,7 +99,7 @@ public final class PostgresBackEnd implements StoreBackEnd {
             return new FaultyStore(PROVIDER.open(context(settings, A_DAY, listener)), proxy);
         }
 
-        /** A connection that is waited for, and an answer that is waited for. */
+        /** The wait for a connection plus the wait for a response. */
         @Override
         public Duration callLimit() {
             return Duration.ofSeconds(4);

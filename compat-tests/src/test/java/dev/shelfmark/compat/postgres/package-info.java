@@ -1,4 +1,4 @@
-/** The compatibility suite on the PostgreSQL store. Called by the build; below lies a real server. */
+/** The compatibility suite on a real PostgreSQL server. */
 @NullMarked
 package dev.shelfmark.compat.postgres;
 

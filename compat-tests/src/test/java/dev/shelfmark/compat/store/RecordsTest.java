@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** The values that the contracts compare: if their equality were wrong, every comparison would be hollow. */
+/** Tests the value classes, whose equality every contract relies on. */
 final class RecordsTest {
 
     @Test
@@ -68,7 +68,7 @@ final class RecordsTest {
     }
 
     @Test
-    void aPartitionOfNoClusterOrANegativeNumberCantBeNamed() {
+    void aPartitionKeyNeedsAClusterAndANonNegativeNumber() {
         UUID topic = UUID.randomUUID();
         assertThatThrownBy(() -> new PartitionKey("", topic, 0)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new PartitionKey("c", topic, -1)).isInstanceOf(IllegalArgumentException.class);

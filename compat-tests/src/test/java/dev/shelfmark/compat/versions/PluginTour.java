@@ -28,14 +28,14 @@ import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
 import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteState;
 import org.jspecify.annotations.Nullable;
 
-/** Uses every method of the plugin once, in whichever Kafka's classes it is loaded with, and tells what it saw. */
+/** Calls every method of the plugin once and reports the results. Runs with any version of Kafka's classes. */
 public final class PluginTour implements Callable<List<String>> {
 
     private static final TopicIdPartition PARTITION = new TopicIdPartition(new Uuid(1, 2), 0, "orders");
 
     private final List<String> seen = new ArrayList<>();
 
-    /** For reflection: the class is loaded by a loader of its own. */
+    /** Called by reflection, from a separate class loader. */
     public PluginTour() {}
 
     @Override

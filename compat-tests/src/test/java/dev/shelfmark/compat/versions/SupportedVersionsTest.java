@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One jar for every supported broker: the plugin, as it is built, with the API classes of each version and nothing newer. */
+/** Runs the same build of the plugin with the API classes of each supported Kafka version. */
 class SupportedVersionsTest {
 
     private static final Path APIS = Path.of("target", "kafka-apis");
@@ -26,7 +26,7 @@ class SupportedVersionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"4.0", "4.1", "4.2", "4.3"})
-    void does_the_same_on_an_older_broker_as_on_the_reference(String version) throws Exception {
+    void behavesTheSameOnOlderBrokers(String version) throws Exception {
         List<String> reference = new PluginTour().call();
 
         assertThat(reference)
@@ -46,16 +46,16 @@ class SupportedVersionsTest {
         }
     }
 
-    /** Kafka 3.9 has neither the flag of the transaction index nor the questions that came with 4.0; all else is the same. */
+    /** Kafka 3.9 lacks the transaction index flag and the methods added in 4.0. */
     @Test
-    void works_on_kafka_3_9_without_what_that_lacks() throws Exception {
+    void worksOnKafka39() throws Exception {
         List<String> reference = new PluginTour().call();
         try (URLClassLoader older = loader("3.9")) {
             List<String> seen = tour(older);
             assertThat(seen)
                     .hasSameSizeAs(reference)
                     .anyMatch(line -> line.startsWith("lookup: RemoteLogSegmentMetadata"));
-            // Without the flag each segment may have a transaction index, so the next one that may is there.
+            // Without the flag, any segment may have a transaction index, so the lookup finds one.
             assertThat(seen.stream().filter(line -> !line.startsWith("next: ")).toList())
                     .isEqualTo(reference.stream()
                             .filter(line -> !line.startsWith("next: "))
@@ -84,7 +84,7 @@ class SupportedVersionsTest {
         return ((Callable<List<String>>) loaded).call();
     }
 
-    /** Kafka's API jars of a version, the plugin, and what the tour itself needs; none of this class path's Kafka. */
+    /** Loads one version's API jars, the plugin and the tour, without the Kafka on this class path. */
     private static URLClassLoader loader(String version) throws IOException {
         List<URL> urls = new ArrayList<>();
         try (DirectoryStream<Path> jars = Files.newDirectoryStream(APIS.resolve(version), "*.jar")) {

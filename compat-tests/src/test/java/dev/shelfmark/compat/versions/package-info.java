@@ -1,4 +1,4 @@
-/** One plugin jar on every supported version of Kafka. Nothing calls in; below lies the plugin with another version's API classes. */
+/** Tests one plugin jar on every supported version of Kafka. */
 @NullMarked
 package dev.shelfmark.compat.versions;
 

@@ -23,9 +23,9 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.awaitility.Awaitility;
 
 /**
- * Writes down what real brokers of one Kafka version leave in {@code __remote_log_metadata}: uploads, several leader epochs, retention, a
- * deleted topic, an upload that never finished. A program, not a test: its files are kept with the tests of the import.
- * docs/compatibility-suite.md tells how to run it.
+ * Records what a Kafka version writes to {@code __remote_log_metadata}: uploads, several leader epochs, retention, a
+ * deleted topic and an unfinished upload. The import's tests read the result. See docs/compatibility-suite.md for how
+ * to run this program.
  */
 final class GoldenTopics {
 
@@ -35,7 +35,7 @@ final class GoldenTopics {
 
     private GoldenTopics() {}
 
-    /** The directory of a Kafka, and the file to write. */
+    /** The arguments are Kafka's directory and the output file. */
     public static void main(String[] arguments) throws IOException {
         KafkaDistribution kafka = new KafkaDistribution(Path.of(arguments[0]));
         try (TestCluster cluster = TestCluster.builder().kafka(kafka).start()) {
@@ -70,7 +70,7 @@ final class GoldenTopics {
                 broker.start();
                 cluster.awaitUp(broker);
             }
-            // Before the catalogue has begun after a restart, Kafka deletes a topic and leaves its remote segments.
+            // If its manager is not ready after a restart, Kafka deletes a topic but leaves the remote segments.
             lost.write(60);
             gone.awaitTiered(0);
             gone.delete();
@@ -81,7 +81,7 @@ final class GoldenTopics {
         }
     }
 
-    /** Kafka 4.0 knows small segments by another name. */
+    /** Kafka 4.0 has another setting for small segments. */
     private static TopicSpec spec(String name, KafkaDistribution kafka) {
         TopicSpec spec = TopicSpec.named(name, 1);
         if (!kafka.version().startsWith("4.0.")) {

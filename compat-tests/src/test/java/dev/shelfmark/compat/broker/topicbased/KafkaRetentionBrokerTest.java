@@ -12,7 +12,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What Kafka's retention does with the catalogue that Kafka brings along. If this fails, Kafka has mended it: docs/reliability.md warns of it. */
+/** Shows a retention bug with Kafka's own manager. If this fails, Kafka has fixed it: update docs/reliability.md. */
 @Tag("long")
 class KafkaRetentionBrokerTest {
 
@@ -20,11 +20,11 @@ class KafkaRetentionBrokerTest {
     private static final String RETENTION_BYTES = "40000";
 
     /**
-     * Retention moves the log start offset first and deletes segments then. What it could not delete counts again in the next pass, which
-     * gives up as much once more.
+     * Retention moves the log start offset before it deletes segments. Segments that it could not delete count again in
+     * the next pass, which moves the log start further.
      */
     @Test
-    void givesUpMoreWithEachPassWhileDeletionsFail() {
+    void eachPassMovesTheLogStartWhileDeletionsFail() {
         try (TestCluster cluster = TestCluster.builder().start()) {
             TieredTopic topic = cluster.create(TopicSpec.named("kept", 1));
             try (Ledger ledger = new Ledger(topic, 0)) {

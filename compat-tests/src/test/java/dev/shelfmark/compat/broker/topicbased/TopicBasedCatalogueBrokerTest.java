@@ -11,7 +11,7 @@ import dev.shelfmark.compat.broker.TopicSpec;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Proves the harness itself, with the catalogue that Kafka brings along. */
+/** Tests the broker kit itself, with Kafka's own manager. */
 @Tag("long")
 class TopicBasedCatalogueBrokerTest {
 

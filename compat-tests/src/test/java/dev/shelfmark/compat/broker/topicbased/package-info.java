@@ -1,4 +1,4 @@
-/** Real brokers with the metadata manager that Kafka brings along. */
+/** Real brokers with Kafka's own metadata manager. */
 @NullMarked
 package dev.shelfmark.compat.broker.topicbased;
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** One of Kafka's tests, which says what is done and expected, on brokers that keep their metadata in the catalogue. */
+/** Runs one of Kafka's tests on brokers that keep their metadata in the catalogue. */
 abstract class CatalogueTestHarness extends TieredStorageTestHarness {
 
     @RegisterExtension
@@ -24,7 +24,7 @@ abstract class CatalogueTestHarness extends TieredStorageTestHarness {
     @Override
     public final Properties overridingProps() {
         Properties properties = super.overridingProps();
-        // Those that the test adds of itself; the others it has made for a directory and a prefix that are not ours.
+        // Only the test's own properties. The others name a directory and a prefix that we do not use.
         test.overridingProps().forEach((key, value) -> {
             if (!key.toString().startsWith("rsm.config.") && !key.toString().startsWith("rlmm.config.")) {
                 properties.putIfAbsent(key, value);
@@ -36,7 +36,7 @@ abstract class CatalogueTestHarness extends TieredStorageTestHarness {
         return properties;
     }
 
-    /** Registers the cluster once it is there; until then its brokers run with a catalogue that does not know them. */
+    /** Registers the cluster once it has started. Until then, the catalogue does not know it. */
     @BeforeEach
     @Override
     public void setUp(TestInfo testInfo) {

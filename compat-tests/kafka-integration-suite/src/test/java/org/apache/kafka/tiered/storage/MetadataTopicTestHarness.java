@@ -13,8 +13,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 
 /**
- * For tests that begin by asking whether their topic is spread over all partitions of the topic that Kafka's own manager writes to. The
- * plugin has no such topic; here it is made, and stays empty, so that the rest of the test can be run.
+ * For tests that first check how their topic is spread over Kafka's metadata topic. The plugin has no such topic, so
+ * this creates an empty one.
  */
 abstract class MetadataTopicTestHarness extends CatalogueTestHarness {
 

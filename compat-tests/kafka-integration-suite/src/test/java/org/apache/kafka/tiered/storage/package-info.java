@@ -1,7 +1,4 @@
-/**
- * Where Kafka's tests of tiered storage can be reached: what they are made of is visible in their own package only. JUnit calls in; below lie Kafka's
- * tests, and brokers with the plugin.
- */
+/** Runs Kafka's tiered storage tests, whose parts are visible only within this package. */
 @NullMarked
 package org.apache.kafka.tiered.storage;
 

@@ -1,11 +1,11 @@
 package org.apache.kafka.common.utils;
 
-/** What Kafka's published tests call by a name that the supported version has moved; as much of it as they use. */
+/** Replaces a class that Kafka's published tests use and that the supported version has moved. */
 public final class Exit {
 
     private Exit() {}
 
-    /** Runs something when the tests' process ends: temporary directories are removed this way. */
+    /** Adds a shutdown hook. The tests remove temporary directories with it. */
     public static void addShutdownHook(String name, Runnable work) {
         Runtime.getRuntime().addShutdownHook(new Thread(work, name));
     }

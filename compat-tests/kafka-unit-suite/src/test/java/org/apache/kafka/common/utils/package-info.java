@@ -1,6 +1,4 @@
-/**
- * A place that Kafka's older tests still look into. They call in; nothing lies below.
- */
+/** Classes that Kafka's older tests still expect in this package. */
 @NullMarked
 package org.apache.kafka.common.utils;
 

@@ -16,10 +16,10 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate
 import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
 
 /**
- * The plugin under the name by which Kafka's tests build the manager they test. It comes before Kafka's own on the class path.
+ * The plugin under the name of Kafka's manager, which it precedes on the class path.
  *
- * <p>Answers come from the plugin alone. What it has written is also told to the store that Kafka's manager would keep, because the tests hold a
- * spy of that one and verify what it was told; nobody reads it.
+ * <p>All answers come from the plugin. Writes are also passed to the store of Kafka's manager, because the tests verify
+ * calls on a spy of it.
  */
 public final class TopicBasedRemoteLogMetadataManager extends CatalogueRemoteLogMetadataManager {
 
@@ -35,8 +35,8 @@ public final class TopicBasedRemoteLogMetadataManager extends CatalogueRemoteLog
     }
 
     /**
-     * Each manager is of a cluster of its own, and so finds an empty catalogue: some tests share their partition's id. One of them configures its manager
-     * again with nothing, which Kafka's takes no notice of.
+     * Gives each manager its own cluster, because some tests share a partition id. Ignores a second call, as Kafka's
+     * manager does.
      */
     @Override
     public synchronized void configure(Map<String, ?> configs) {

@@ -1,6 +1,4 @@
-/**
- * What stands in for Kafka's own metadata manager in Kafka's own tests, which know it by this package. They call in; below lies the plugin.
- */
+/** Replaces Kafka's metadata manager with the plugin in Kafka's own tests. */
 @NullMarked
 package org.apache.kafka.server.log.remote.metadata.storage;
 
