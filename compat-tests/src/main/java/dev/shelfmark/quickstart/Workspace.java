@@ -95,16 +95,13 @@ final class Workspace implements AutoCloseable {
     private List<ProcessHandle> processes() {
         return ProcessHandle.allProcesses()
                 .filter(process -> process.pid() != ProcessHandle.current().pid())
-                .filter(process -> process.info()
-                        .command()
-                        .map(command ->
-                                OURS.contains(Path.of(command).getFileName().toString()))
-                        .orElse(false))
-                .filter(process -> process.info()
-                        .commandLine()
-                        .map(line -> line.contains(directory + "/"))
-                        .orElse(false))
+                .filter(process -> usesDirectory(process.info()))
                 .toList();
+    }
+
+    private boolean usesDirectory(ProcessHandle.Info process) {
+        return OURS.stream().anyMatch(Path.of(process.command().orElse(""))::endsWith)
+                && process.commandLine().orElse("").contains(directory + "/");
     }
 
     private void remove() {

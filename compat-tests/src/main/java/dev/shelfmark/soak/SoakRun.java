@@ -20,7 +20,6 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -244,16 +243,10 @@ final class SoakRun implements AutoCloseable {
         Awaitility.await().atMost(SETTLED).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
             Set<String> objects = topic.remoteSegments(partition);
             List<SegmentRecord> rows = rows(topic, partition);
-            Set<String> unknown = new HashSet<>(objects);
-            unknown.removeAll(ids(rows, row -> row.state().live()));
-            Set<String> missing = ids(rows, row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED);
-            missing.removeAll(objects);
-            assertThat(unknown)
-                    .as("objects of %s-%d without a row", topic, partition)
-                    .isEmpty();
-            assertThat(missing)
-                    .as("rows of %s-%d without an object", topic, partition)
-                    .isEmpty();
+            assertThat(objects)
+                    .as("objects of %s-%d", topic, partition)
+                    .isSubsetOf(ids(rows, row -> row.state().live()))
+                    .containsAll(ids(rows, SegmentRecord::finished));
             note(topic.partition(partition) + ": the catalogue has all " + objects.size() + " objects");
         });
     }
@@ -266,7 +259,7 @@ final class SoakRun implements AutoCloseable {
         return rows.stream()
                 .filter(which)
                 .map(row -> TextualId.of(row.segmentId()))
-                .collect(Collectors.toCollection(HashSet::new));
+                .collect(Collectors.toSet());
     }
 
     private void note(String what) {

@@ -3,6 +3,7 @@ package dev.shelfmark.compat.broker;
 import dev.shelfmark.servers.ChildProcess;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A key and a self-signed certificate for local brokers.
@@ -33,5 +34,16 @@ public record Keystore(Path file, String password) {
                 "san=ip:127.0.0.1");
         ChildProcess.run(file.resolveSibling(file.getFileName() + ".log"), command);
         return new Keystore(file, password);
+    }
+
+    /** The properties that make a broker use this key. */
+    public Map<String, String> brokerProperties() {
+        return Map.of(
+                "ssl.keystore.type",
+                "PKCS12",
+                "ssl.keystore.location",
+                file.toString(),
+                "ssl.keystore.password",
+                password);
     }
 }

@@ -4,7 +4,6 @@ import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** The {@code server.properties} of the nodes of a test cluster: small, quick, and with tiered storage. */
 final class NodeProperties {
@@ -75,13 +74,8 @@ final class NodeProperties {
         return properties;
     }
 
-    /**
-     * Adds a listener on which these users log in with SASL PLAIN.
-     *
-     * @param keystore the broker's certificate, or null for no TLS
-     */
-    static void addLogin(
-            Map<String, String> properties, int port, Map<String, String> users, @Nullable Keystore keystore) {
+    /** Adds a listener on which these users log in with SASL PLAIN. It uses TLS if the broker has a {@link Keystore}. */
+    static void addLogin(Map<String, String> properties, int port, Map<String, String> users) {
         String address = listener(LOGIN_LISTENER, port);
         properties.merge("listeners", address, (others, own) -> others + "," + own);
         String plain = properties.getOrDefault("advertised.listeners", "");
@@ -89,13 +83,7 @@ final class NodeProperties {
         properties.put(
                 "listener.security.protocol.map",
                 CLIENT_LISTENER + ":PLAINTEXT," + CONTROLLER_LISTENER + ":PLAINTEXT," + LOGIN_LISTENER
-                        + (keystore == null ? ":SASL_PLAINTEXT" : ":SASL_SSL"));
-        if (keystore != null) {
-            properties.put("ssl.keystore.type", "PKCS12");
-            properties.put("ssl.keystore.location", keystore.file().toString());
-            properties.put("ssl.keystore.password", keystore.password());
-            properties.put("ssl.key.password", keystore.password());
-        }
+                        + (properties.containsKey("ssl.keystore.location") ? ":SASL_SSL" : ":SASL_PLAINTEXT"));
         properties.put("sasl.enabled.mechanisms", "PLAIN");
         StringBuilder jaas = new StringBuilder("org.apache.kafka.common.security.plain.PlainLoginModule required");
         users.forEach((name, password) -> jaas.append(" user_" + name + "=\"" + password + '"'));

@@ -84,7 +84,7 @@ public final class TestCluster implements AutoCloseable {
         properties.putAll(spec.config);
         if (!spec.users.isEmpty()) {
             int securedPort = ports.next();
-            NodeProperties.addLogin(properties, securedPort, spec.users, spec.keystore);
+            NodeProperties.addLogin(properties, securedPort, spec.users);
             securedBootstrapServers.add("127.0.0.1:" + securedPort);
         }
         brokers.put(id, new Broker(id, node, runtime, properties));
@@ -106,7 +106,6 @@ public final class TestCluster implements AutoCloseable {
         private int port;
         private boolean tiedToParent = true;
         private Map<String, String> users = Map.of();
-        private @Nullable Keystore keystore;
         private List<String> jvm = NodeRuntime.SMALL;
         private Duration upLimit = Duration.ofMinutes(5);
 
@@ -166,12 +165,6 @@ public final class TestCluster implements AutoCloseable {
         /** Adds a SASL PLAIN listener to every broker, with these user names and passwords. */
         public Builder users(Map<String, String> passwords) {
             this.users = Map.copyOf(passwords);
-            return this;
-        }
-
-        /** Enables TLS on the SASL listener. */
-        public Builder certificate(Keystore certificate) {
-            this.keystore = certificate;
             return this;
         }
 

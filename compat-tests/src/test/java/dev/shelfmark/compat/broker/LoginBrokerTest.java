@@ -67,7 +67,7 @@ class LoginBrokerTest {
         try (CatalogueServer catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
                         .users(Map.of("ada", PASSWORD))
-                        .certificate(certificate)
+                        .brokerConfig(certificate.brokerProperties())
                         .start()) {
             tiered(cluster);
             ShelfmarkCommand tool =
