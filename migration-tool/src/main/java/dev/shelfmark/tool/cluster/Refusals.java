@@ -6,7 +6,6 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.io.PrintWriter;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +44,7 @@ public final class Refusals {
 
     /** Returns a sentence for each process that has lately stayed closed as a twin, on older disks or on a moved database. */
     public static List<String> ofProcesses(StoreAdministration administration, String clusterId, Instant now) {
-        Instant since = now.minus(Duration.ofMinutes(5));
+        Instant since = now.minus(Heartbeats.SILENT);
         return administration.progress(clusterId).stream()
                 .flatMap(progress -> progress.brokers().stream())
                 .flatMap(broker -> broker

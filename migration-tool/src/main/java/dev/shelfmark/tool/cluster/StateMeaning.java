@@ -53,28 +53,4 @@ public final class StateMeaning {
             case READY -> Optional.empty();
         };
     }
-
-    /** Whether an operator may make this change by hand. All others belong to a migration, and go with the fence. */
-    public static boolean settable(ClusterState from, ClusterState to) {
-        return to == ClusterState.RESTORING
-                || (from == ClusterState.RESTORING && (to == ClusterState.READY || to == ClusterState.IMPORTING));
-    }
-
-    /** The risk of changing from one state to another; empty if the change is safe. */
-    public static Optional<String> risk(ClusterState from, ClusterState to) {
-        if (to == ClusterState.READY) {
-            return Optional.of("brokers use the catalogue at once. What it lacks is lost: they raise log start offsets "
-                    + "permanently and delete segments. Only do it when "
-                    + "the catalogue has every segment");
-        } else if (to == ClusterState.IMPORTING) {
-            return Optional.of(
-                    "brokers in bridge mode return to Kafka's topic as it is, which lacks what was written since the "
-                            + "cutover, and others stop copying and deleting; 'shelfmark rollback' loses nothing");
-        } else if (from == ClusterState.READY && to == ClusterState.RESTORING) {
-            return Optional.of(
-                    "within seconds brokers stop copying and deleting segments, and consumers that read tiered data"
-                            + " wait, until the cluster is ready again");
-        }
-        return Optional.empty();
-    }
 }

@@ -1,4 +1,4 @@
-/** Reads, writes and explains a cluster's record, for all commands that change it. */
+/** What commands must know of a cluster: its record, what its brokers report, and whether it may be opened. */
 @NullMarked
 package dev.shelfmark.tool.cluster;
 

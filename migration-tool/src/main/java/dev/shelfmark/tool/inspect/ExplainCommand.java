@@ -6,7 +6,6 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PacedListing;
 import dev.shelfmark.store.admin.PartitionSummary;
-import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -17,6 +16,7 @@ import dev.shelfmark.tool.cli.console.Column.Form;
 import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cluster.Heartbeats;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.inspect.PartitionFacts.RetentionPass;
 import dev.shelfmark.tool.inspect.TopicStory.Statement;
@@ -37,8 +37,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -60,12 +58,6 @@ import picocli.CommandLine.Parameters;
             "      --bootstrap-server kafka:9092 --retention 7d"
         })
 public final class ExplainCommand extends ToolCommand {
-
-    /** Brokers write a heartbeat every minute. */
-    private static final Duration SILENT = Duration.ofMinutes(5);
-
-    /** As many words as fit beside a label in 120 columns. */
-    private static final Pattern LINE = Pattern.compile(".{1,109}( |$)|\\S+");
 
     private static final List<Column<Statement>> STORY = List.of(
             Column.of("subject", Statement::subject),
@@ -122,8 +114,20 @@ public final class ExplainCommand extends ToolCommand {
     }
 
     private void explain(CatalogueListing listing, @Nullable Brokers brokers) {
-        Map<PartitionKey, PartitionLog> logs = new HashMap<>();
-        List<PartitionKey> keys = find(listing, brokers, logs);
+        Map<PartitionKey, PartitionLog> logs = logs(brokers);
+        Collection<PartitionKey> found = logs.keySet();
+        if (logs.isEmpty()) {
+            found = inCatalogue(listing, brokers);
+            // The argument may be the id of a topic that still exists.
+            Map<PartitionKey, PartitionLog> ofName = logs(brokers);
+            if (found.stream().anyMatch(ofName::containsKey)) {
+                logs = ofName;
+                found = ofName.keySet();
+            }
+        }
+        List<PartitionKey> keys = found.stream()
+                .sorted(Comparator.comparingInt(PartitionKey::partition))
+                .toList();
         Instant now = context().now();
         TopicInfo info =
                 logs.values().stream().map(PartitionLog::topic).findAny().orElse(null);
@@ -146,17 +150,14 @@ public final class ExplainCommand extends ToolCommand {
                     "DELETED: the brokers no longer have it, and delete nothing more.",
                     "If segments remain, see UNKNOWN_TOPIC in docs/repair.md.");
         }
-        Predicate<@Nullable PartitionLog> open = catalogue(listing, first.clusterId(), logs.values(), story);
+        Predicate<@Nullable PartitionLog> open = catalogue(first.clusterId(), logs.values(), story);
 
         List<RetentionPass> preview = new ArrayList<>();
         for (PartitionKey key : keys) {
             context().requireRunning();
             progress().soFar(() -> "reading partition " + key.partition() + " of " + keys.size());
             PartitionFacts partition = PartitionFacts.read(listing, key, logs.get(key));
-            story.storage(partition);
-            if (!deleted && !partition.damaged() && open.test(partition.log())) {
-                story.uploads(partition, brokers);
-            }
+            story.add(partition, !deleted && open.test(partition.log()), brokers);
             preview.add(partition.retention(retention, retentionBytes, now));
         }
         boolean previews = retention != null || retentionBytes != null;
@@ -180,33 +181,18 @@ public final class ExplainCommand extends ToolCommand {
         }
     }
 
-    /** Returns the topic's partitions in order: the brokers', whose logs it adds, or else the catalogue's. */
-    private List<PartitionKey> find(
-            CatalogueListing listing, @Nullable Brokers brokers, Map<PartitionKey, PartitionLog> logs) {
+    private Map<PartitionKey, PartitionLog> logs(@Nullable Brokers brokers) {
+        Map<PartitionKey, PartitionLog> logs = new HashMap<>();
         if (brokers != null) {
             String clusterId = brokers.clusterId();
-            cluster = clusterId;
             brokers.logs(List.of(topic)).forEach((id, log) -> logs.put(KafkaMapping.key(clusterId, id), log));
         }
-        List<PartitionKey> keys = new ArrayList<>(logs.keySet());
-        if (keys.isEmpty()) {
-            List<PartitionSummary> known = inCatalogue(listing, brokers != null);
-            known.forEach(partition -> keys.add(partition.key()));
-            PartitionKey key = keys.get(0);
-            topic = known.get(0).topicName();
-            // The argument may be the id of a topic that still exists.
-            if (brokers != null
-                    && brokers.logs(List.of(topic)).keySet().stream()
-                            .anyMatch(id -> key.equals(KafkaMapping.key(key.clusterId(), id)))) {
-                return find(listing, brokers, logs);
-            }
-        }
-        keys.sort(Comparator.comparingInt(PartitionKey::partition));
-        return keys;
+        return logs;
     }
 
-    private List<PartitionSummary> inCatalogue(CatalogueListing listing, boolean brokersAsked) {
-        PartitionFilter filter = new PartitionFilter(cluster, topic, Set.of());
+    /** Returns the topic's partitions in the catalogue, and replaces an id in {@link #topic} by the name. */
+    private List<PartitionKey> inCatalogue(CatalogueListing listing, @Nullable Brokers brokers) {
+        PartitionFilter filter = new PartitionFilter(brokers == null ? cluster : brokers.clusterId(), topic, Set.of());
         List<PartitionSummary> found = new ArrayList<>();
         Set<String> names = new HashSet<>();
         Set<String> ids = new TreeSet<>();
@@ -222,21 +208,21 @@ public final class ExplainCommand extends ToolCommand {
         if (ids.size() > 1) {
             throw ToolFailure.usage("several topics match '" + topic + "'; give one of: " + String.join(", ", ids));
         } else if (ids.isEmpty()) {
+            String hint =
+                    brokers == null ? "; add --bootstrap-server to learn why" : ", and the brokers have no such topic";
             throw ToolFailure.refused("nothing of topic '" + topic + "' was ever uploaded"
-                    + (brokersAsked ? ", and the brokers have no such topic" : "; add --bootstrap-server to learn why")
+                    + hint
                     + ToolFailure.didYouMean(topic, names, ""));
         }
-        return found;
+        topic = found.get(0).topicName();
+        return found.stream().map(PartitionSummary::key).toList();
     }
 
     /** Tells which leaders do not use the catalogue, and returns a test for the logs of the others. */
     private Predicate<@Nullable PartitionLog> catalogue(
-            CatalogueListing listing, String clusterId, Collection<PartitionLog> logs, TopicStory story) {
-        ClusterState state = listing.clusters().stream()
-                .filter(record -> record.clusterId().equals(clusterId))
-                .map(ClusterRecord::state)
-                .findAny()
-                .orElse(null);
+            String clusterId, Collection<PartitionLog> logs, TopicStory story) {
+        ClusterState state =
+                target().clusters().find(clusterId).map(ClusterRecord::state).orElse(null);
         if (state != ClusterState.READY) {
             String why = state == null
                     ? "not registered in it"
@@ -251,9 +237,8 @@ public final class ExplainCommand extends ToolCommand {
         logs.stream()
                 .filter(log -> log.leader() >= 0 && log.topic().tiered())
                 .forEach(log -> closed.put(log.leader(), "has not reported to it yet"));
-        StoreAdministration administration = target().administration();
-        for (BrokerHeartbeat beat : administration.heartbeats(clusterId)) {
-            if (beat.at().isBefore(context().now().minus(SILENT))) {
+        for (BrokerHeartbeat beat : target().administration().heartbeats(clusterId)) {
+            if (beat.at().isBefore(context().now().minus(Heartbeats.SILENT))) {
                 closed.replace(beat.brokerId(), "has not reported to it since " + Human.time(beat.at()));
             } else if (!beat.waitingFor().isEmpty()) {
                 closed.replace(beat.brokerId(), "waits for " + beat.waitingFor());
@@ -279,11 +264,6 @@ public final class ExplainCommand extends ToolCommand {
     }
 
     private void print(String label, String text) {
-        Matcher lines = LINE.matcher(text);
-        while (lines.find()) {
-            out().printf(
-                            "%-11s%s%n",
-                            lines.start() == 0 ? label : "", lines.group().strip());
-        }
+        Human.wrap(out(), "%-11s".formatted(label), 11, " ", text);
     }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,10 +56,8 @@ public record PartitionFilter(
     }
 
     private static boolean matches(String pattern, String name) {
-        StringBuilder regex = new StringBuilder();
-        pattern.codePoints()
-                .forEach(c -> regex.append(c == '*' ? ".*" : c == '?' ? "." : Pattern.quote(Character.toString(c))));
-        return Pattern.compile(regex.toString(), Pattern.DOTALL).matcher(name).matches();
+        String regex = Pattern.quote(pattern).replace("*", "\\E.*\\Q").replace("?", "\\E.\\Q");
+        return Pattern.compile(regex, Pattern.DOTALL).matcher(name).matches();
     }
 
     @Override
@@ -68,10 +67,10 @@ public record PartitionFilter(
             parts.add("topic '" + topic + "'");
         }
         if (!partitions.isEmpty()) {
-            parts.add("partition "
-                    + String.join(
-                            ", ",
-                            partitions.stream().sorted().map(String::valueOf).toList()));
+            parts.add(partitions.stream()
+                    .sorted()
+                    .map(String::valueOf)
+                    .collect(Collectors.joining(", ", "partition ", "")));
         }
         if (cluster != null) {
             parts.add("cluster " + cluster);

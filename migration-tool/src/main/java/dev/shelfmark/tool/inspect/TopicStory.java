@@ -53,16 +53,15 @@ final class TopicStory {
      */
     record Statement(Subject subject, String text, String next, List<Integer> partitions) {}
 
-    private record Situation(Subject subject, String name) {}
-
-    private record Case(int partition, long sinceMs, String text, String next) {}
+    private record Case(Subject subject, int partition, long sinceMs, String text, String next) {}
 
     private final @Nullable TopicInfo topic;
     private final Instant now;
     private final Duration patience;
     private final List<Statement> statements = new ArrayList<>();
-    private final Map<Situation, List<Case>> situations = new LinkedHashMap<>();
+    private final Map<String, List<Case>> situations = new LinkedHashMap<>();
     private final SegmentTotals remote;
+    private int currentPartition;
     private long lastUploadMs;
     private long localBytes;
     private long waitingBytes;
@@ -82,17 +81,26 @@ final class TopicStory {
         statements.add(new Statement(subject, text, next, List.of()));
     }
 
-    private void note(Subject subject, String situation, Case example) {
-        situations
-                .computeIfAbsent(new Situation(subject, situation), unused -> new ArrayList<>())
-                .add(example);
+    /** Notes a situation of the current partition. */
+    private void note(Subject subject, String situation, long sinceMs, String text, String next) {
+        Case example = new Case(subject, currentPartition, sinceMs, text, next);
+        situations.computeIfAbsent(situation, unused -> new ArrayList<>()).add(example);
+    }
+
+    /** @param open whether the partition's leader uses the catalogue; if not, that explains its uploads */
+    void add(PartitionFacts partition, boolean open, @Nullable Brokers brokers) {
+        currentPartition = partition.number();
+        storage(partition);
+        if (open && !partition.damaged() && (topic == null || (topic.tiered() && !topic.copyDisabled()))) {
+            uploads(partition.log(), partition.uploads(), brokers);
+        }
     }
 
     /** Counts what a partition has where, and tells what retention does with it next. */
-    void storage(PartitionFacts partition) {
+    private void storage(PartitionFacts partition) {
         if (partition.damaged()) {
             String text = "DAMAGED: rows were lost or changed by hand. The remote figures below may be wrong.";
-            note(Subject.CATALOGUE, "damaged", new Case(partition.number(), 0, text, "Run 'shelfmark check'."));
+            note(Subject.CATALOGUE, "damaged", 0, text, "Run 'shelfmark check'.");
         }
         PartitionLog log = partition.log();
         for (SegmentRecord segment : partition.live()) {
@@ -107,10 +115,7 @@ final class TopicStory {
                     && changedMs < now.minus(patience).toEpochMilli()) {
                 String text =
                         "the deletion of " + offsets(segment) + " began " + when(changedMs) + " and has not ended.";
-                note(
-                        Subject.RETENTION,
-                        "deleting",
-                        new Case(partition.number(), changedMs, text, "Run 'shelfmark check'."));
+                note(Subject.RETENTION, "deleting", changedMs, text, "Run 'shelfmark check'.");
             }
         }
         if (log != null) {
@@ -118,24 +123,19 @@ final class TopicStory {
             localBytes += Math.max(0, log.bytes());
             waitingBytes += Math.max(0, partition.uploads().waitingBytes());
             if (log.topic().tiered()) {
-                retention(partition.number(), log, partition.retention(null, null, now));
+                retention(log, partition.retention(null, null, now));
             }
         }
     }
 
-    private void retention(int number, PartitionLog log, RetentionPass pass) {
+    private void retention(PartitionLog log, RetentionPass pass) {
         SegmentRecord oldest = pass.oldestKept();
         long limitMs = log.topic().retentionMs();
         if (pass.segments() > 0) {
-            note(
-                    Subject.RETENTION,
-                    "due",
-                    new Case(
-                            number,
-                            0,
-                            Human.bytes(pass.bytes()) + " in " + Human.count(pass.segments(), "segment")
-                                    + " are due for deletion. The leader deletes every 30 s by default.",
-                            "If they stay, search the leader's log for 'RLMExpirationTask' and failed deletions."));
+            String text = Human.bytes(pass.bytes()) + " in " + Human.count(pass.segments(), "segment")
+                    + " are due for deletion. The leader deletes every 30 s by default.";
+            String next = "If they stay, search the leader's log for 'RLMExpirationTask' and failed deletions.";
+            note(Subject.RETENTION, "due", 0, text, next);
         } else if (oldest != null && (limitMs >= 0 || pass.bytesToGrow() >= 0)) {
             long newestMs = oldest.maxTimestampMs();
             List<String> ends = new ArrayList<>();
@@ -147,63 +147,44 @@ final class TopicStory {
                 ends.add("when the partition has grown by " + Human.bytes(pass.bytesToGrow()));
             }
             boolean future = limitMs >= 0 && newestMs > now.plus(patience).toEpochMilli();
-            note(
-                    Subject.RETENTION,
-                    future ? "future" : "kept",
-                    new Case(
-                            number,
-                            newestMs,
-                            "the oldest segment (" + offsets(oldest) + ") is deleted " + String.join(", or ", ends)
-                                    + ".",
-                            future
-                                    ? "That date keeps all later segments too. kafka-delete-records.sh with offset "
-                                            + (oldest.endOffset() + 1) + " deletes the segment."
-                                    : ""));
+            String text = "the oldest segment (" + offsets(oldest) + ") is deleted " + String.join(", or ", ends) + ".";
+            String next = "That date keeps all later segments too. kafka-delete-records.sh with offset "
+                    + (oldest.endOffset() + 1) + " deletes the segment.";
+            note(Subject.RETENTION, future ? "future" : "kept", newestMs, text, future ? next : "");
         }
     }
 
-    /** Tells why a partition's newest records are not tiered. Its leader's catalogue must be open. */
-    void uploads(PartitionFacts partition, @Nullable Brokers brokers) {
-        if (topic != null && (!topic.tiered() || topic.copyDisabled())) {
-            return;
-        }
-        int number = partition.number();
-        PartitionLog log = partition.log();
-        UploadProgress uploads = partition.uploads();
+    /** Tells why a partition's newest records are not tiered. */
+    private void uploads(@Nullable PartitionLog log, UploadProgress uploads, @Nullable Brokers brokers) {
         Stall stall = uploads.stall(now, patience, brokers).orElse(null);
         SegmentRecord attempt = uploads.lastAttempt();
         if (stall != null) {
             Instant since = stall.since();
             String text =
                     "STALLED" + (since == null ? "" : " since " + Human.time(since)) + ": " + stall.detail() + ".";
-            note(
-                    Subject.TIERING,
-                    stall.cause() + " " + stall.broker(),
-                    new Case(number, since == null ? 0 : since.toEpochMilli(), text, stall.advice()));
+            String situation = stall.cause() + " " + stall.broker();
+            note(Subject.TIERING, situation, since == null ? 0 : since.toEpochMilli(), text, stall.advice());
         } else if (log != null && log.end() < 0) {
-            note(Subject.TIERING, "offline", new Case(number, 0, "no leader answers.", "Start one of its replicas."));
+            note(Subject.TIERING, "offline", 0, "no leader answers.", "Start one of its replicas.");
         } else if (attempt != null) {
             String verb = attempt.state() == SegmentState.COPY_SEGMENT_STARTED ? " began" : " failed";
             String text = "broker " + attempt.brokerId() + verb + " to upload " + offsets(attempt) + " "
                     + when(attempt.eventTimestampMs()) + ".";
-            note(Subject.TIERING, verb, new Case(number, attempt.eventTimestampMs(), text, ""));
+            note(Subject.TIERING, verb, attempt.eventTimestampMs(), text, "");
         } else if (log != null && !uploads.recordsWait()) {
-            note(Subject.TIERING, "done", new Case(number, 0, "no record waits for an upload.", ""));
+            note(Subject.TIERING, "done", 0, "no record waits for an upload.", "");
         } else if (log != null && uploads.waitingBytes() > log.topic().segmentBytes()) {
             String text = Human.bytes(uploads.waitingBytes()) + " wait, in part in closed segments."
                     + (log.stable() >= 0 && log.stable() < log.end()
                             ? " A transaction is open at offset " + log.stable() + "."
                             : "");
-            note(
-                    Subject.TIERING,
-                    "closed",
-                    new Case(number, 0, text, "Ask again in " + Human.duration(patience.toMillis()) + "."));
+            note(Subject.TIERING, "closed", 0, text, "Ask again in " + Human.duration(patience.toMillis()) + ".");
         } else if (log != null && brokers != null) {
-            activeSegment(number, log, uploads.waitingBytes(), uploads.firstWaitingMs(brokers));
+            activeSegment(log, uploads.waitingBytes(), uploads.firstWaitingMs(brokers));
         }
     }
 
-    private void activeSegment(int number, PartitionLog log, long bytes, long firstMs) {
+    private void activeSegment(PartitionLog log, long bytes, long firstMs) {
         TopicInfo limits = log.topic();
         long localMs = log.topic().localRetentionMs();
         long ageMs = firstMs < 0 ? 0 : now.toEpochMilli() - firstMs;
@@ -222,20 +203,16 @@ final class TopicStory {
         String next =
                 Human.duration(ageMs) + " of data stay on disk only because the segment does not roll. Set segment.ms="
                         + DAY_MS + " (1 d) or less.";
-        note(Subject.TIERING, "active", new Case(number, now.toEpochMilli() - ageMs, text, lingers ? next : ""));
+        note(Subject.TIERING, "active", now.toEpochMilli() - ageMs, text, lingers ? next : "");
     }
 
     /** Returns the statements, by subject. Call it once, after the last partition. */
     List<Statement> end() {
         Instant oldest = remote.oldest();
-        say(
-                Subject.REMOTE,
-                remote.segments() == 0
-                        ? "Nothing."
-                        : Human.bytes(remote.bytes()) + " in " + Human.count(remote.segments(), "segment")
-                                + (oldest == null ? "" : ", back to " + Human.time(oldest) + " at least")
-                                + ". The last upload finished " + when(lastUploadMs) + ".",
-                "");
+        String stored = Human.bytes(remote.bytes()) + " in " + Human.count(remote.segments(), "segment")
+                + (oldest == null ? "" : ", back to " + Human.time(oldest) + " at least")
+                + ". The last upload finished " + when(lastUploadMs) + ".";
+        say(Subject.REMOTE, remote.segments() == 0 ? "Nothing." : stored, "");
         if (topic != null) {
             settings(topic);
         }
@@ -251,11 +228,8 @@ final class TopicStory {
             String likewise = others.isEmpty()
                     ? ""
                     : " Similar: partition " + String.join(", ", others) + (more > 0 ? " and " + more + " more." : ".");
-            statements.add(new Statement(
-                    situation.subject(),
-                    "Partition " + first.partition() + ": " + first.text() + likewise,
-                    first.next(),
-                    all));
+            String text = "Partition " + first.partition() + ": " + first.text() + likewise;
+            statements.add(new Statement(first.subject(), text, first.next(), all));
         });
         statements.sort(Comparator.comparing(Statement::subject));
         return statements;
@@ -271,34 +245,23 @@ final class TopicStory {
                     Subject.TIERING,
                     "PAUSED: remote.log.copy.disable is true. What is tiered can still be read.",
                     set(info, "remote.log.copy.disable=false"));
+        } else if (info.copyLagMs() == 0) {
+            say(Subject.TIERING, "Enabled.", "");
         } else {
             String delay = info.copyLagMs() < 0
                     ? "remote.copy.lag.bytes"
                     : "remote.copy.lag.ms (" + Human.duration(info.copyLagMs()) + ")";
-            say(
-                    Subject.TIERING,
-                    "Enabled." + (info.copyLagMs() == 0 ? "" : " Closed segments wait for " + delay + "."),
-                    "");
+            say(Subject.TIERING, "Enabled. Closed segments wait for " + delay + ".", "");
         }
         String size = unknownSizes > 0
                 ? "The size is not known: it needs a leader for each partition, and Describe on the cluster."
                 : Human.bytes(localBytes) + " on the leaders' disks, " + Human.bytes(waitingBytes)
                         + " of it not tiered.";
-        say(
-                Subject.LOCAL,
-                size
-                        + (remoteOnlyMs < 0
-                                ? ""
-                                : " Records after " + Human.time(Instant.ofEpochMilli(remoteOnlyMs))
-                                        + " are read from disk."),
-                "");
-        say(
-                Subject.RETENTION,
-                "In all: " + limits(info.retentionMs(), info.retentionBytes()) + "."
-                        + (info.tiered()
-                                ? " On disk: " + limits(info.localRetentionMs(), info.localRetentionBytes()) + "."
-                                : ""),
-                "");
+        String fromDisk = " Records after " + Human.time(Instant.ofEpochMilli(remoteOnlyMs)) + " are read from disk.";
+        say(Subject.LOCAL, remoteOnlyMs < 0 ? size : size + fromDisk, "");
+        String inAll = "In all: " + limits(info.retentionMs(), info.retentionBytes()) + ".";
+        String onDisk = " On disk: " + limits(info.localRetentionMs(), info.localRetentionBytes()) + ".";
+        say(Subject.RETENTION, info.tiered() ? inAll + onDisk : inAll, "");
     }
 
     private static String set(TopicInfo info, String setting) {

@@ -115,38 +115,25 @@ public final class UploadProgress {
         boolean running = last.state() == SegmentState.COPY_SEGMENT_STARTED;
         if (last.eventTimestampMs() > dueMs) {
             long failures = running ? attempts - 1 : attempts;
+            String detail = upload + " has failed " + Human.count(failures) + " times, last on broker " + broker;
+            String advice =
+                    "Search the log of broker " + broker + " for 'Error occurred while copying' and 'Copy failed'.";
             // One unfinished attempt is what a restart or a leader change leaves.
-            return failures < 2
-                    ? Optional.empty()
-                    : Optional.of(new Stall(
-                            Cause.FAILS,
-                            broker,
-                            since,
-                            upload + " has failed " + Human.count(failures) + " times, last on broker " + broker,
-                            "Search the log of broker " + broker
-                                    + " for 'Error occurred while copying' and 'Copy failed'."));
+            return failures < 2 ? Optional.empty() : Optional.of(new Stall(Cause.FAILS, broker, since, detail, advice));
         } else if (running && (log == null || log.leader() == broker)) {
-            return Optional.of(new Stall(
-                    Cause.HANGS,
-                    broker,
-                    since,
-                    upload + " hangs on broker " + broker,
-                    (log == null
-                                    ? "If broker " + broker + " still leads the partition,"
-                                    : "Broker " + broker + " runs and leads the partition:")
-                            + " restart it or move the leader. Then set a timeout in the storage plugin."));
+            String leads = log == null
+                    ? "If broker " + broker + " still leads the partition,"
+                    : "Broker " + broker + " runs and leads the partition:";
+            String advice = leads + " restart it or move the leader. Then set a timeout in the storage plugin.";
+            return Optional.of(new Stall(Cause.HANGS, broker, since, upload + " hangs on broker " + broker, advice));
         }
         return log == null ? Optional.empty() : notStarted(log, since, upload + " did not finish");
     }
 
     private static Optional<Stall> notStarted(PartitionLog log, @Nullable Instant since, String what) {
         if (log.leader() < 0) {
-            return Optional.of(new Stall(
-                    Cause.NOT_STARTED,
-                    null,
-                    since,
-                    what + ", and the partition has no leader",
-                    "Start one of its replicas."));
+            String detail = what + ", and the partition has no leader";
+            return Optional.of(new Stall(Cause.NOT_STARTED, null, since, detail, "Start one of its replicas."));
         }
         String advice =
                 "Search the log of broker " + log.leader() + " for 'catalogue is not ready' and 'Custom metadata size',"
@@ -156,12 +143,8 @@ public final class UploadProgress {
             advice = "Nothing is uploaded beyond the open transaction at offset " + log.stable()
                     + ": run 'kafka-transactions.sh find-hanging'. " + advice;
         }
-        return Optional.of(new Stall(
-                Cause.NOT_STARTED,
-                log.leader(),
-                since,
-                what + ", and broker " + log.leader() + " begins no upload",
-                advice));
+        String detail = what + ", and broker " + log.leader() + " begins no upload";
+        return Optional.of(new Stall(Cause.NOT_STARTED, log.leader(), since, detail, advice));
     }
 
     /** Kafka closes a segment at the first record that is more than {@code segment.ms} newer than the segment's first. */

@@ -5,7 +5,7 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.cluster.ForeignBrokers;
+import dev.shelfmark.tool.cluster.Heartbeats;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.MetadataTopic;
@@ -41,7 +41,7 @@ final class ClusterRules {
                 .forEach(why -> rules.found(Kind.CLOSED_BROKER, why));
         Brokers brokers = sources.brokers();
         if (brokers != null) {
-            for (int broker : ForeignBrokers.find(sources.administration(), brokers, now)) {
+            for (int broker : Heartbeats.foreign(sources.administration(), brokers, now)) {
                 rules.found(Kind.FOREIGN_BROKER, "broker " + broker + " is not registered with this Kafka cluster");
             }
             boolean migrated =

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.report;
 
+import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import java.util.ArrayList;
@@ -31,25 +32,21 @@ final class CoverageMap {
             origin = segment.startOffset();
         }
         end = Math.max(end, segment.endOffset());
+        LeaderEpochs held = segment.leaderEpochs();
         if (segment.state() != SegmentState.COPY_SEGMENT_FINISHED) {
             int mark = segment.state() == SegmentState.COPY_SEGMENT_STARTED ? COPYING : DELETING;
-            int last = segment.leaderEpochs().size() - 1;
-            mark(
-                    segment.startOffset(),
-                    segment.endOffset(),
-                    mark,
-                    segment.leaderEpochs().epoch(last));
+            mark(segment.startOffset(), segment.endOffset(), mark, held.epoch(held.size() - 1));
             return;
         }
         if (readableTo >= 0 && segment.startOffset() > readableTo + 1) {
             mark(readableTo + 1, segment.startOffset() - 1, GAP, 0);
         }
         readableTo = Math.max(readableTo, segment.endOffset());
-        for (int i = 0; i < segment.leaderEpochs().size(); i++) {
-            long from = Math.max(segment.startOffset(), segment.leaderEpochs().startOffset(i));
-            long to = segment.leaderEpochs().heldEndOffset(i, segment.endOffset());
+        for (int i = 0; i < held.size(); i++) {
+            long from = Math.max(segment.startOffset(), held.startOffset(i));
+            long to = held.heldEndOffset(i, segment.endOffset());
             if (from <= to) {
-                mark(from, to, READABLE, segment.leaderEpochs().epoch(i));
+                mark(from, to, READABLE, held.epoch(i));
             }
         }
     }

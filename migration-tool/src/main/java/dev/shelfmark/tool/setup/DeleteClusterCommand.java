@@ -6,10 +6,12 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.ToolCommand;
+import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cluster.Heartbeats;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
-import java.time.temporal.ChronoUnit;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.TreeSet;
@@ -54,12 +56,13 @@ public final class DeleteClusterCommand extends ToolCommand {
                     "brokers of cluster " + clusterId + " may still run: they refuse the catalogue, and then"
                             + " write no heartbeat. Follow docs/restore.md, or add --brokers-are-gone");
         }
-        Silence silence = cluster.state() == ClusterState.RESTORING ? Silence.SHORT : Silence.LONG;
+        // A day outlasts maintenance and outages.
+        Duration silence = cluster.state() == ClusterState.RESTORING ? Heartbeats.SILENT : Duration.ofDays(1);
         administration.heartbeats(clusterId).stream()
                 .max(Comparator.comparing(BrokerHeartbeat::at))
                 .ifPresent(last -> {
-                    silence.require(last, context().clock());
-                    out().println("its last heartbeat was at " + last.at().truncatedTo(ChronoUnit.SECONDS));
+                    Heartbeats.requireSilence(last, silence, context().now());
+                    out().println("its last heartbeat was at " + Human.time(last.at()));
                 });
         if (!yes) {
             out().println("nothing was changed; --yes deletes all of it");

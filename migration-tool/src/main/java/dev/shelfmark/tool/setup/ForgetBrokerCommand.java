@@ -5,6 +5,7 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cluster.Heartbeats;
 import dev.shelfmark.tool.kafka.Brokers;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -50,7 +51,8 @@ public final class ForgetBrokerCommand extends ToolCommand {
         if (last.isEmpty() && !hasProgress(administration)) {
             throw ToolFailure.refused("the catalogue knows no " + broker + "; see 'shelfmark state --brokers'");
         }
-        last.ifPresent(beat -> Silence.SHORT.require(beat, context().clock()));
+        last.ifPresent(beat ->
+                Heartbeats.requireSilence(beat, Heartbeats.SILENT, context().now()));
         if (yes) {
             administration.forgetBroker(clusterId, brokerId);
         }

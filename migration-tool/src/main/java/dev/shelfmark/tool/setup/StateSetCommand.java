@@ -11,7 +11,6 @@ import dev.shelfmark.tool.cluster.SharedTopics;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.kafka.Brokers;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -81,14 +80,16 @@ public final class StateSetCommand extends ToolCommand {
 
     private void requireSafe(ClusterRecord current) {
         String change = StateMeaning.name(current.state()) + " to " + StateMeaning.name(next);
-        if (!StateMeaning.settable(current.state(), next)) {
+        boolean reopens = current.state() == ClusterState.RESTORING
+                && (next == ClusterState.READY || next == ClusterState.IMPORTING);
+        // All other changes belong to a migration, and go with the fence.
+        if (!reopens && next != ClusterState.RESTORING) {
             throw ToolFailure.refused("from " + change
                     + " is not done by hand, because brokers would lose segments; run 'shelfmark migrate' or"
                     + " 'shelfmark rollback', which also continue a run that was interrupted");
         }
-        Optional<String> risk = StateMeaning.risk(current.state(), next);
-        if (risk.isPresent() && !yes) {
-            throw ToolFailure.refused("from " + change + " is dangerous: " + risk.get() + "; add --yes to do it");
+        if (!yes && (reopens || current.state() == ClusterState.READY)) {
+            throw ToolFailure.refused("from " + change + " is dangerous: " + risk() + "; add --yes to do it");
         }
         if (next == ClusterState.READY) {
             if (current.note().equals(StateMeaning.REPAIR_UNFINISHED)) {
@@ -98,6 +99,20 @@ public final class StateSetCommand extends ToolCommand {
             SharedTopics.requireNone(target().store().listing(), clusterId, Set.of());
             requireComplete();
         }
+    }
+
+    private String risk() {
+        return switch (next) {
+            case READY ->
+                "brokers use the catalogue at once. What it lacks is lost: they raise log start offsets "
+                        + "permanently and delete segments. Only do it when the catalogue has every segment";
+            case IMPORTING ->
+                "brokers in bridge mode return to Kafka's topic as it is, which lacks what was written since the "
+                        + "cutover, and others stop copying and deleting; 'shelfmark rollback' loses nothing";
+            default ->
+                "within seconds brokers stop copying and deleting segments, and consumers that read tiered data"
+                        + " wait, until the cluster is ready again";
+        };
     }
 
     /** Brokers take what the catalogue lacks as deleted. */

@@ -1,14 +1,16 @@
 package dev.shelfmark.tool.cli.console;
 
+import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/** Formats sizes, numbers, times and durations for people. */
+/** Formats sizes, numbers, times, durations and paragraphs for people. */
 public final class Human {
 
+    private static final int WIDTH = 120;
     private static final long KIB = 1024;
     private static final String[] UNITS = {"KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
     static final DateTimeFormatter TIME =
@@ -62,5 +64,21 @@ public final class Human {
             }
         }
         return millis + " ms";
+    }
+
+    /**
+     * Prints a label and its text, unless that is empty, in lines of 120 characters.
+     *
+     * @param gap where lines may break. What stands between two gaps is never cut, so a line may be longer
+     */
+    public static void wrap(PrintWriter out, String label, int indent, String gap, String text) {
+        int from = 0;
+        while (from < text.length()) {
+            String begin = from == 0 ? label : " ".repeat(indent);
+            String rest = text.substring(from) + gap;
+            int length = Math.max(rest.indexOf(gap), rest.lastIndexOf(gap, WIDTH - begin.length()));
+            out.println(begin + rest.substring(0, length).stripTrailing());
+            from += length + gap.length();
+        }
     }
 }

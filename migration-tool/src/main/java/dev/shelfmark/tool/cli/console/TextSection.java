@@ -9,14 +9,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** A section of text output: rows under one heading, with numbers aligned to the right. */
 final class TextSection<R> {
 
-    /** Where notes are wrapped. Values are never cut, so a line may be longer. */
-    private static final int WIDTH = 120;
-
     private static final String GAP = "  ";
+    private static final String WIDE_GAP = "   ";
     private static final String INDENT = "    ";
 
     private final boolean raw;
@@ -69,44 +68,21 @@ final class TextSection<R> {
         }
         if (!begun) {
             begun = true;
-            List<String> pairs = shared.stream()
+            String pairs = shared.stream()
                     .filter(column -> column.json(first) != null)
                     .map(column -> label(column) + text(column, first))
-                    .toList();
-            if (!pairs.isEmpty()) {
-                wrapped("", "   ", pairs);
-            }
+                    .collect(Collectors.joining(WIDE_GAP));
+            Human.wrap(out, "", 0, WIDE_GAP, pairs);
             line(Column::title);
         }
         for (R row : rows) {
             line(column -> text(column, row));
-            for (Column<R> note : notes) {
-                String text = text(note, row);
-                if (!text.isEmpty()) {
-                    wrapped(INDENT + label(note), " ", List.of(text.split(" ")));
-                }
-            }
+            notes.forEach(note -> Human.wrap(out, INDENT + label(note), 2 * INDENT.length(), " ", text(note, row)));
         }
     }
 
     private String label(Column<R> column) {
         return column.title().toLowerCase(Locale.ROOT).replace("(utc)", "(UTC)") + ": ";
-    }
-
-    private void wrapped(String begin, String gap, List<String> parts) {
-        String indent = " ".repeat(begin.isEmpty() ? 0 : INDENT.length() * 2);
-        StringBuilder line = new StringBuilder(begin);
-        boolean empty = true;
-        for (String part : parts) {
-            if (!empty && line.length() + gap.length() + part.length() > WIDTH) {
-                out.println(line);
-                line = new StringBuilder(indent);
-                empty = true;
-            }
-            line.append(empty ? "" : gap).append(part);
-            empty = false;
-        }
-        out.println(line);
     }
 
     private void line(Function<Column<R>, String> texts) {

@@ -1,0 +1,45 @@
+package dev.shelfmark.tool.cluster;
+
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.kafka.Brokers;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+
+/** What the age of a heartbeat says. Brokers write one every minute; the rest of each limit is for clocks that differ. */
+public final class Heartbeats {
+
+    /** After this long a broker no longer uses the catalogue. */
+    public static final Duration SILENT = Duration.ofMinutes(5);
+
+    private static final Duration RECENT = Duration.ofHours(1);
+
+    private Heartbeats() {}
+
+    /**
+     * Returns the brokers that have used a cluster's catalogue within an hour, but are not registered with Kafka. They
+     * belong to another cluster with the same id, whose topics look as if they had been deleted.
+     */
+    public static List<Integer> foreign(StoreAdministration administration, Brokers brokers, Instant now) {
+        Set<Integer> registered = brokers.registeredBrokers().keySet();
+        return administration.heartbeats(brokers.clusterId()).stream()
+                .filter(beat -> beat.at().isAfter(now.minus(RECENT)) && !registered.contains(beat.brokerId()))
+                .map(BrokerHeartbeat::brokerId)
+                .toList();
+    }
+
+    /** Fails unless a broker's last heartbeat is at least this old. */
+    public static void requireSilence(BrokerHeartbeat last, Duration silence, Instant now) {
+        Instant end = last.at().plus(silence);
+        if (end.isAfter(now)) {
+            throw ToolFailure.refused("broker " + last.brokerId() + " of cluster " + last.clusterId()
+                    + " may still run: it wrote a heartbeat at " + Human.time(last.at())
+                    + ". If it has stopped for good, try again after " + Human.time(end)
+                    + ", or see docs/lifecycle.md");
+        }
+    }
+}
