@@ -27,7 +27,7 @@ record NodeRuntime(KafkaDistribution kafka, Path directory, boolean tiedToParent
             <Configuration status="WARN">
               <Appenders>
                 <Console name="console">
-                  <PatternLayout pattern="%d{HH:mm:ss.SSS} %-5p [%t] %c{1} - %m%n"/>
+                  <PatternLayout pattern="%d{HH:mm:ss.SSS} %-5p [%t] %c - %m%n"/>
                 </Console>
               </Appenders>
               <Loggers>
@@ -46,7 +46,7 @@ record NodeRuntime(KafkaDistribution kafka, Path directory, boolean tiedToParent
             log4j.rootLogger=INFO, console
             log4j.appender.console=org.apache.log4j.ConsoleAppender
             log4j.appender.console.layout=org.apache.log4j.PatternLayout
-            log4j.appender.console.layout.ConversionPattern=%d{HH:mm:ss.SSS} %-5p [%t] %c{1} - %m%n
+            log4j.appender.console.layout.ConversionPattern=%d{HH:mm:ss.SSS} %-5p [%t] %c - %m%n
             """;
 
     /** The options of Kafka's own start script. */

@@ -1,8 +1,10 @@
 package dev.shelfmark.compat.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.linesOf;
 
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +58,7 @@ abstract class RegistrationScenarios {
                 "the broker to say what to do",
                 () -> assertThat(single.broker().logLines("the catalogue is not ready"))
                         .anySatisfy(line -> assertThat(line)
+                                .containsPattern(documentedSearch())
                                 .contains(single.cluster().clusterId(), "shelfmark init", "shelfmark migrate")));
         SingleBroker.stays("nothing copied, nothing deleted", () -> {
             assertThat(topic.offsets(0)).isEqualTo(new TierOffsets(0, 0, -1, 600));
@@ -86,5 +89,14 @@ abstract class RegistrationScenarios {
             assertThat(topic.offsets(0).localStart()).isEqualTo(localStart);
             assertThat(topic.remoteSegments(0)).isEqualTo(remote);
         });
+    }
+
+    /** What operators are told to search a broker's log for. */
+    private static String documentedSearch() {
+        return linesOf(Path.of("..", "docs", "operations.md")).stream()
+                .filter(line -> line.startsWith("grep -E '"))
+                .findFirst()
+                .orElseThrow()
+                .split("'", -1)[1];
     }
 }

@@ -10,8 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 
 /**
  * A file that a command writes. Create it before doing any work: that fails if the file cannot be written.
@@ -43,7 +44,7 @@ public record ResultFile(String option, Path file) {
         }
     }
 
-    /** Replaces the file atomically, so that nobody reads a part of it. The umask decides who may read it. */
+    /** Replaces the file atomically, so that nobody reads a part of it. Nobody gains access to it. */
     public void write(Content content) {
         replace(content, "rw-rw-rw-");
     }
@@ -54,9 +55,14 @@ public record ResultFile(String option, Path file) {
     }
 
     private void replace(Content content, String permissions) {
-        FileAttribute<?> mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+        Set<PosixFilePermission> mode = PosixFilePermissions.fromString(permissions);
         try {
-            Path next = Files.createTempFile(file.resolveSibling("."), ".shelfmark-", ".tmp", mode);
+            if (Files.exists(file)) {
+                mode.retainAll(Files.getPosixFilePermissions(file));
+            }
+
+            Path next = Files.createTempFile(
+                    file.resolveSibling("."), ".shelfmark-", ".tmp", PosixFilePermissions.asFileAttribute(mode));
             try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
                 content.writeTo(Channels.newOutputStream(channel));
                 channel.force(true);

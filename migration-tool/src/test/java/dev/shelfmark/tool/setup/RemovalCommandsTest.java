@@ -66,7 +66,8 @@ class RemovalCommandsTest {
     void aClusterThatMayComeBackIsNotDeleted() {
         heartbeat(1, 6000);
         heartbeat(2, 600);
-        assertThat(shell.runConfigured(DELETE, "--yes").exits(1).err()).contains("broker 2", "a day");
+        assertThat(shell.runConfigured(DELETE, "--yes").exits(1).err())
+                .contains("broker 2", "again after 2026-05-04 00:15:30");
         shell.registered(ClusterState.RESTORING);
         shell.runConfigured(DELETE).exits(0);
         heartbeat(2, 1);

@@ -1,0 +1,82 @@
+package dev.shelfmark.tool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.ClusterState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** While a broker refuses the catalogue, every command that uses the store says so. */
+@Timeout(120)
+final class RefusedCatalogueTest {
+
+    private static final String WARNING = "warning  " + Shell.CLUSTER + ": no broker uses the catalogue";
+
+    private static final Map<String, String> ARGUMENTS = Map.of(
+            "state set", " " + Shell.CLUSTER + " ready --note x",
+            "state forget-broker", " " + Shell.CLUSTER + " 1",
+            "state delete", " " + Shell.CLUSTER,
+            "explain", " orders",
+            "report", " --file DIRECTORY/report.html",
+            "restore cluster", " --cluster c --kafka-home DIRECTORY --nodes DIRECTORY/node --to DIRECTORY",
+            "restore finish", " --from DIRECTORY");
+
+    private final Path directory;
+    private final Shell shell;
+
+    RefusedCatalogueTest(@TempDir Path directory) throws IOException {
+        this.directory = directory;
+        shell = new Shell(directory);
+        shell.registered();
+        shell.store().begin(Shell.CLUSTER, "older");
+        BrokerProgress.Regression refusal = new BrokerProgress.Regression("older", Set.of(), "the database went back");
+        shell.store().putProgress(Shell.CLUSTER, new BrokerProgress(1, 0, refusal));
+    }
+
+    static Stream<String> commands() {
+        return Stream.concat(
+                lines(DocumentedCommandsTest.command()), Stream.of("state --brokers", "upgrade-schema --dry-run"));
+    }
+
+    private static Stream<String> lines(CommandLine command) {
+        CommandSpec spec = command.getCommandSpec();
+        String name = spec.qualifiedName().replace("shelfmark ", "");
+        String line = name
+                + ARGUMENTS.getOrDefault(name, "")
+                + (spec.findOption("--bootstrap-server") == null ? "" : " --bootstrap-server b:1");
+        Stream<String> below = command.getSubcommands().values().stream().flatMap(RefusedCatalogueTest::lines);
+        return spec.findOption("--config") == null ? below : Stream.concat(Stream.of(line), below);
+    }
+
+    @ParameterizedTest
+    @MethodSource("commands")
+    void everyCommandSaysSoOnce(String command) {
+        assertThat(shell.runConfigured(command.replace("DIRECTORY", directory.toString()))
+                        .err())
+                .containsOnlyOnce(WARNING)
+                .contains("the database went back", "docs/restore.md");
+    }
+
+    @Test
+    void openingItByHandDoesNotClaimThatBrokersUseIt() {
+        shell.registered(ClusterState.RESTORING);
+
+        Shell.Result result =
+                shell.runConfigured("state set " + Shell.CLUSTER + " ready --note x --yes --no-broker-check");
+
+        assertThat(result.exits(0).terminal())
+                .contains(WARNING, "brokers stay closed")
+                .doesNotContain("brokers use the catalogue");
+    }
+}
