@@ -7,6 +7,7 @@
  *   inspect   list and explain what the catalogue holds
  *   repair    check, repair, clean
  *   report    one HTML page from both
+ *   restore   back up a cluster's settings, bring a lost cluster back
  *      │
  *      ▼
  *   bucket    the remote storage, and how its objects are named

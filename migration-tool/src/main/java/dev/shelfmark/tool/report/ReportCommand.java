@@ -7,10 +7,7 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ResultFile;
 import dev.shelfmark.tool.inspect.InspectCommand;
-import dev.shelfmark.tool.inspect.PartitionFilter;
 import dev.shelfmark.tool.kafka.Brokers;
-import dev.shelfmark.tool.repair.Finding;
-import dev.shelfmark.tool.repair.Kind;
 import dev.shelfmark.tool.repair.Survey;
 import dev.shelfmark.tool.repair.SurveyOptions;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +53,7 @@ public final class ReportCommand extends InspectCommand {
             page.partition(partition, watched(listing.segments(partition.key(), Kept.LIVE), partition.key()));
         }
         progress().end();
-        result.write(out -> out.write(page.html(scope()).getBytes(StandardCharsets.UTF_8)));
+        result.write(out -> out.write(page.html(filter()).getBytes(StandardCharsets.UTF_8)));
         err().printf(Locale.ROOT, "wrote %s: %,d partitions, %,d anomalies%n", file, all.size(), page.anomalyCount());
     }
 
@@ -70,28 +67,10 @@ public final class ReportCommand extends InspectCommand {
                         options,
                         context(),
                         progress());
-                survey.check(findings -> findings.forEach(finding -> add(finding, page)))
+                survey.check(findings -> findings.forEach(page::anomaly))
                         .doubts()
                         .forEach(doubt -> err().println("warning: " + doubt));
             }
         }
-    }
-
-    private static void add(Finding finding, ReportPage page) {
-        Kind kind = finding.kind();
-        Finding.Place place = finding.place();
-        String command = kind.command().isEmpty() ? "" : kind.command() + ": ";
-        page.anomaly(
-                kind.name(),
-                kind.meaning() + " " + command + kind.advice(),
-                place.partition() == null ? null : place.key(),
-                place.topic(),
-                finding.detail());
-    }
-
-    private String scope() {
-        PartitionFilter filter = filter();
-        String everything = filter.equals(PartitionFilter.ALL) ? "Every cluster" : filter.toString();
-        return everything.substring(0, 1).toUpperCase(Locale.ROOT) + everything.substring(1);
     }
 }

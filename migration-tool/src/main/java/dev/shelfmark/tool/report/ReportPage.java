@@ -8,7 +8,10 @@ import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cli.console.Json;
+import dev.shelfmark.tool.inspect.PartitionFilter;
 import dev.shelfmark.tool.inspect.SegmentTotals;
+import dev.shelfmark.tool.repair.Finding;
+import dev.shelfmark.tool.repair.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +29,6 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the figures of a report and renders the page: tables and the chart as HTML, and the partitions as data for
@@ -43,13 +45,13 @@ final class ReportPage {
     private final SegmentTotals totals;
     private final Map<List<String>, Topic> topics = new LinkedHashMap<>();
     private final TreeMap<LocalDate, Long> bytesByDay = new TreeMap<>();
-    private final Map<String, Anomalies> anomalies = new TreeMap<>();
+    private final Map<Kind, Anomalies> anomalies = new TreeMap<>(Comparator.comparing(Kind::name));
     private final Map<PartitionKey, Long> anomaliesByPartition = new HashMap<>();
     private final List<String> partitions = new ArrayList<>();
 
     private record Topic(String name, String id, SegmentTotals totals, LongAdder partitions) {}
 
-    private record Anomalies(String explanation, StringBuilder rows, LongAdder count) {}
+    private record Anomalies(StringBuilder rows, LongAdder count) {}
 
     ReportPage(Instant now) {
         this.now = now;
@@ -59,21 +61,18 @@ final class ReportPage {
         }
     }
 
-    /**
-     * Adds an anomaly. All of them come before the partitions.
-     *
-     * @param explanation what its kind means, and what to do
-     * @param key null if it is not about one partition
-     */
-    void anomaly(String kind, String explanation, @Nullable PartitionKey key, String topic, String detail) {
+    /** Adds an anomaly. All of them come before the partitions. */
+    void anomaly(Finding finding) {
+        Finding.Place place = finding.place();
         Anomalies ofKind = anomalies.computeIfAbsent(
-                kind, unused -> new Anomalies(explanation, new StringBuilder(), new LongAdder()));
+                finding.kind(), unused -> new Anomalies(new StringBuilder(), new LongAdder()));
         ofKind.count().increment();
-        if (key != null) {
-            anomaliesByPartition.merge(key, 1L, Long::sum);
+        if (place.partition() != null) {
+            anomaliesByPartition.merge(place.key(), 1L, Long::sum);
         }
         if (ofKind.count().sum() <= SHOWN_OF_A_KIND) {
-            ofKind.rows().append(row(key == null ? topic : topic + "-" + key.partition(), detail));
+            String where = place.partition() == null ? place.topic() : place.topic() + "-" + place.partition();
+            ofKind.rows().append(row(where, finding.detail()));
         }
     }
 
@@ -118,12 +117,12 @@ final class ReportPage {
     }
 
     /** Renders the page in one pass over the template, so that a name is never taken for a placeholder. */
-    String html(String scope) throws IOException {
+    String html(PartitionFilter filter) throws IOException {
         Map<String, String> parts = Map.of(
                 "style", resource("report.css"),
                 "script", resource("report.js"),
                 "when", Human.time(now),
-                "scope", text(scope),
+                "scope", text(filter.equals(PartitionFilter.ALL) ? "Every cluster" : "Only " + filter),
                 "version", text("Shelfmark " + ToolContext.version()),
                 "totals", totals(),
                 "growth", growth(),
@@ -211,13 +210,12 @@ final class ReportPage {
         anomalies.forEach((kind, found) -> {
             long count = found.count().sum();
             String more = count > SHOWN_OF_A_KIND ? row("and more", "shelfmark check --only " + kind) : "";
+            String command = kind.command().isEmpty() ? "" : kind.command() + ": ";
+            String explanation = text(kind.meaning() + " " + command + kind.advice());
+            String rows = table(kind.name(), "partition", "detail", found.rows() + more);
             html.append(
                     "<details open><summary><b>%s</b> <span class=\"count\">%s</span></summary><p>%s</p>%s</details>\n"
-                            .formatted(
-                                    kind,
-                                    Human.count(count),
-                                    text(found.explanation()),
-                                    table(kind, "partition", "detail", found.rows() + more)));
+                            .formatted(kind, Human.count(count), explanation, rows));
         });
         return anomalies.isEmpty() ? "<p class=\"well\">No anomalies found.</p>" : html.toString();
     }
