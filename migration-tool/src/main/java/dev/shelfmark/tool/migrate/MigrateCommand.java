@@ -56,7 +56,7 @@ public final class MigrateCommand extends ToolCommand {
             new ResultFile("--skipped-events", skippedEvents);
         }
         options.validate();
-        StoreAdministration administration = target().administration();
+        StoreAdministration administration = target().schemaAdministration();
         CatalogueStore store = target().store();
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
             Migration run = new Migration(kafka, store, administration, options, progress(), context());
@@ -110,6 +110,7 @@ public final class MigrateCommand extends ToolCommand {
         if (run.administration.schema().current() == 0) {
             run.administration.migrate().forEach(step -> progress().line("done: " + step));
         }
+        target().warnOfRefusals();
         run.requireUsableStore();
         if (run.administration.cluster(run.clusterId).isEmpty()) {
             work.requireUnfenced();

@@ -71,7 +71,8 @@ class RemovalCommandsTest {
         shell.registered(ClusterState.RESTORING);
         shell.runConfigured(DELETE).exits(0);
         heartbeat(2, 1);
-        assertThat(shell.runConfigured(DELETE, "--yes").exits(1).err()).contains("broker 2", "five minutes");
+        assertThat(shell.runConfigured(DELETE, "--yes").exits(1).err())
+                .contains("broker 2", "again after 2026-05-03 10:19:30");
         assertThat(shell.provider.database.clusters()).hasSize(1);
     }
 
