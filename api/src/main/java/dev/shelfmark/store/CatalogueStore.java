@@ -1,6 +1,7 @@
 package dev.shelfmark.store;
 
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
@@ -143,6 +144,9 @@ public interface CatalogueStore extends AutoCloseable {
 
     /** Returns a listing that uses this store's connections. Closing either may close both. */
     CatalogueListing listing();
+
+    /** Returns an administration that uses this store's connections and login. Closing either may close both. */
+    StoreAdministration administration();
 
     /**
      * Closes all connections and threads. Calls under way end with {@link StoreException.Unavailable}. Safe to call

@@ -60,4 +60,13 @@ public record PartitionCommit(
         }
         return Collections.unmodifiableSet(ids);
     }
+
+    /** Throws {@link StoreException.Unsupported} if the commit has more segments than a store can change at once. */
+    public void requireAtMost(int limit, PartitionKey key) {
+        if (segments.size() > limit) {
+            throw new StoreException.Unsupported(
+                    segments.size() + " segments in one commit to " + key + "; at most " + limit + " are possible",
+                    null);
+        }
+    }
 }

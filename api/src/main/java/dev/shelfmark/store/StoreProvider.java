@@ -1,7 +1,5 @@
 package dev.shelfmark.store;
 
-import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.StoreAdministration;
 import org.apache.kafka.common.config.ConfigDef;
 
 /** The entry point of a back end, found by {@link java.util.ServiceLoader}. Stateless. */
@@ -16,17 +14,9 @@ public interface StoreProvider {
     ConfigDef configDef();
 
     /**
-     * Opens a store with the rights of a broker. Returns at once and connects at the first call.
+     * Opens a store with the rights of the login that its settings name. Returns at once and connects at the first call.
      *
      * @throws org.apache.kafka.common.config.ConfigException if settings contradict each other
      */
     CatalogueStore open(StoreContext context);
-
-    /** Opens the operations that need the rights of the schema's owner. Returns at once, like {@link #open}. */
-    StoreAdministration administration(StoreContext context);
-
-    /** Opens the listings that need the rights of an auditor. Returns at once, like {@link #open}. */
-    default CatalogueListing listing(StoreContext context) {
-        return open(context).listing();
-    }
 }

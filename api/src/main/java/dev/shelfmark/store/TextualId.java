@@ -2,6 +2,8 @@ package dev.shelfmark.store;
 
 import java.nio.ByteBuffer;
 import java.util.Base64;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /** Kafka's textual form of an id: 16 bytes in URL-safe base64 without padding, 22 characters. */
@@ -34,5 +36,15 @@ public final class TextualId {
             throw new IllegalArgumentException("'" + text + "' is not an id: it must be URL-safe base64", e);
         }
         return new UUID(bytes.getLong(), bytes.getLong());
+    }
+
+    /** Returns textual ids as one text, in their order and with spaces between them. */
+    public static String join(Set<String> ids) {
+        return String.join(" ", new TreeSet<>(ids));
+    }
+
+    /** Reverses {@link #join}. */
+    public static Set<String> split(String text) {
+        return text.isEmpty() ? Set.of() : Set.of(text.split(" "));
     }
 }

@@ -12,6 +12,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.VersionReading;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
@@ -194,6 +195,11 @@ class WatchedStore implements CatalogueStore {
     @Override
     public CatalogueListing listing() {
         return reference.listing();
+    }
+
+    @Override
+    public StoreAdministration administration() {
+        return reference.administration();
     }
 
     @Override

@@ -71,7 +71,8 @@ final class AuditViewsAgreeTest {
     void checkAndTheViewAgree() {
         try (PostgresServer server = PostgresServer.find();
                 PostgresDatabase database = new PostgresDatabase(server)) {
-            try (StoreAdministration administration = provider.administration(context(database.ownerSettings()))) {
+            try (StoreAdministration administration =
+                    provider.open(context(database.ownerSettings())).administration()) {
                 administration.migrate();
                 administration.putCluster(new ClusterRecord(CLUSTER, ClusterState.READY, 1, now, "test", ""));
             }
@@ -190,8 +191,8 @@ final class AuditViewsAgreeTest {
 
     private Set<String> check(PostgresDatabase database) {
         StoreContext auditor = context(database.settings(PostgresDatabase.AUDITOR));
-        try (CatalogueListing listing = provider.listing(auditor);
-                StoreAdministration administration = provider.administration(auditor)) {
+        try (CatalogueListing listing = provider.open(auditor).listing();
+                StoreAdministration administration = provider.open(auditor).administration()) {
             return Surveys.findings(CLUSTER, listing, administration).stream()
                     .map(finding -> row(
                             finding.kind(),

@@ -25,7 +25,6 @@ import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
-import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.Shelfmark;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cluster.Actor;
@@ -277,17 +276,16 @@ abstract class RepairContract extends StoreContract {
         }
 
         @Override
-        public StoreAdministration administration(StoreContext context) {
-            return harness().administration();
-        }
-
-        @Override
         public CatalogueStore open(StoreContext context) {
             CatalogueStore store = harness().open(context.retention(), StoreListener.NONE);
             return (CatalogueStore) Proxy.newProxyInstance(
                     CatalogueStore.class.getClassLoader(),
                     new Class<?>[] {CatalogueStore.class},
                     (proxy, method, arguments) -> {
+                        if (method.getName().equals("administration")) {
+                            // The harness opens stores with a broker's login.
+                            return closeLater(harness().administration());
+                        }
                         if (method.getName().equals("commit")) {
                             beforeCommit.run();
                         }

@@ -20,6 +20,7 @@ import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
+import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
@@ -53,7 +54,7 @@ final class DynamoDbBulkLoaderTest {
     private final DynamoDbFixture dynamoDb = new DynamoDbFixture();
 
     private final ScriptedAnswers answers = new ScriptedAnswers();
-    private DynamoDbAdministration administration;
+    private StoreAdministration administration;
     private CatalogueStore store;
     private String clusterId = "";
 

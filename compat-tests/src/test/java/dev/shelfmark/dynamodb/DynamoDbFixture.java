@@ -9,6 +9,7 @@ import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.StoreAdministration;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -61,11 +62,8 @@ final class DynamoDbFixture implements AutoCloseable {
         return closing(listing, listing::close);
     }
 
-    DynamoDbAdministration administration(Map<String, String> more, ExecutionInterceptor... interceptors) {
-        StoreContext context = context(StoreListener.NONE, more);
-        DynamoDbAdministration administration =
-                new DynamoDbAdministration(new DynamoDbTable(context, interceptors), context.retention());
-        return closing(administration, administration::close);
+    StoreAdministration administration(Map<String, String> more, ExecutionInterceptor... interceptors) {
+        return store(context(StoreListener.NONE, more), interceptors).administration();
     }
 
     /** A client for reading and changing items directly. */

@@ -157,8 +157,7 @@ final class DynamoDbRightsTest {
     void anOwnerCallsWhatItsPolicyAllows() {
         CalledOperations called = new CalledOperations();
         String table = "rights-" + UUID.randomUUID();
-        DynamoDbAdministration administration =
-                dynamoDb.administration(Map.of(DynamoDbStoreConfig.TABLE, table), called);
+        StoreAdministration administration = dynamoDb.administration(Map.of(DynamoDbStoreConfig.TABLE, table), called);
         administration.migrate();
         dynamoDb.client().updateTable(request -> request.tableName(table).deletionProtectionEnabled(false));
         administration.migrate();

@@ -15,7 +15,6 @@ import dev.shelfmark.dynamodb.schema.AccessPolicy;
 import dev.shelfmark.dynamodb.schema.SchemaMigrator;
 import dev.shelfmark.dynamodb.schema.TableSchema;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -34,21 +33,11 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** Creates and upgrades the table, and keeps the cluster records. */
-final class DynamoDbAdministration implements StoreAdministration {
+record DynamoDbAdministration(
+        DynamoDbTable table, ClusterTable clusterTable, ProgressTable progressTable, PartitionWriter writer)
+        implements StoreAdministration {
 
     private static final int DELETED_AT_ONCE = 100;
-
-    private final DynamoDbTable table;
-    private final ClusterTable clusters;
-    private final ProgressTable progress;
-    private final PartitionWriter writer;
-
-    DynamoDbAdministration(DynamoDbTable table, Retention retention) {
-        this.table = table;
-        this.clusters = new ClusterTable(table);
-        this.progress = new ProgressTable(table);
-        this.writer = new PartitionWriter(table, retention);
-    }
 
     @Override
     public List<String> migrate() {
@@ -68,29 +57,29 @@ final class DynamoDbAdministration implements StoreAdministration {
 
     @Override
     public List<ClusterRecord> clusters() {
-        return clusters.list();
+        return clusterTable.list();
     }
 
     @Override
     public Optional<ClusterRecord> cluster(String clusterId) {
-        return clusters.get(clusterId);
+        return clusterTable.get(clusterId);
     }
 
     @Override
     public boolean putCluster(ClusterRecord next) {
         TableSchema.require(table);
-        return clusters.put(next);
+        return clusterTable.put(next);
     }
 
     @Override
     public List<BrokerHeartbeat> heartbeats(String clusterId) {
-        return clusters.heartbeats(clusterId);
+        return clusterTable.heartbeats(clusterId);
     }
 
     @Override
     public void forgetBroker(String clusterId, int brokerId) {
         TableSchema.require(table);
-        progress.put(clusterId, brokerId, Presence.NONE);
+        progressTable.put(clusterId, brokerId, Presence.NONE);
         Call call = table.changing("forget.broker", "removal of broker " + brokerId);
         call.delete(ItemKeys.brokers(clusterId), List.of(ItemKeys.broker(brokerId)));
     }
@@ -132,13 +121,13 @@ final class DynamoDbAdministration implements StoreAdministration {
 
     @Override
     public Optional<CatalogueProgress> progress(String clusterId) {
-        return progress.find(clusterId);
+        return progressTable.find(clusterId);
     }
 
     @Override
     public boolean accept(String clusterId, Optional<String> current, String next, Set<String> replaces) {
         TableSchema.require(table);
-        return progress.putId(clusterId, current.orElse(null), next, replaces);
+        return progressTable.putId(clusterId, current.orElse(null), next, replaces);
     }
 
     @Override

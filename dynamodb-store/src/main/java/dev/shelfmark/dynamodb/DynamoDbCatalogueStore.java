@@ -20,6 +20,7 @@ import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
@@ -126,6 +127,11 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
     @Override
     public CatalogueListing listing() {
         return new DynamoDbListing(this, table);
+    }
+
+    @Override
+    public StoreAdministration administration() {
+        return new DynamoDbAdministration(table, clusters, progress, writer);
     }
 
     @Override

@@ -5,7 +5,6 @@ import dev.shelfmark.dynamodb.connection.DynamoDbTable;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreProvider;
-import dev.shelfmark.store.admin.StoreAdministration;
 import org.apache.kafka.common.config.ConfigDef;
 
 /** Provides the DynamoDB store under the name {@code dynamodb}. */
@@ -24,10 +23,5 @@ public final class DynamoDbStoreProvider implements StoreProvider {
     @Override
     public CatalogueStore open(StoreContext context) {
         return new DynamoDbCatalogueStore(new DynamoDbTable(context), context.retention());
-    }
-
-    @Override
-    public StoreAdministration administration(StoreContext context) {
-        return new DynamoDbAdministration(new DynamoDbTable(context), context.retention());
     }
 }

@@ -110,6 +110,6 @@ final class DynamoDbStoreConfigTest {
         Map<String, Object> config = PROVIDER.configDef().parse(settings);
         StoreContext context = new StoreContext(config, Retention.NONE, "shelfmark broker/3", StoreListener.NONE);
         PROVIDER.open(context).close();
-        PROVIDER.administration(context).close();
+        PROVIDER.open(context).administration().close();
     }
 }

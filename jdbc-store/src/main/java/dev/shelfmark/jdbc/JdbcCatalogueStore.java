@@ -139,6 +139,7 @@ final class JdbcCatalogueStore implements CatalogueStore, VersionReading {
         return new JdbcListing(this, database);
     }
 
+    @Override
     public StoreAdministration administration() {
         return new JdbcAdministration(database, clusters, progress);
     }

@@ -4,7 +4,6 @@ import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreProvider;
-import dev.shelfmark.store.admin.StoreAdministration;
 import org.apache.kafka.common.config.ConfigDef;
 
 /** Provides the PostgreSQL store under the name {@code jdbc}. */
@@ -23,10 +22,5 @@ public final class JdbcStoreProvider implements StoreProvider {
     @Override
     public CatalogueStore open(StoreContext context) {
         return new JdbcCatalogueStore(context);
-    }
-
-    @Override
-    public StoreAdministration administration(StoreContext context) {
-        return new JdbcCatalogueStore(context).administration();
     }
 }

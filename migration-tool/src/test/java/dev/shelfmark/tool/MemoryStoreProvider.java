@@ -1,7 +1,6 @@
 package dev.shelfmark.tool;
 
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreProvider;
@@ -13,6 +12,8 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Clock;
 import java.time.Duration;
@@ -78,24 +79,32 @@ public final class MemoryStoreProvider implements StoreProvider {
     public CatalogueStore open(StoreContext context) {
         POOLS.get().incrementAndGet();
         opened = context;
-        return new InMemoryCatalogueStore(database, context.retention(), context.listener());
+        CatalogueStore store = new InMemoryCatalogueStore(database, context.retention(), context.listener());
+        StoreAdministration administration =
+                new Administration((Password) context.config().get("memory.password"));
+        CatalogueListing listing = ending(store.listing());
+        return (CatalogueStore) Proxy.newProxyInstance(
+                CatalogueStore.class.getClassLoader(),
+                new Class<?>[] {CatalogueStore.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "administration" -> administration;
+                    case "listing" -> {
+                        StoreException thrown = failure;
+                        if (thrown != null) {
+                            throw thrown;
+                        }
+                        yield listing;
+                    }
+                    default -> invoke(store, method, arguments);
+                });
     }
 
-    @Override
-    public StoreAdministration administration(StoreContext context) {
-        opened = context;
-        return new Administration((Password) context.config().get("memory.password"));
-    }
-
-    @Override
-    public CatalogueListing listing(StoreContext context) {
-        POOLS.get().incrementAndGet();
-        opened = context;
-        StoreException thrown = failure;
-        if (thrown != null) {
-            throw thrown;
+    private static Object invoke(Object target, Method method, Object[] arguments) throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
         }
-        return ending(new InMemoryCatalogueStore(database, Retention.NONE, context.listener()));
     }
 
     /** A connection of the owner. */
@@ -130,7 +139,7 @@ public final class MemoryStoreProvider implements StoreProvider {
                     if (method.getReturnType() == CatalogueListing.Page.class && left.decrementAndGet() < 0) {
                         throw new StoreException.Unavailable("the database went away", null);
                     }
-                    return method.invoke(whole, arguments);
+                    return invoke(whole, method, arguments);
                 });
     }
 

@@ -3,6 +3,7 @@ package dev.shelfmark.store.admin;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.StoreException;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -53,5 +54,13 @@ public record PartitionLoad(
     /** Returns the number of segments that the load changes. */
     public int size() {
         return added.size() + replaced.size() + removed.size();
+    }
+
+    /** Throws {@link StoreException.Unsupported} if the load has more segments than a loader can change at once. */
+    public void requireAtMost(int limit) {
+        if (size() > limit) {
+            throw new StoreException.Unsupported(
+                    size() + " segments in one load of " + key + "; at most " + limit + " are possible", null);
+        }
     }
 }

@@ -1,7 +1,6 @@
 package dev.shelfmark.store.memory;
 
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
@@ -84,10 +83,7 @@ final class InMemoryBulkLoader implements BulkLoader {
     }
 
     private boolean write(PartitionLoad load) {
-        if (load.size() > maxSegmentsPerLoad()) {
-            throw new StoreException.Unsupported(
-                    load.size() + " segments in one load; at most " + maxSegmentsPerLoad(), null);
-        }
+        load.requireAtMost(maxSegmentsPerLoad());
         if (!cluster.write(load.key(), load.expectedVersion(), load.head(), load.added())) {
             return false;
         }

@@ -327,6 +327,11 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
     }
 
     @Override
+    public StoreAdministration administration() {
+        return new InMemoryAdministration(database);
+    }
+
+    @Override
     public void close() {
         closed = true;
     }

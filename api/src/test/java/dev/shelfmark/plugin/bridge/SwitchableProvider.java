@@ -84,16 +84,6 @@ public final class SwitchableProvider implements StoreProvider {
         return new Store(server, store);
     }
 
-    @Override
-    public StoreAdministration administration(StoreContext context) {
-        throw new UnsupportedOperationException("a test has the database");
-    }
-
-    @Override
-    public CatalogueListing listing(StoreContext context) {
-        throw new UnsupportedOperationException("a test has the database");
-    }
-
     private record Store(Server server, CatalogueStore store) implements CatalogueStore {
 
         private void ensureUp() {
@@ -186,6 +176,11 @@ public final class SwitchableProvider implements StoreProvider {
         @Override
         public CatalogueListing listing() {
             return store.listing();
+        }
+
+        @Override
+        public StoreAdministration administration() {
+            return store.administration();
         }
 
         @Override

@@ -63,12 +63,12 @@ final class DynamoDbHarness implements CorruptibleHarness {
 
     @Override
     public StoreAdministration administration() {
-        return provider.administration(context(PATIENT, A_DAY, StoreListener.NONE));
+        return provider.open(context(PATIENT, A_DAY, StoreListener.NONE)).administration();
     }
 
     @Override
     public CatalogueListing listing(StoreListener listener) {
-        return provider.listing(context(PATIENT, A_DAY, listener));
+        return provider.open(context(PATIENT, A_DAY, listener)).listing();
     }
 
     @Override

@@ -5,7 +5,6 @@ import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
-import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.util.List;
 import java.util.Map;
@@ -55,10 +54,5 @@ public final class HarnessStoreProvider implements StoreProvider {
             return opener.open(context.retention(), context.listener());
         }
         throw new IllegalArgumentException(OPENER + " must be one opener, as HarnessStoreProvider.settings makes it");
-    }
-
-    @Override
-    public StoreAdministration administration(StoreContext context) {
-        throw new UnsupportedOperationException("use StoreHarness.administration");
     }
 }

@@ -50,8 +50,12 @@ final class AuditAtScaleTest {
     void fill(@TempDir Path temporary) throws IOException {
         directory = temporary;
         JdbcStoreProvider provider = new JdbcStoreProvider();
-        try (StoreAdministration administration = provider.administration(new StoreContext(
-                provider.configDef().parse(database.ownerSettings()), Retention.NONE, "test", StoreListener.NONE))) {
+        try (StoreAdministration administration = provider.open(new StoreContext(
+                        provider.configDef().parse(database.ownerSettings()),
+                        Retention.NONE,
+                        "test",
+                        StoreListener.NONE))
+                .administration()) {
             administration.migrate();
         }
         long each = SEGMENTS / PARTITIONS;

@@ -107,14 +107,15 @@ public final class PostgresBackEnd implements StoreBackEnd {
 
         @Override
         public StoreAdministration administration() {
-            return PROVIDER.administration(context(database.ownerSettings(), Retention.NONE, StoreListener.NONE));
+            return PROVIDER.open(context(database.ownerSettings(), Retention.NONE, StoreListener.NONE))
+                    .administration();
         }
 
         @Override
         public CatalogueListing listing(StoreListener listener) {
             Map<String, String> settings = settings(PostgresDatabase.AUDITOR);
             settings.put("jdbc.pool.max.size", "2");
-            return PROVIDER.listing(context(settings, A_DAY, listener));
+            return PROVIDER.open(context(settings, A_DAY, listener)).listing();
         }
 
         @Override

@@ -6,15 +6,16 @@ import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.Query;
 import dev.shelfmark.dynamodb.items.Write;
+import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
+import dev.shelfmark.store.cluster.BrokerProgress.Regression;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,36 +58,31 @@ public final class ProgressTable {
     public Optional<CatalogueProgress> find(String clusterId) {
         Call call = table.reading("progress", "progress of cluster " + clusterId);
         Item catalogue = null;
-        NavigableMap<Integer, BrokerProgress> brokers = new TreeMap<>();
+        Map<Integer, BrokerProgress> brokers = new TreeMap<>();
         for (Item item : call.list(new Query(ItemKeys.progress(clusterId)))) {
             if (item.sortKey().equals(CATALOGUE)) {
                 catalogue = item;
             } else {
-                BrokerProgress broker = item.parse(() -> broker(item));
-                // Those with a presence follow the others.
-                brokers.merge(broker.brokerId(), broker, ProgressTable::join);
+                BrokerProgress broker = item.parse(() -> broker(item, brokers));
+                brokers.put(broker.brokerId(), broker);
             }
         }
-        return catalogue == null
-                ? Optional.empty()
-                : Optional.of(new CatalogueProgress(
-                        catalogue.text(ID), ids(catalogue.text(REPLACES)), List.copyOf(brokers.values())));
+        return Optional.ofNullable(catalogue)
+                .map(item -> new CatalogueProgress(
+                        item.text(ID), TextualId.split(item.text(REPLACES)), List.copyOf(brokers.values())));
     }
 
-    private static BrokerProgress join(BrokerProgress progress, BrokerProgress present) {
-        return new BrokerProgress(progress.brokerId(), progress.counter(), progress.regression(), present.presence());
-    }
-
-    private static BrokerProgress broker(Item item) {
+    /** A presence completes a progress that was read before it, because it sorts after them all. */
+    private static BrokerProgress broker(Item item, Map<Integer, BrokerProgress> before) {
         int brokerId = Integer.parseInt(item.sortKey().replace(PRESENCE_PREFIX, ""));
         if (item.sortKey().startsWith(PRESENCE_PREFIX)) {
+            BrokerProgress known = before.getOrDefault(brokerId, new BrokerProgress(brokerId, 0, Regression.NONE));
             Presence presence = new Presence(item.text(PROCESS), item.text(ASKED_BY));
-            return new BrokerProgress(brokerId, 0, BrokerProgress.Regression.NONE, presence);
+            return new BrokerProgress(brokerId, known.counter(), known.regression(), presence);
         }
-        return new BrokerProgress(
-                brokerId,
-                item.number(COUNTER),
-                new BrokerProgress.Regression(item.text(REGRESSED_ID), ids(item.text(SEEN_IDS)), item.text(REASON)));
+        Set<String> seenIds = TextualId.split(item.text(SEEN_IDS));
+        Regression regression = new Regression(item.text(REGRESSED_ID), seenIds, item.text(REASON));
+        return new BrokerProgress(brokerId, item.number(COUNTER), regression);
     }
 
     /**
@@ -97,7 +93,7 @@ public final class ProgressTable {
      */
     public boolean putId(String clusterId, @Nullable String current, String id, Set<String> replaces) {
         Write put = Write.put(
-                Item.of(ItemKeys.progress(clusterId), CATALOGUE).with(ID, id).with(REPLACES, text(replaces)));
+                Item.of(ItemKeys.progress(clusterId), CATALOGUE).with(ID, id).with(REPLACES, TextualId.join(replaces)));
         Call call = table.changing("progress.id", "id of the catalogue of cluster " + clusterId);
         return call.transaction(current == null ? put.ifAbsent() : put.onlyIf("#id = ?", current))
                 .isEmpty();
@@ -108,7 +104,7 @@ public final class ProgressTable {
         Item item = Item.of(ItemKeys.progress(clusterId), ItemKeys.broker(progress.brokerId()))
                 .with(COUNTER, progress.counter())
                 .with(REGRESSED_ID, progress.regression().catalogueId())
-                .with(SEEN_IDS, text(progress.regression().seenIds()))
+                .with(SEEN_IDS, TextualId.join(progress.regression().seenIds()))
                 .with(REASON, progress.regression().reason());
         Write put = Write.put(item).onlyIf("attribute_not_exists(#counter) or #counter <= ?", progress.counter());
         String about = "progress of broker " + progress.brokerId() + " of cluster " + clusterId;
@@ -122,13 +118,5 @@ public final class ProgressTable {
                 .with(ASKED_BY, presence.askedBy());
         String about = "presence of broker " + brokerId + " of cluster " + clusterId;
         table.changing("progress.presence", about).transaction(Write.put(item));
-    }
-
-    private static String text(Set<String> ids) {
-        return String.join(" ", new TreeSet<>(ids));
-    }
-
-    private static Set<String> ids(String text) {
-        return text.isEmpty() ? Set.of() : Set.of(text.split(" "));
     }
 }

@@ -138,6 +138,11 @@ public final class DynamoDbTable implements AutoCloseable {
                 : new StoreException.Unavailable(message, null);
     }
 
+    /** Returns a failure that says what is wrong with the table, in a sentence that begins with its name. */
+    public StoreException mismatch(String what) {
+        return new StoreException.SchemaMismatch("DynamoDB table " + name() + " " + what, null);
+    }
+
     /** A missing table causes the same error as one that is still being created, so this asks for its status. */
     StoreException notFound(Call call, Throwable cause) {
         try {

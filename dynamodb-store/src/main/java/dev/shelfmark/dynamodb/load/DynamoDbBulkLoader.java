@@ -130,11 +130,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
     public LoadResult load(List<PartitionLoad> loads) {
         Batch batch = new Batch();
         for (PartitionLoad load : loads) {
-            if (load.size() > MAX_SEGMENTS) {
-                throw new StoreException.Unsupported(
-                        "load of " + load.key() + ": " + load.size() + " segments in one load; at most " + MAX_SEGMENTS,
-                        null);
-            }
+            load.requireAtMost(MAX_SEGMENTS);
             if (!batch.add(load)) {
                 LoadResult result = batch.send();
                 if (result != LoadResult.LOADED) {

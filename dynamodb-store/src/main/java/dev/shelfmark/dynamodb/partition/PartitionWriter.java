@@ -46,12 +46,7 @@ public final class PartitionWriter {
     }
 
     public CommitResult commit(PartitionKey key, PartitionCommit commit) {
-        if (commit.segments().size() > MAX_SEGMENTS) {
-            throw new StoreException.Unsupported(
-                    "commit to " + key + ": " + commit.segments().size() + " segments in one commit; at most "
-                            + MAX_SEGMENTS,
-                    null);
-        }
+        commit.requireAtMost(MAX_SEGMENTS, key);
         String commitId = UUID.randomUUID().toString();
         List<Write> writes = writes(key, commit, Set.of(), commitId, Call.MAX_ACTIONS);
         Optional<Refusal> refusal = table.changing("commit", "commit to " + key).transaction(commitId, writes);

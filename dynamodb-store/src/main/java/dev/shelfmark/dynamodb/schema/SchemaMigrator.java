@@ -81,10 +81,8 @@ public final class SchemaMigrator {
         }
         int version = version();
         if (version > TableSchema.SUPPORTED) {
-            throw new StoreException.SchemaMismatch(
-                    "DynamoDB table " + table + " is of schema version " + version + ", this build of "
-                            + TableSchema.SUPPORTED + "; use a newer build",
-                    null);
+            throw items.mismatch("is of schema version " + version + ", this build of " + TableSchema.SUPPORTED
+                    + "; use a newer build");
         }
         applySettings(done);
         return done;
@@ -144,10 +142,8 @@ public final class SchemaMigrator {
 
     private void ensureFits(TableDescription description) {
         if (!TableLayout.fits(description)) {
-            throw new StoreException.SchemaMismatch(
-                    "DynamoDB table " + table + " is not Shelfmark's: its keys or local indexes are others;"
-                            + " name another one in " + DynamoDbStoreConfig.TABLE,
-                    null);
+            throw items.mismatch("is not Shelfmark's: its keys or local indexes are others;" + " name another one in "
+                    + DynamoDbStoreConfig.TABLE);
         }
     }
 
@@ -198,13 +194,9 @@ public final class SchemaMigrator {
             return false;
         }
         if (!ItemKeys.EXPIRES_AT.equals(ttl.attributeName())) {
-            throw new StoreException.SchemaMismatch(
-                    "DynamoDB removes items of table " + table + " by the attribute " + ttl.attributeName()
-                            + ", not by "
-                            + ItemKeys.EXPIRES_AT
-                            + ": switch its time to live off, and run 'shelfmark upgrade-schema' once"
-                            + " DynamoDB takes another change of it",
-                    null);
+            throw items.mismatch(
+                    "expires items by the attribute " + ttl.attributeName() + ", not by " + ItemKeys.EXPIRES_AT
+                            + ": switch its time to live off, and run 'shelfmark upgrade-schema' once DynamoDB takes another change of it");
         }
         return true;
     }

@@ -7,7 +7,6 @@ import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.ItemKeys.Index;
 import dev.shelfmark.dynamodb.items.Query;
 import dev.shelfmark.dynamodb.items.Write;
-import dev.shelfmark.store.StoreException;
 import java.util.List;
 import java.util.Optional;
 
@@ -58,20 +57,17 @@ public record TableSchema(int version, int oldestBuild) {
     }
 
     private static void require(Call call) {
+        DynamoDbTable table = call.table();
         TableSchema found = read(call).orElse(null);
-        String why;
         if (found == null) {
-            why =
-                    "holds no Shelfmark catalogue; run 'shelfmark upgrade-schema', or check dynamodb.table and dynamodb.region";
+            throw table.mismatch(
+                    "holds no Shelfmark catalogue; run 'shelfmark upgrade-schema', or check dynamodb.table and dynamodb.region");
         } else if (found.oldestBuild > SUPPORTED) {
-            why = "is of schema version " + found.version + ", which this build (version " + SUPPORTED
-                    + ") cannot work with; upgrade Shelfmark";
+            throw table.mismatch("is of schema version " + found.version + ", which this build (version " + SUPPORTED
+                    + ") cannot work with; upgrade Shelfmark");
         } else if (found.version < OLDEST_SUPPORTED) {
-            why = "is of schema version " + found.version + "; run 'shelfmark upgrade-schema'";
-        } else {
-            return;
+            throw table.mismatch("is of schema version " + found.version + "; run 'shelfmark upgrade-schema'");
         }
-        throw new StoreException.SchemaMismatch("DynamoDB table " + call.table().name() + " " + why, null);
     }
 
     public Item toItem() {

@@ -2,6 +2,7 @@ package dev.shelfmark.jdbc.cluster;
 
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
+import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.CatalogueProgress;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The ids of catalogues, and brokers' progress. */
@@ -68,7 +68,7 @@ public final class ProgressDao {
     /** Reads the current row and all that follow, one for each broker. */
     private static CatalogueProgress progress(ResultSet row) throws SQLException {
         String id = row.getString("id");
-        Set<String> replaces = ids(row.getString("replaces"));
+        Set<String> replaces = TextualId.split(row.getString("replaces"));
         List<BrokerProgress> brokers = new ArrayList<>();
         do {
             int broker = row.getInt("broker_id");
@@ -77,7 +77,9 @@ public final class ProgressDao {
                         broker,
                         row.getLong("counter"),
                         new BrokerProgress.Regression(
-                                row.getString("regressed_id"), ids(row.getString("seen_ids")), row.getString("reason")),
+                                row.getString("regressed_id"),
+                                TextualId.split(row.getString("seen_ids")),
+                                row.getString("reason")),
                         new Presence(row.getString("process"), row.getString("asked_by"))));
             }
         } while (row.next());
@@ -97,7 +99,7 @@ public final class ProgressDao {
                         .bind("clusterId", clusterId)
                         .bind("current", current)
                         .bind("id", id)
-                        .bind("replaces", text(replaces))
+                        .bind("replaces", TextualId.join(replaces))
                         .replicated());
         return written == 1;
     }
@@ -112,7 +114,7 @@ public final class ProgressDao {
                         .bind("brokerId", progress.brokerId())
                         .bind("counter", progress.counter())
                         .bind("regressedId", regression.catalogueId())
-                        .bind("seenIds", text(regression.seenIds()))
+                        .bind("seenIds", TextualId.join(regression.seenIds()))
                         .bind("reason", regression.reason())
                         .replicated());
     }
@@ -127,13 +129,5 @@ public final class ProgressDao {
                         .bind("process", presence.process())
                         .bind("askedBy", presence.askedBy())
                         .replicated());
-    }
-
-    private static String text(Set<String> ids) {
-        return String.join(" ", new TreeSet<>(ids));
-    }
-
-    private static Set<String> ids(String text) {
-        return text.isEmpty() ? Set.of() : Set.of(text.split(" "));
     }
 }

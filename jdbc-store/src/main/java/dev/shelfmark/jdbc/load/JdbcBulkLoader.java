@@ -181,12 +181,7 @@ public final class JdbcBulkLoader implements BulkLoader {
         List<List<PartitionLoad>> steps = new ArrayList<>();
         Set<PartitionKey> keys = new HashSet<>();
         for (PartitionLoad load : loads) {
-            if (load.size() > MAX_SEGMENTS_PER_LOAD) {
-                throw new StoreException.Unsupported(
-                        load.size() + " segments in one load of " + load.key() + "; at most " + MAX_SEGMENTS_PER_LOAD
-                                + " are possible",
-                        null);
-            }
+            load.requireAtMost(MAX_SEGMENTS_PER_LOAD);
             if (steps.isEmpty() || keys.contains(load.key())) {
                 steps.add(new ArrayList<>());
                 keys.clear();

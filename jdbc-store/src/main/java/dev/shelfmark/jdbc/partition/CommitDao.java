@@ -12,7 +12,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StateChange;
-import dev.shelfmark.store.StoreException;
 import java.util.HexFormat;
 import java.util.StringJoiner;
 import java.util.UUID;
@@ -185,11 +184,7 @@ public final class CommitDao {
 
     public CommitResult commit(PartitionKey key, PartitionCommit commit) {
         int segments = commit.segments().size();
-        if (segments > MAX_SEGMENTS) {
-            throw new StoreException.Unsupported(
-                    segments + " segments in one commit of " + key + "; at most " + MAX_SEGMENTS + " are possible",
-                    null);
-        }
+        commit.requireAtMost(MAX_SEGMENTS, key);
         int history = commit.changes().isEmpty() || historyMillis == 0 ? 0 : 1;
         long rows = 1L + segments + commit.head().highestOffsets().size() + history;
         boolean single = single(commit);

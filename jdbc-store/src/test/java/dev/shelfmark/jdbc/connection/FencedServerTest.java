@@ -131,7 +131,7 @@ final class FencedServerTest {
         StoreContext context = TestDatabase.context(
                 old.settings("auditor", JdbcStoreConfig.URL, url()), Duration.ZERO, StoreListener.NONE);
         try (CatalogueStore store = store();
-                CatalogueListing listing = new JdbcStoreProvider().listing(context)) {
+                CatalogueListing listing = new JdbcStoreProvider().open(context).listing()) {
             VersionReading versions = (VersionReading) store;
             assertThat(versions.versions(key.clusterId(), List.of(key))).isEqualTo(Map.of(key, 1L));
             assertThat(listing.segments(key, CatalogueListing.Kept.LIVE, null, 10)

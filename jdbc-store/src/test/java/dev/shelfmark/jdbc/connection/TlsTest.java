@@ -85,8 +85,9 @@ final class TlsTest {
     /** The connection fails with these words, and docs/troubleshooting.md quotes the message. */
     private static void refused(String parameters, String... parts) {
         try (StoreAdministration administration = new JdbcStoreProvider()
-                .administration(TestDatabase.context(
-                        settings("postgres", parameters), Duration.ZERO, dev.shelfmark.store.StoreListener.NONE))) {
+                .open(TestDatabase.context(
+                        settings("postgres", parameters), Duration.ZERO, dev.shelfmark.store.StoreListener.NONE))
+                .administration()) {
             String begins = "cannot connect to PostgreSQL at localhost:" + postgres.port() + "/postgres as postgres: ";
             assertThatThrownBy(administration::clusters)
                     .isInstanceOf(StoreException.Unavailable.class)

@@ -385,7 +385,7 @@ final class RightsTest {
         assertThat(empty.query("select rolconnlimit from pg_roles where rolname = 'shelfmark_auditor'"))
                 .containsExactly("20");
         try (var administration = new JdbcStoreProvider()
-                .administration(TestDatabase.context(
+                .open(TestDatabase.context(
                         empty.settings(
                                 "shelfmark_owner",
                                 JdbcStoreConfig.GRANT_BROKER,
@@ -393,7 +393,8 @@ final class RightsTest {
                                 JdbcStoreConfig.GRANT_AUDITOR,
                                 "shelfmark_auditor"),
                         Duration.ZERO,
-                        StoreListener.NONE))) {
+                        StoreListener.NONE))
+                .administration()) {
             assertThat(administration.migrate())
                     .containsExactly(
                             "schema version 1: catalogue",

@@ -11,31 +11,23 @@ import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Refusals;
 import java.io.PrintWriter;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store that a configuration file names. Each of its interfaces is opened at the first call, and
- * stays open until the command ends: callers close nothing. Not thread-safe.
+ * The store that a configuration file names. It is opened once, at the first call, and stays open until the command
+ * ends: callers close nothing. Not thread-safe.
  */
 public final class Target {
-
-    // The command never purges: brokers do, with their own retention. Zero means that it records no history.
-    private static final Retention NO_PURGE = new Retention(Duration.ofDays(36_500), Duration.ZERO);
 
     private final StoreProvider provider;
     private final Map<String, Object> settings;
     private final Retention retention;
     private final ToolContext context;
     private final PrintWriter err;
-    private @Nullable StoreAdministration administration;
     private @Nullable CatalogueStore store;
-    private @Nullable CatalogueListing listing;
-    private boolean recording;
     private boolean warned;
 
     Target(
@@ -51,15 +43,12 @@ public final class Target {
         this.err = err;
     }
 
-    /** Opens the administration of a store that may have no schema yet. */
+    /** Returns the administration of a store that may have no schema yet. */
     public StoreAdministration schemaAdministration() {
-        if (administration == null) {
-            administration = opened(provider::administration, NO_PURGE);
-        }
-        return administration;
+        return store().administration();
     }
 
-    /** Opens the administration, whose changes need the schema owner's rights, and warns of refusals. */
+    /** Returns the administration, whose changes need the schema owner's rights, and warns of refusals. */
     public StoreAdministration administration() {
         warnOfRefusals();
         return schemaAdministration();
@@ -77,48 +66,27 @@ public final class Target {
         return new ClusterRecords(administration(), context.clock(), context.user());
     }
 
-    /** Opens the store, which needs a broker's rights. Commits record no history. */
-    public CatalogueStore store() {
-        return store(false);
-    }
-
     /**
-     * Opens the store to change it as brokers do. Deleted segments and history are kept for the file's
-     * {@code deleted.segments.retention.ms} and {@code history.retention.ms}, or their defaults.
+     * Returns the store, whose commits need a broker's rights. Like a broker's, they keep deleted segments and history for
+     * the file's {@code deleted.segments.retention.ms} and {@code history.retention.ms}, or their defaults.
      */
-    public CatalogueStore recordingStore() {
-        return store(true);
-    }
-
-    private CatalogueStore store(boolean withHistory) {
+    public CatalogueStore store() {
         if (store == null) {
-            store = opened(provider::open, withHistory ? retention : NO_PURGE);
-            recording = withHistory;
-        } else if (recording != withHistory) {
-            throw new IllegalStateException("a command opens the store either with history or without");
+            try {
+                store = provider.open(new StoreContext(settings, retention, "shelfmark-command", StoreListener.NONE));
+            } catch (ConfigException e) {
+                throw ToolFailure.usage("the store's settings are inconsistent: " + e.getMessage(), e);
+            }
         }
         return store;
     }
 
-    /** Opens the listings, which need an auditor's rights. They share the connections of a store that is open. */
+    /** Returns the listings, which need an auditor's rights. */
     public CatalogueListing listing() {
-        if (listing == null) {
-            listing = store == null ? opened(provider::listing, NO_PURGE) : store.listing();
-        }
-        return listing;
-    }
-
-    private <T> T opened(Function<StoreContext, T> opening, Retention kept) {
-        try {
-            return opening.apply(new StoreContext(settings, kept, "shelfmark-command", StoreListener.NONE));
-        } catch (ConfigException e) {
-            throw ToolFailure.usage("the store's settings are inconsistent: " + e.getMessage(), e);
-        }
+        return store().listing();
     }
 
     void close() {
-        Optional.ofNullable(listing).ifPresent(CatalogueListing::close);
         Optional.ofNullable(store).ifPresent(CatalogueStore::close);
-        Optional.ofNullable(administration).ifPresent(StoreAdministration::close);
     }
 }

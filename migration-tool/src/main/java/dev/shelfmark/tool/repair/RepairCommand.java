@@ -106,7 +106,7 @@ public final class RepairCommand extends SurveyCommand {
 
     @Override
     protected CatalogueListing openListing() {
-        return target().recordingStore().listing();
+        return target().store().listing();
     }
 
     @Override
@@ -193,7 +193,7 @@ public final class RepairCommand extends SurveyCommand {
     /** Brokers use the catalogue, and one partition must not cost them all the others without a warning. */
     private void requireThatItWouldOpen(Survey.Run preview, Brokers brokers, Finding reason) {
         if (narrowed()
-                && Coverage.gaps(brokers, target().recordingStore()).stream()
+                && Coverage.gaps(brokers, target().store()).stream()
                         .map(Coverage.Gap::partition)
                         .anyMatch(other -> !filter().passes(KafkaMapping.key(clusterId, other), other.topic()))) {
             losses.add(Kind.GAP);
@@ -227,7 +227,7 @@ public final class RepairCommand extends SurveyCommand {
                         + " catalogue later, run this again");
             }
             if (rewrite) {
-                retireWrongRows(survey, new Mender(target().recordingStore(), recovery::check));
+                retireWrongRows(survey, new Mender(target().store(), recovery::check));
             }
             requireComplete(mend(survey, bucket, true, recovery::check), wasInUse);
             if (brokers == null) {
@@ -236,8 +236,7 @@ public final class RepairCommand extends SurveyCommand {
                 return;
             }
             // The findings say what should be there now. This asks the store as a broker would.
-            List<Coverage.Gap> gaps =
-                    loseHistoryOf == null ? Coverage.gaps(brokers, target().recordingStore()) : List.of();
+            List<Coverage.Gap> gaps = loseHistoryOf == null ? Coverage.gaps(brokers, target().store()) : List.of();
             if (!gaps.isEmpty()) {
                 throw staysClosed(
                         "it has no segment for " + Coverage.describe(gaps) + "; run this again for all topics");
@@ -299,7 +298,7 @@ public final class RepairCommand extends SurveyCommand {
     private Survey.Run mend(Survey survey, @Nullable Bucket bucket, boolean closed, Runnable permission) {
         toRetire.clear();
         losses.clear();
-        Mender mender = new Mender(target().recordingStore(), permission);
+        Mender mender = new Mender(target().store(), permission);
         FindingsTable table = table();
         Survey.Run run;
         try (table;

@@ -79,12 +79,13 @@ public interface CatalogueServer extends AutoCloseable {
 
     /** Opens the administration, with the owner's rights. */
     default StoreAdministration administration() {
-        return provider().administration(context(ownerSettings()));
+        return provider().open(context(ownerSettings())).administration();
     }
 
     /** Creates the schema in the catalogue that an owner's settings name. */
     default void migrate(Map<String, String> settings) {
-        try (StoreAdministration administration = provider().administration(context(settings))) {
+        try (StoreAdministration administration =
+                provider().open(context(settings)).administration()) {
             administration.migrate();
         }
     }
