@@ -164,10 +164,7 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
     @Override
     public CommitResult commit(PartitionKey key, PartitionCommit commit) {
         int size = commit.segments().size();
-        if (size > MAX_SEGMENTS_PER_COMMIT) {
-            throw new StoreException.Unsupported(
-                    size + " segments in one commit; at most " + MAX_SEGMENTS_PER_COMMIT, null);
-        }
+        commit.requireAtMost(MAX_SEGMENTS_PER_COMMIT, key);
         List<StateChange> history = retention.keepsHistory() ? commit.changes() : List.of();
         InMemoryCluster cluster = request("commit", size + history.size()).of(key.clusterId());
         synchronized (cluster) {

@@ -34,6 +34,26 @@ public final class CommitDao {
 
     public static final int MAX_SEGMENTS = 500;
 
+    /** In both statements: a segment that has a row replaces it, and the highest offsets are raised. */
+    private static final String REPLACE_AND_RAISE = """
+              on conflict (partition_id, segment_id) do update set
+                start_offset = excluded.start_offset, end_offset = excluded.end_offset,
+                max_timestamp_ms = excluded.max_timestamp_ms, event_timestamp_ms = excluded.event_timestamp_ms,
+                version = excluded.version, finished_version = excluded.finished_version,
+                size_in_bytes = excluded.size_in_bytes, broker_id = excluded.broker_id, state = excluded.state,
+                txn_index_empty = excluded.txn_index_empty, leader_epochs = excluded.leader_epochs,
+                epoch_start_offsets = excluded.epoch_start_offsets, custom_metadata = excluded.custom_metadata,
+                deleted_at = case when excluded.deleted_at is not null
+                                  then coalesce(segment.deleted_at, excluded.deleted_at) end,
+                deleted_from = excluded.deleted_from
+            ), raised as (
+              insert into <schema>.epoch_highest_offset (partition_id, leader_epoch, highest_offset, version)
+              select head.id, e.leader_epoch, e.highest_offset, :version
+              from head cross join unnest(:epochs, :offsets) as e (leader_epoch, highest_offset)
+              on conflict (partition_id, leader_epoch) do update set
+                highest_offset = excluded.highest_offset, version = excluded.version
+            """;
+
     /**
      * Any commit. Creates the partition with its first one.
      *
@@ -79,22 +99,7 @@ public final class CommitDao {
                 as s (
                   segment_id, start_offset, end_offset, max_timestamp, event_timestamp, version, finished_version,
                   size, broker_id, state, live, txn_index_empty, leader_epochs, epoch_start_offsets, custom_metadata)
-              on conflict (partition_id, segment_id) do update set
-                start_offset = excluded.start_offset, end_offset = excluded.end_offset,
-                max_timestamp_ms = excluded.max_timestamp_ms, event_timestamp_ms = excluded.event_timestamp_ms,
-                version = excluded.version, finished_version = excluded.finished_version,
-                size_in_bytes = excluded.size_in_bytes, broker_id = excluded.broker_id, state = excluded.state,
-                txn_index_empty = excluded.txn_index_empty, leader_epochs = excluded.leader_epochs,
-                epoch_start_offsets = excluded.epoch_start_offsets, custom_metadata = excluded.custom_metadata,
-                deleted_at = case when excluded.deleted_at is not null
-                                  then coalesce(segment.deleted_at, excluded.deleted_at) end,
-                deleted_from = excluded.deleted_from
-            ), raised as (
-              insert into <schema>.epoch_highest_offset (partition_id, leader_epoch, highest_offset, version)
-              select head.id, e.leader_epoch, e.highest_offset, :version
-              from head cross join unnest(:epochs, :offsets) as e (leader_epoch, highest_offset)
-              on conflict (partition_id, leader_epoch) do update set
-                highest_offset = excluded.highest_offset, version = excluded.version
+            """ + REPLACE_AND_RAISE + """
             ), kept as (
               insert into <schema>.state_change (
                 partition_id, version, recorded_at, expires_at, event_timestamp_ms, segment_id, broker_id, from_state,
@@ -144,22 +149,7 @@ public final class CommitDao {
                      cast(:leaderEpochs as int[]), cast(:epochStartOffsets as bigint[]), decode(:customMetadata, 'hex'),
                      case when :live then null else now() end, case when :live then null else :clusterId end
               from head
-              on conflict (partition_id, segment_id) do update set
-                start_offset = excluded.start_offset, end_offset = excluded.end_offset,
-                max_timestamp_ms = excluded.max_timestamp_ms, event_timestamp_ms = excluded.event_timestamp_ms,
-                version = excluded.version, finished_version = excluded.finished_version,
-                size_in_bytes = excluded.size_in_bytes, broker_id = excluded.broker_id, state = excluded.state,
-                txn_index_empty = excluded.txn_index_empty, leader_epochs = excluded.leader_epochs,
-                epoch_start_offsets = excluded.epoch_start_offsets, custom_metadata = excluded.custom_metadata,
-                deleted_at = case when excluded.deleted_at is not null
-                                  then coalesce(segment.deleted_at, excluded.deleted_at) end,
-                deleted_from = excluded.deleted_from
-            ), raised as (
-              insert into <schema>.epoch_highest_offset (partition_id, leader_epoch, highest_offset, version)
-              select head.id, e.leader_epoch, e.highest_offset, :version
-              from head cross join unnest(:epochs, :offsets) as e (leader_epoch, highest_offset)
-              on conflict (partition_id, leader_epoch) do update set
-                highest_offset = excluded.highest_offset, version = excluded.version
+            """ + REPLACE_AND_RAISE + """
             ), kept as (
               insert into <schema>.state_change (
                 partition_id, version, recorded_at, expires_at, event_timestamp_ms, segment_id, broker_id, from_state,

@@ -85,6 +85,27 @@ final class ConnectingTest {
     }
 
     @Test
+    void listingAndAdministrationUseTheStoresConnections() {
+        try (CatalogueStore store = database.store(JdbcStoreConfig.POOL_MAX_SIZE, "1")) {
+            store.verify();
+            store.listing().clusters();
+            store.administration().clusters();
+            assertThat(connections()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aMigrationWithTheSmallestPoolReleasesItsLockAndItsConnections() {
+        try (StoreAdministration administration = database.administration(JdbcStoreConfig.POOL_MAX_SIZE, "1")) {
+            administration.migrate();
+            assertThat(database.query("select pid from pg_locks join pg_database d on d.oid = database"
+                            + " where locktype = 'advisory' and datname = current_database()"))
+                    .isEmpty();
+        }
+        await().until(() -> connections() == 0);
+    }
+
+    @Test
     void closingLeavesNothingBehind() {
         Set<Thread> ofOtherTests = poolThreads();
         CatalogueStore store = database.store();

@@ -63,17 +63,12 @@ public abstract class InspectCommand extends ToolCommand {
         if (partitions.stream().anyMatch(number -> number < 0)) {
             throw ToolFailure.usage("--partition must be 0 or more");
         }
-        CatalogueListing listing = openListing();
+        CatalogueListing listing = target().listing();
         listing.verify();
         target().warnOfRefusals();
         // No broker needs the capacity of a closed catalogue, and all wait for its recovery.
         boolean closed = listing.clusters().stream().allMatch(cluster -> cluster.state() == ClusterState.RESTORING);
         run(closed && rowsPerSecond == ROWS_PER_SECOND ? listing : PacedListing.of(listing, rowsPerSecond));
-    }
-
-    /** A command that also writes overrides this, so that both share their connections. */
-    protected CatalogueListing openListing() {
-        return target().listing();
     }
 
     /** Does the work. */

@@ -1,7 +1,6 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.cli.Workers;
@@ -103,11 +102,6 @@ public final class RepairCommand extends SurveyCommand {
     private final Set<String> toRetire = new TreeSet<>();
     private final Set<Kind> losses = EnumSet.noneOf(Kind.class);
     private @Nullable Finding reasonToRecover;
-
-    @Override
-    protected CatalogueListing openListing() {
-        return target().store().listing();
-    }
 
     @Override
     void validate() {
