@@ -56,7 +56,10 @@ public final class JdbcListing implements CatalogueListing {
             limit :limit
             """;
 
-    public static final String LIVE = SEGMENTS.replace("%s", "null");
+    /** Merges a page of the index of finished segments with one of the index of unfinished ones. */
+    public static final String LIVE = "(" + SEGMENTS.replace("%s", "null and s.state = 1") + ") union all ("
+            + SEGMENTS.replace("%s", "null and s.state <> 1") + ") order by start_offset, segment_id limit :limit";
+
     public static final String DELETED = SEGMENTS.replace("%s", "not null");
 
     /**

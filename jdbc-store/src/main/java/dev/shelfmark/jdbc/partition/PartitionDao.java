@@ -59,9 +59,13 @@ public final class PartitionDao {
             from head h
             """;
 
-    public static final String ALL = HEAD + SEGMENTS + """
-            join <schema>.segment s on s.partition_id = h.id and s.deleted_at is null
+    /** As a join condition, the partition's id would let the planner read all of an index that it believes empty. */
+    private static final String LIVE = SEGMENTS + """
+            join <schema>.segment s on s.partition_id = (select id from head) and s.deleted_at is null
             """;
+
+    /** Finished and unfinished segments have an index each. */
+    public static final String ALL = HEAD + LIVE + "and s.state = 1 " + LIVE + "and s.state <> 1";
 
     public static final String CHANGES = HEAD + SEGMENTS + """
             join <schema>.segment s on s.partition_id = h.id and s.version > :since and h.version > :since
@@ -81,13 +85,12 @@ public final class PartitionDao {
             ) s
             """;
 
-    public static final String HOLDING = HEAD + SEGMENTS + """
-            join <schema>.segment s
-              on s.partition_id = h.id and s.deleted_at is null
-             and s.start_offset between :offset - h.max_offset_span and :offset and s.end_offset >= :offset
+    private static final String LIVE_HOLDING = LIVE + """
+            and s.start_offset between :offset - (select max_offset_span from head) and :offset and s.end_offset >= :offset
             """;
 
-    public static final String FINISHED_HOLDING = HOLDING + " and s.state = 1";
+    public static final String FINISHED_HOLDING = HEAD + LIVE_HOLDING + "and s.state = 1 ";
+    public static final String HOLDING = FINISHED_HOLDING + LIVE_HOLDING + "and s.state <> 1";
 
     /** The page starts after a position, which need not exist. */
     public static final String WITH_TXN_INDEX = HEAD + SEGMENTS + """

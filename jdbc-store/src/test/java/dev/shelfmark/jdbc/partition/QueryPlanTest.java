@@ -185,7 +185,7 @@ final class QueryPlanTest {
     @ValueSource(booleans = {false, true})
     void holding(boolean generic) {
         Explained explained = explain(PartitionDao.FINISHED_HOLDING, generic, "offset", "2500050::bigint");
-        assertThat(explained.toString()).contains("segment_live_start");
+        assertThat(explained.toString()).contains("segment_finished_start");
         assertThat(explained.pages()).as(explained.toString()).isLessThan(20);
     }
 
@@ -201,15 +201,15 @@ final class QueryPlanTest {
                 insert into shelfmark.segment
                   (partition_id, segment_id, start_offset, end_offset, max_timestamp_ms, event_timestamp_ms, version,
                    finished_version, size_in_bytes, broker_id, state, txn_index_empty, leader_epochs, epoch_start_offsets)
-                select 1, lpad(to_hex(i), 32, '0')::uuid, 0, 199, 0, 0, i, i / 100000, 1000, 1, i / 100000, false, '{1}', '{0}'
-                from generate_series(1, 100000) i;
+                select partition_id, lpad(to_hex(i), 32, '0')::uuid, 0, 199, 0, 0, i, i / 100000, 1000, 1, i / 100000, false, '{1}', '{0}'
+                from shelfmark.topic_partition cross join generate_series(1, 100000) i;
 
                 analyze;
                 """);
         for (String sql : List.of(PartitionDao.FINISHED_HOLDING, PartitionDao.WITH_TXN_INDEX)) {
             Explained explained = Explained.of(failing, sql, generic, withDefaults());
             // The rows fill 2,000 pages.
-            assertThat(explained.pages()).as(explained.toString()).isLessThan(120);
+            assertThat(explained.pages()).as(explained.toString()).isLessThan(20);
         }
     }
 
@@ -274,6 +274,7 @@ final class QueryPlanTest {
     void allOfASmallPartitionBesideALargeOne(boolean generic) {
         Explained explained =
                 explain(PartitionDao.ALL, generic, "topicId", "'00000000-0000-0000-0000-000000000003'::uuid");
+        assertThat(explained.toString()).contains("segment_finished_start", "segment_unfinished_start");
         assertThat(explained.pages()).as(explained.toString()).isLessThan(30);
     }
 
@@ -445,10 +446,10 @@ final class QueryPlanTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void pagesOfAListing(boolean generic) {
-        for (String kept : List.of("live", "deleted")) {
+        for (String kept : List.of("finished", "unfinished", "deleted")) {
             for (String offset : new String[] {"-1", "2500000", "4999000"}) {
                 Explained explained = explain(
-                        kept.equals("live") ? JdbcListing.LIVE : JdbcListing.DELETED,
+                        kept.equals("deleted") ? JdbcListing.DELETED : JdbcListing.LIVE,
                         generic,
                         "afterNumber",
                         offset + "::bigint",

@@ -17,7 +17,7 @@
 -- segment from being deleted by hand, and topic_partition from being truncated.
 --
 -- Codes. segment.state and topic_partition.deletion hold Kafka's own ids of the states; the views (R__audit_views.sql) spell them out.
--- "Live" is deleted_at is null, so that only the search for finished segments repeats a code. deleted_at is the database's clock,
+-- "Live" is deleted_at is null, so that queries and indexes repeat only the code of finished. deleted_at is the database's clock,
 -- because it decides when a row may be purged and brokers' clocks differ.
 --
 -- Storage.
@@ -93,14 +93,16 @@ comment on column segment.deleted_at is 'When it became delete finished, by the 
 comment on column segment.deleted_from is 'The cluster id again, in deleted rows only: the purge of one cluster then never walks over the rows of another.';
 
 -- Which segments hold an offset: those starting between offset - max_offset_span and offset.
--- With the state in the index, a lookup skips failed uploads without reading their rows. Their equal entries are stored as one list.
-create index segment_live_start on segment (partition_id, start_offset, state) where deleted_at is null;
+-- Each live segment is in one of these two, so a lookup never meets failed uploads. One index with the state as a third column is larger
+-- by half: PostgreSQL fills the pages of a partition's ascending entries only if a key has at most 16 bytes.
+create index segment_finished_start on segment (partition_id, start_offset) where state = 1;
+create index segment_unfinished_start on segment (partition_id, start_offset) where state <> 1 and deleted_at is null;
 -- What changed since a version.
 create index segment_version on segment (partition_id, version);
 -- The next segments that may hold a transaction index; few segments do, so the index is small.
 create index segment_live_txn on segment (partition_id, start_offset, segment_id) where state = 1 and not txn_index_empty;
 -- Deleted segments in the order of a listing, for pages of bounded cost. Only deleted rows have an entry, so it costs one insertion in a
--- segment's life and stays as small as the retention of deleted rows keeps it. The live ones are listed by segment_live_start.
+-- segment's life and stays as small as the retention of deleted rows keeps it.
 create index segment_deleted_start on segment (partition_id, start_offset, segment_id) where deleted_at is not null;
 -- What may be purged.
 create index segment_deleted on segment (deleted_from, deleted_at) where deleted_at is not null;
