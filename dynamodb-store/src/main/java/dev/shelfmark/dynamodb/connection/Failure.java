@@ -173,28 +173,28 @@ record Failure(Kind kind, String code) {
     /** Translates the last attempt's failure into an exception whose message says what to do next. */
     StoreException exception(Call call, boolean mayBeApplied, int attempts, Throwable cause) {
         String table = call.table() + ": ";
-        String what = " (" + code + " for the " + call.about() + ")";
-        String tried = what + " after " + attempts + " attempts";
+        String what = code + " for the " + call.about();
+        String tried = what + ") after " + attempts + " attempts";
         if (mayBeApplied && kind != Kind.INVALID) {
             return new StoreException.OutcomeUnknown(
-                    table + "no clear answer" + tried + "; the outcome is unknown", cause);
+                    table + "no clear answer (" + tried + "; the outcome is unknown", cause);
         }
         String message = table
                 + switch (kind) {
-                    case BUSY -> "busy" + tried + "; if it persists, check the table's throttling metrics and limits";
-                    case CLOCK -> "refused" + what + ": this machine's clock is off; set it right";
+                    case BUSY -> "busy (" + tried + "; if it persists, check the table's throttling metrics and limits";
+                    case CLOCK -> "refused (" + what + "): this machine's clock is off; set it right";
                     case DENIED ->
-                        "refused" + what
-                                + "; check the credentials under dynamodb.credentials.* and the IAM policy against docs/dynamodb.md";
+                        "refused (" + what
+                                + "); check the credentials under dynamodb.credentials.* and the IAM policy against docs/dynamodb.md";
                     case INVALID ->
                         call.changes()
-                                ? "beyond DynamoDB's limits" + what
-                                        + ": an item may have 400 KB, a commit 4 MB, a partition 10 GB with its indexes"
-                                : "the table is not of Shelfmark's layout" + what
-                                        + "; name another one in dynamodb.table, or run 'shelfmark upgrade-schema'";
-                    case NOT_OFFERED -> "not offered" + what + "; check dynamodb.endpoint";
+                                ? "beyond DynamoDB's limits (" + what
+                                        + "): an item may have 400 KB, a commit 4 MB, a partition 10 GB with its indexes"
+                                : "the table is not of Shelfmark's layout (" + what
+                                        + "); name another one in dynamodb.table, or run 'shelfmark upgrade-schema'";
+                    case NOT_OFFERED -> "not offered (" + what + "); check dynamodb.endpoint";
                     case INTERRUPTED -> "the thread was interrupted";
-                    default -> "not reached" + tried + unreachable(cause);
+                    default -> "not reached (" + tried + unreachable(cause);
                 };
         return switch (kind) {
             case NO_TABLE -> call.table().notFound(call, cause);

@@ -155,8 +155,8 @@ final class ConnectionPool implements AutoCloseable {
         losses.log(
                 source,
                 omitted -> LOG.warn(
-                        "lost a connection to {}: {}. All open connections are replaced when they are next needed.{}",
-                        source,
+                        "lost a connection to PostgreSQL at {}: {}. All open connections are replaced when they are next needed.{}",
+                        config.url(),
                         why,
                         omitted == 0 ? "" : " " + omitted + " more were lost since the last warning."));
         leave();
