@@ -1,5 +1,9 @@
 package dev.shelfmark.tool.bucket;
 
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.BufferedInputStream;
@@ -7,8 +11,8 @@ import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,15 +41,14 @@ public final class SpillFiles<T> implements AutoCloseable {
     }
 
     private static final class Part {
-        final Path path;
-        final OutputStream unbuffered;
+        final FileChannel file;
         final DataOutputStream out;
         final IntSummaryStatistics hashes = new IntSummaryStatistics();
 
         Part(Path directory) throws IOException {
-            path = Files.createTempFile(directory, "shelfmark-", null);
-            unbuffered = Files.newOutputStream(path);
-            out = new DataOutputStream(new BufferedOutputStream(unbuffered));
+            // On Unix this removes the name at once, so that even a killed command leaves nothing behind.
+            file = FileChannel.open(Files.createTempFile(directory, "shelfmark-", null), READ, WRITE, DELETE_ON_CLOSE);
+            out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file)));
         }
     }
 
@@ -98,8 +101,10 @@ public final class SpillFiles<T> implements AutoCloseable {
     }
 
     private void read(Part part, BiConsumer<Integer, T> records) {
-        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(part.path)))) {
+        try {
             part.out.flush();
+            DataInputStream in =
+                    new DataInputStream(new BufferedInputStream(Channels.newInputStream(part.file.position(0))));
             for (long left = part.hashes.getCount(); left > 0; left--) {
                 records.accept(in.readInt(), reading.read(in));
             }
@@ -119,12 +124,11 @@ public final class SpillFiles<T> implements AutoCloseable {
     public void close() {
         try {
             for (Part part : parts.values()) {
-                // Drops the buffer: on a full disk, writing it would fail and leave the files behind.
-                part.unbuffered.close();
-                Files.deleteIfExists(part.path);
+                // Drops the buffer: on a full disk, writing it would fail.
+                part.file.close();
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("can't remove the temporary files in " + directory, e);
+            throw failed("remove", e);
         }
     }
 }

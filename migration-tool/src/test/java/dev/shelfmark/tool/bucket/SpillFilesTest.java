@@ -2,8 +2,6 @@ package dev.shelfmark.tool.bucket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,15 +28,7 @@ class SpillFilesTest {
     private final Map<UUID, List<Integer>> written = new HashMap<>();
     private final Map<UUID, List<Integer>> read = new HashMap<>();
     private int pieces;
-    private long mostFiles;
-
-    private long files() {
-        try (Stream<Path> all = Files.walk(directory)) {
-            return all.filter(Files::isRegularFile).count();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
+    private int writes;
 
     @Test
     void eachRecordIsReadOnceAndInOrder() throws Exception {
@@ -46,8 +36,13 @@ class SpillFilesTest {
                 .limit(IDS)
                 .toList();
         List<UUID> idOf = new ArrayList<>();
-        try (SpillFiles<Integer> files =
-                new SpillFiles<>(directory, (number, out) -> out.writeInt(number), in -> in.readInt())) {
+        try (SpillFiles<Integer> files = new SpillFiles<>(
+                directory,
+                (number, out) -> {
+                    writes++;
+                    out.writeInt(number);
+                },
+                in -> in.readInt())) {
             for (int i = 0; i < RECORDS; i++) {
                 int number = i;
                 // One segment has more than can be held, and can't be parted.
@@ -58,7 +53,7 @@ class SpillFilesTest {
             }
             files.forEachPiece(HELD, piece -> {
                 pieces++;
-                mostFiles = Math.max(mostFiles, files());
+                assertThat(directory).as("what a killed command would leave").isEmptyDirectory();
                 Map<UUID, List<Integer>> met = new HashMap<>();
                 piece.forEach(number -> met.computeIfAbsent(idOf.get(number), unused -> new ArrayList<>())
                         .add(number));
@@ -67,9 +62,9 @@ class SpillFilesTest {
             });
         }
 
-        assertThat(mostFiles)
+        assertThat(writes)
                 .as("the records of a single id are not split again and again")
-                .isLessThan(64 * 5);
+                .isLessThan(RECORDS * 2 + RECORDS / 4);
         assertThat(read).isEqualTo(written);
         assertThat(pieces).isGreaterThan(64 * 2);
         try (Stream<Path> left = Files.list(directory)) {
