@@ -186,6 +186,18 @@ abstract class RepairContract extends StoreContract {
         }
     }
 
+    @Test
+    void thePreviewDoesNotCallALostHeadALossOfRecords() throws IOException {
+        beheaded();
+
+        assertThat(run(
+                        0,
+                        "repair CONFIG --unknown-topics --cluster=" + key.clusterId() + " --bucket "
+                                + directory.resolve("bucket")))
+                .contains("MISSING_ROW")
+                .doesNotContain("UNREADABLE_ROW");
+    }
+
     /** For stores whose harness can remove a row. */
     final void mendsACommitThatWasCutInHalf() throws IOException {
         row(upload(segment(0)));

@@ -102,10 +102,11 @@ public final class DynamoDbListing implements CatalogueListing {
     }
 
     private static Listed<PartitionSummary> summary(PartitionKey key, @Nullable Item head) {
-        if (head == null) {
-            return new Unreadable<>(ItemKeys.registered(key), "it is registered, but has no head");
-        }
         String id = TextualId.of(key.topicId()) + "-" + key.partition();
+        if (head == null) {
+            return new Unreadable<>(id, "it is registered, but has no head");
+        }
+
         return listed(
                 id, head, item -> PartitionSummary.of(key, HeadItem.parse(item).head()));
     }

@@ -224,6 +224,10 @@ final class BucketIndex implements AutoCloseable {
         Predicate<Segment> mayComeBack =
                 segment -> SegmentRules.mayComeBack(evidence.rows().byId().get(segment.id()));
         readEach(segments.values().stream().filter(mayComeBack), segments);
+        List<SegmentRecord> finished = evidence.rows().in(COPY_SEGMENT_FINISHED);
+        if (finished.isEmpty()) {
+            return;
+        }
         // A segment is a duplicate only of others that are intact.
         RecordCover doubled = new RecordCover();
         segments.values().stream()
@@ -231,7 +235,7 @@ final class BucketIndex implements AutoCloseable {
                 .flatMap(segment -> Stream.ofNullable(segment.row(evidence.now())))
                 .forEach(doubled::add);
         boolean fill = lacksCustomMetadata(evidence);
-        Stream<SegmentRecord> compared = evidence.rows().in(COPY_SEGMENT_FINISHED).stream()
+        Stream<SegmentRecord> compared = finished.stream()
                 .filter(row -> !evidence.belowLogStart(row))
                 .filter(row -> readAll || (fill && row.customMetadata() == null) || doubled.touches(row));
         readEach(compared.flatMap(row -> Stream.ofNullable(evidence.objectsOf(row))), segments);

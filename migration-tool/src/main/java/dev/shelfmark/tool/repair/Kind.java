@@ -35,7 +35,8 @@ public enum Kind {
             Severity.LOSS,
             Remedy.REWRITE,
             "A row cannot be read, so brokers do not answer for its partition.",
-            "If a newer build wrote it, use that build. Otherwise the row is written anew from its objects."),
+            "If a newer build wrote it, use that build. Otherwise a segment's row is written anew from its objects. For"
+                    + " a partition's own row, recover into an empty database (docs/restore.md)."),
     HEAD_MISMATCH(
             Severity.ERROR,
             Remedy.RECOVER,

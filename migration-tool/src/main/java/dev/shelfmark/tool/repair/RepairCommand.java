@@ -306,9 +306,7 @@ public final class RepairCommand extends SurveyCommand {
                     failed += refused.size();
                     table.add(findings, finding -> refused.contains(finding) ? "not applied" : result(finding, chosen));
                 });
-                // The survey ends by looking for heads that are still unreadable.
-                if (findings.size() > MOST_WAITING
-                        || planned.stream().anyMatch(finding -> finding.kind() == Kind.HEAD_MISMATCH)) {
+                if (findings.size() > MOST_WAITING) {
                     writers.finish();
                 }
             });

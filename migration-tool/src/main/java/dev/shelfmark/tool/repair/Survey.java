@@ -249,15 +249,22 @@ public final class Survey {
             if (brokers != null) {
                 askForLocalStarts(brokers);
             }
-            gather(evidence -> found.accept(judgeSettled(evidence)));
-            // Last, so that a head that was mended meanwhile is not among them.
+            Map<String, String> unreadable = new TreeMap<>();
             sources.listing()
                     .partitions(sources.clusterId())
-                    .onUnreadable(row -> found.accept(List.of(Finding.of(
-                            Kind.UNREADABLE_ROW,
-                            new Finding.Place(sources.clusterId(), row.id(), "", null),
-                            row.reason()))))
+                    .onUnreadable(row -> unreadable.put(row.id(), row.reason()))
                     .forEach(readable -> {});
+            gather(evidence -> {
+                List<Finding> findings = judgeSettled(evidence);
+                // A head that is only missing is no loss: it comes back when its partition is mended.
+                if (evidence.rows().torn() == null && findings.stream().anyMatch(Finding::needsRecovery)) {
+                    unreadable.remove(
+                            evidence.place().topicId() + "-" + evidence.key().partition());
+                }
+                found.accept(findings);
+            });
+            unreadable.forEach((id, why) -> found.accept(List.of(
+                    Finding.of(Kind.UNREADABLE_ROW, new Finding.Place(sources.clusterId(), id, "", null), why))));
             if (brokers != null && topics.all().isEmpty()) {
                 sawAllGaps = false;
                 doubts.add("the brokers show this login no topic");

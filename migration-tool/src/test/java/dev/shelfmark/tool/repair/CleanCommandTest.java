@@ -253,4 +253,16 @@ final class CleanCommandTest extends TieredCluster {
         planAndApply(" --include UNREADABLE_SEGMENT");
         assertThat(exists(damaged)).isFalse();
     }
+
+    @Test
+    void aLogWithoutItsManifestStaysIfALeaderIsLostRightBeforeTheDeletion() {
+        SegmentRecord partial = upload(segment(300, 399), "log");
+        localStart(300);
+        clean("").exits(0);
+        // The first pass looks for a wrong bucket, the second for an old catalogue, and the third deletes.
+        shell.brokers.onLogRanges = () -> shell.brokers.onLogRanges = () -> shell.brokers.leader = null;
+
+        assertThat(clean(" --yes").exits(0).err()).contains("warning: it is not known");
+        assertThat(List.of(orphan, partial)).filteredOn(this::exists).containsExactly(partial);
+    }
 }
