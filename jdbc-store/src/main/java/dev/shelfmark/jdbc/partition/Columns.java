@@ -4,6 +4,7 @@ import dev.shelfmark.jdbc.connection.Sql;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,27 +20,29 @@ public record Columns<T>(Sql sql, List<T> rows, boolean single) {
     }
 
     public Columns<T> longs(String name, Function<T, Long> value) {
-        return bind(name, rows.stream().map(value).toArray(Long[]::new));
+        return bind(name, value, Long[]::new);
     }
 
     public Columns<T> ints(String name, Function<T, @Nullable Integer> value) {
-        return bind(name, rows.stream().map(value).toArray(Integer[]::new));
+        return bind(name, value, Integer[]::new);
     }
 
     public Columns<T> flags(String name, Function<T, Boolean> value) {
-        return bind(name, rows.stream().map(value).toArray(Boolean[]::new));
+        return bind(name, value, Boolean[]::new);
     }
 
     public Columns<T> texts(String name, Function<T, @Nullable String> value) {
-        return bind(name, rows.stream().map(value).toArray(String[]::new));
+        return bind(name, value, String[]::new);
     }
 
     public Columns<T> ids(String name, Function<T, @Nullable UUID> value) {
-        return bind(name, rows.stream().map(value).toArray(UUID[]::new));
+        return bind(name, value, UUID[]::new);
     }
 
-    private Columns<T> bind(String name, Object[] values) {
-        sql.bind(name, single ? values[0] : values);
+    private Columns<T> bind(String name, Function<T, ? extends @Nullable Object> value, IntFunction<Object[]> array) {
+        sql.bind(
+                name,
+                single ? value.apply(rows.get(0)) : rows.stream().map(value).toArray(array));
         return this;
     }
 }
