@@ -128,7 +128,7 @@ final class VersionsKeeper {
             }
         }
         Regression own = notice();
-        return !own.equals(Regression.NONE) && !notices.contains(own);
+        return !own.catalogueId().isEmpty() && !notices.contains(own);
     }
 
     /** Writes the file if there is a new partition, or one that went back; otherwise at most once a minute. */
