@@ -21,6 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.function.ObjDoubleConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -127,13 +128,8 @@ public final class Bench implements Callable<Integer> {
         results.shelfmark("import, s", (System.nanoTime() - begin) / 1e9);
         Matcher collection = COLLECTION.matcher(Files.readString(collections));
         run.await(LIMIT).exits(0);
-        results.shelfmark(
-                "heap of the import, MiB",
-                collection
-                        .results()
-                        .mapToDouble(found -> Double.parseDouble(found.group(1)))
-                        .max()
-                        .orElse(0));
+        IntStream heaps = collection.results().mapToInt(found -> Integer.parseInt(found.group(1)));
+        results.shelfmark("heap of the import, MiB", heaps.max().orElse(0));
         try (StoreAdministration administration = database.administration()) {
             long revision =
                     administration.cluster(kafka.clusterId()).orElseThrow().revision();

@@ -40,12 +40,9 @@ record Layout(String topic, int partitions, int deleted, int live) {
         return (long) partitions * live;
     }
 
-    private Uuid topicId() {
-        return new Uuid(mix(topic.hashCode()), mix(topic.hashCode() + 1L));
-    }
-
     TopicIdPartition partition(int partition) {
-        return new TopicIdPartition(topicId(), partition, topic);
+        Uuid topicId = new Uuid(mix(topic.hashCode()), mix(topic.hashCode() + 1L));
+        return new TopicIdPartition(topicId, partition, topic);
     }
 
     List<TopicIdPartition> all() {

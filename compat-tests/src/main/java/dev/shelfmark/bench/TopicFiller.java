@@ -41,10 +41,6 @@ final class TopicFiller implements AutoCloseable {
         producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
-    static TopicFiller inBatches(String bootstrapServers) {
-        return new TopicFiller(bootstrapServers, true);
-    }
-
     /** Creates the topic as Kafka's default does. */
     static void create(Admin admin) {
         NewTopic topic = new NewTopic(TOPIC, PARTITIONS, (short) 1)

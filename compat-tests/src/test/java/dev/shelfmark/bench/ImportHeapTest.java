@@ -53,7 +53,7 @@ final class ImportHeapTest {
 
     private static TopicFiller filler(TestCluster cluster) {
         TopicFiller.create(cluster.admin());
-        return TopicFiller.inBatches(cluster.bootstrapServers());
+        return new TopicFiller(cluster.bootstrapServers(), /* batched= */ true);
     }
 
     private ShelfmarkCommand command(JdbcCatalogue catalogue, TestCluster cluster, String name) {

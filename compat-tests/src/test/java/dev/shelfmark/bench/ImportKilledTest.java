@@ -55,7 +55,7 @@ final class ImportKilledTest {
                         .brokerConfig("remote.log.storage.system.enable", "false")
                         .start()) {
             TopicFiller.create(cluster.admin());
-            try (TopicFiller topic = TopicFiller.inBatches(cluster.bootstrapServers())) {
+            try (TopicFiller topic = new TopicFiller(cluster.bootstrapServers(), /* batched= */ true)) {
                 topic.fill(LAYOUT);
             }
             catalogue.addEmpty("whole");

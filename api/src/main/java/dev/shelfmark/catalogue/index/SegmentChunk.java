@@ -11,7 +11,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Up to {@link #MAX_SIZE} neighbouring segments in order, stored as columns. This takes about 100 bytes
+ * Up to {@link #MAX_SIZE} neighbouring segments in order, stored as columns. This takes about 80 bytes
  * per segment, several times less than an object each. Never empty. Immutable, so readers need no lock.
  */
 final class SegmentChunk {
