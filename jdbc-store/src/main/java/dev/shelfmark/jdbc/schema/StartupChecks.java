@@ -5,10 +5,10 @@ import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.connection.SchemaName;
 import dev.shelfmark.jdbc.connection.Session;
-import dev.shelfmark.jdbc.partition.Columns;
 import dev.shelfmark.store.StoreException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +41,7 @@ public final class StartupChecks {
                    has_table_privilege(format('%I.cluster', cast(:schemaName as text)), 'update') as owner,
                    current_user as role,
                    (select string_agg(privilege || ' on ' || table_name, ', ' order by table_name, privilege)
-                    from unnest(:tables, :privileges) as needed (table_name, privilege)
+                    from unnest(string_to_array(:tables, ','), string_to_array(:privileges, ',')) as needed (table_name, privilege)
                     cross join lateral format('%I.%I', cast(:schemaName as text), table_name) as qualified
                     where not case privilege
                                 when 'update (expires_at)'
@@ -81,13 +81,18 @@ public final class StartupChecks {
     public void requireWritable(boolean broker) {
         requireVersion();
         database.run(VERIFY, session -> {
-            Columns.arrays(session.sql(SERVER).bind("schemaName", schema.name()), Grants.OF_BROKERS)
-                    .texts("tables", Grants.Right::table)
-                    .texts("privileges", Grants.Right::privilege)
-                    .sql()
+            session.sql(SERVER)
+                    .bind("schemaName", schema.name())
+                    .bind("tables", needed(Grants.Right::table))
+                    .bind("privileges", needed(Grants.Right::privilege))
                     .forEach(server -> check(server, broker));
             return true;
         });
+    }
+
+    /** As a text, because the driver would load twenty classes for an array before the broker's first answer. */
+    private static String needed(Function<Grants.Right, String> part) {
+        return String.join(",", Grants.OF_BROKERS.stream().map(part).toList());
     }
 
     private void check(ResultSet server, boolean broker) throws SQLException {
