@@ -1,0 +1,5 @@
+/** Keeps the promises of {@code docs/versions.md} to those who run an earlier release. */
+@NullMarked
+package dev.shelfmark.compat.releases;
+
+import org.jspecify.annotations.NullMarked;
