@@ -9,14 +9,10 @@ final class Narrator {
 
     private static final int WIDTH = 100;
 
-    private final PrintStream out;
+    private final PrintStream out = System.out;
     private int step;
     private String heading = "";
     private long begun;
-
-    Narrator(PrintStream out) {
-        this.out = out;
-    }
 
     void say(String line) {
         out.println(line);

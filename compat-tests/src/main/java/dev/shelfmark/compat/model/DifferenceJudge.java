@@ -11,13 +11,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  * Decides whether a difference between Kafka's answer and ours is a {@link KnownDifference}. It uses only Kafka's cache
  * and the two answers, never our rules.
  */
-final class DifferenceJudge {
-
-    private final KafkaOracle kafka;
-
-    DifferenceJudge(KafkaOracle kafka) {
-        this.kafka = kafka;
-    }
+record DifferenceJudge(KafkaOracle kafka) {
 
     Optional<KnownDifference> lookup(
             int epoch,

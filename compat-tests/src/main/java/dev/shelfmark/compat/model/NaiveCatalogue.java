@@ -44,11 +44,6 @@ class NaiveCatalogue implements RemoteLogMetadataManager {
                     .thenComparing(segment -> segment.remoteLogSegmentId().id(), NaiveCatalogue::compareUnsigned));
             return all;
         }
-
-        Optional<RemoteLogSegmentMetadata> lastFinished(List<RemoteLogSegmentMetadata> candidates) {
-            return candidates.stream()
-                    .max(Comparator.comparingInt(segment -> finished.getOrDefault(segment.remoteLogSegmentId(), 0)));
-        }
     }
 
     private static int compareUnsigned(Uuid a, Uuid b) {
@@ -107,9 +102,10 @@ class NaiveCatalogue implements RemoteLogMetadataManager {
     @Override
     public Optional<RemoteLogSegmentMetadata> remoteLogSegmentMetadata(TopicIdPartition key, int epoch, long offset) {
         Partition partition = of(key);
-        return partition.lastFinished(partition.segments.values().stream()
+        return partition.segments.values().stream()
                 .filter(segment -> Epochs.finished(segment) && Epochs.covers(segment, epoch, offset))
-                .toList());
+                .max(Comparator.comparingInt(
+                        segment -> partition.finished.getOrDefault(segment.remoteLogSegmentId(), 0)));
     }
 
     @Override

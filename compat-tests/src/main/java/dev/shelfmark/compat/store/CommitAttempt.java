@@ -22,16 +22,13 @@ record CommitAttempt(PartitionCommit commit, Outcome outcome) {
     }
 
     static CommitAttempt of(TestPartition partition, PartitionCommit commit) {
-        return new CommitAttempt(commit, attempt(partition, commit));
-    }
-
-    private static Outcome attempt(TestPartition partition, PartitionCommit commit) {
         try {
-            return partition.commit(commit) instanceof CommitResult.Committed ? Outcome.COMMITTED : Outcome.CONFLICT;
+            boolean committed = partition.commit(commit) instanceof CommitResult.Committed;
+            return new CommitAttempt(commit, committed ? Outcome.COMMITTED : Outcome.CONFLICT);
         } catch (StoreException.Unavailable e) {
-            return Outcome.UNAVAILABLE;
+            return new CommitAttempt(commit, Outcome.UNAVAILABLE);
         } catch (StoreException.OutcomeUnknown e) {
-            return Outcome.UNKNOWN;
+            return new CommitAttempt(commit, Outcome.UNKNOWN);
         }
     }
 
