@@ -268,16 +268,20 @@ final class BucketIndex implements AutoCloseable {
     /** Looks again for the objects of rows that seem lost. They may be newer than the listing, or below a former prefix. */
     void lookForLost(Evidence evidence) {
         Map<UUID, Segment> segments = Objects.requireNonNull(evidence.objects());
-        PartitionKey key = evidence.key();
         for (SegmentRecord row : evidence.lost()) {
-            SegmentName name = new SegmentName(key.topicId(), key.partition(), row.segmentId());
-            requests.start(() -> bucket.find(name, evidence.topic().name(), row), found -> {
-                if (!found.files().isEmpty()) {
-                    segments.put(row.segmentId(), listed(found));
+            requests.start(() -> find(evidence.key(), evidence.topic().name(), row), found -> {
+                if (!found.stored().files().isEmpty()) {
+                    segments.put(row.segmentId(), found);
                 }
             });
         }
         requests.finish();
+    }
+
+    /** Reads what it finds, because a damaged segment must not make an intact one pass for its duplicate. */
+    private Segment find(PartitionKey key, String topic, SegmentRecord row) {
+        StoredSegment found = bucket.find(new SegmentName(key.topicId(), key.partition(), row.segmentId()), topic, row);
+        return bucket.inFolderOf(topic, found) ? read(listed(found)) : listed(found);
     }
 
     @Override

@@ -107,12 +107,11 @@ public final class CleanCommand extends SurveyCommand {
             // Everything is judged before anything is deleted: any partition may show that the catalogue is old.
             requireAllGaps(survey.run(false, findings -> findings.forEach(this::requireTrust)));
             try {
-                forEachPartition(survey, FindingsTable.DELETED, cleaner::delete);
+                return forEachPartition(survey, FindingsTable.DELETED, cleaner::delete).sawAllGaps && changed == 0;
             } finally {
                 String left = changed > 0 ? "; " + Human.count(changed, "segment") + " had changed: plan again" : "";
                 progress().line("deleted " + total() + left);
             }
-            return changed == 0;
         }
     }
 

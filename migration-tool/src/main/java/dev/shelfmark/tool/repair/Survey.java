@@ -148,13 +148,16 @@ public final class Survey {
         LongSummaryStatistics there = new LongSummaryStatistics();
         LongSummaryStatistics lost = new LongSummaryStatistics();
         List<BucketIndex.Segment> lastWithoutRow = new ArrayList<>();
-        new Run(closed).gather(evidence -> {
+        Run run = new Run(closed);
+        run.gather(evidence -> {
             bucket.lookForLost(evidence);
+            // A broker may have deleted a segment since its row was read.
+            Rows after = evidence.lost().isEmpty() ? evidence.rows() : run.rows(evidence.key());
             for (SegmentRecord row : evidence.rows().in(COPY_SEGMENT_FINISHED)) {
                 // The row's time, because the objects of a copy have the time of the copying.
                 if (evidence.objectsOf(row) != null) {
                     there.accept(row.eventTimestampMs());
-                } else if (evidence.lost(row)) {
+                } else if (evidence.lost(row) && row.equals(after.byId().get(row.segmentId()))) {
                     lost.accept(row.eventTimestampMs());
                 }
             }

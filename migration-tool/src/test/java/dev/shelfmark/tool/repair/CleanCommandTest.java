@@ -214,6 +214,18 @@ final class CleanCommandTest extends TieredCluster {
         assertThat(clean("").exits(1).err()).contains("MISSING_ROW", "nothing is deleted");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void norOfADamagedOneThatTheListingHasMissed(boolean young) {
+        upload(segment(300, 399));
+        whole(segment(400, 499));
+        SegmentRecord damaged = row(at(young ? Shell.NOW : MONTH_AGO, segment(300, 399)));
+        shell.brokers.onRegistered =
+                () -> write(object(orders, upload(damaged), "rsm-manifest"), new byte[0], MONTH_AGO);
+
+        assertThat(clean("").exits(1).err()).contains("MISSING_ROW", "nothing is deleted");
+    }
+
     @Test
     void itSaysWhatItHasDeleted() {
         assertThat(clean(" --output csv").out()).contains(",planned,");
@@ -262,7 +274,7 @@ final class CleanCommandTest extends TieredCluster {
         // The first pass looks for a wrong bucket, the second for an old catalogue, and the third deletes.
         shell.brokers.onLogRanges = () -> shell.brokers.onLogRanges = () -> shell.brokers.leader = null;
 
-        assertThat(clean(" --yes").exits(0).err()).contains("warning: it is not known");
+        assertThat(clean(" --yes").exits(1).err()).contains("warning: it is not known");
         assertThat(List.of(orphan, partial)).filteredOn(this::exists).containsExactly(partial);
     }
 }
