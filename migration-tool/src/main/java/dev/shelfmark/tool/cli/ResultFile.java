@@ -66,6 +66,10 @@ public record ResultFile(String option, Path file) {
             try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
                 content.writeTo(Channels.newOutputStream(channel));
                 channel.force(true);
+                if (Files.exists(file)) {
+                    // The umask must not lock out those who could read the old file.
+                    Files.setPosixFilePermissions(next, mode);
+                }
                 Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
             } finally {
                 Files.deleteIfExists(next);

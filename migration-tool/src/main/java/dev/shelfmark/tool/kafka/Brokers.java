@@ -69,7 +69,14 @@ public interface Brokers extends AutoCloseable {
      *
      * @param writing passes on each record's partition and value, in the order in which they are to be written
      */
-    void write(Consumer<BiConsumer<Integer, byte[]>> writing);
+    void write(Consumer<Writer> writing);
+
+    /** Takes a record's partition and value. */
+    interface Writer extends BiConsumer<Integer, byte[]> {
+
+        /** Waits until all records so far are written. */
+        default void flush() {}
+    }
 
     /** Deletes the metadata topic's records before an offset of each of these partitions, on all live replicas. */
     void deleteBefore(Map<Integer, Long> offsets);

@@ -16,7 +16,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -185,20 +184,30 @@ public final class KafkaBrokers implements Brokers {
     }
 
     @Override
-    public void write(Consumer<BiConsumer<Integer, byte[]>> writing) {
+    public void write(Consumer<Writer> writing) {
         String action = "write to " + MetadataTopic.NAME;
         Queue<Future<?>> unconfirmed = new ArrayDeque<>();
         KafkaProducer<byte[], byte[]> producer = connection.producer(Duration.ofNanos(kafka.nanosLeft()));
-        try {
-            writing.accept((partition, value) -> {
+        Writer writer = new Writer() {
+            @Override
+            public void accept(Integer partition, byte[] value) {
                 unconfirmed.add(producer.send(new ProducerRecord<>(MetadataTopic.NAME, partition, null, value)));
                 while (!unconfirmed.isEmpty()
                         && (unconfirmed.element().isDone() || unconfirmed.size() > MOST_UNCONFIRMED)) {
                     kafka.get(action, unconfirmed.remove());
                 }
-            });
-            // KafkaProducer.flush() does not know the deadline.
-            unconfirmed.forEach(sent -> kafka.get(action, sent));
+            }
+
+            @Override
+            public void flush() {
+                // KafkaProducer.flush() does not know the deadline.
+                unconfirmed.forEach(sent -> kafka.get(action, sent));
+                unconfirmed.clear();
+            }
+        };
+        try {
+            writing.accept(writer);
+            writer.flush();
         } catch (KafkaException e) {
             throw BrokerErrors.translate(connection, action, e);
         } finally {

@@ -127,6 +127,8 @@ final class ToTopic implements Handover.Work {
                 boolean exists = topics.containsKey(partition.topicId());
                 write(writer, target, missing(partition, exists, caches.remove(partition), verification));
             }
+            // Records that wait could be sent long after the state was last checked.
+            writer.flush();
         }));
         return complete;
     }

@@ -109,6 +109,9 @@ public final class BackupCommand implements Runnable {
         List<Backup.Topic> topics = new ArrayList<>();
         for (List<String> batch : KafkaClients.batches(names, KafkaClients.PER_REQUEST)) {
             List<TopicDescription> described = kafka.describe(batch);
+            if (described.size() < batch.size()) {
+                throw ToolFailure.kafka("topics are being created or deleted; try again", null);
+            }
             Function<String, TopicInfo> settings = kafka.settings(batch);
             // Partitions without a leader are not asked: a cluster in trouble needs its backup most.
             Set<TopicPartition> led = KafkaClients.leaders(described).keySet();

@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Config;
@@ -256,7 +255,7 @@ public final class MemoryBrokers implements Brokers {
     }
 
     @Override
-    public void write(Consumer<BiConsumer<Integer, byte[]>> writing) {
+    public void write(Consumer<Writer> writing) {
         writing.accept((partition, value) -> {
             onChange.run();
             write(partition, value);

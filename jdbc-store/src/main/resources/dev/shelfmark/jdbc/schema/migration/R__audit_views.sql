@@ -234,7 +234,7 @@ with finished as (
   from topic_partition p
   cross join in_flight
   cross join lateral (
-    select * from segment s where s.partition_id = p.partition_id and s.deleted_at is null
+    select * from segment s where s.partition_id = p.partition_id and s.deleted_at is null and s.state <> 1
     order by s.start_offset, s.segment_id limit 1) lowest
   where lowest.state in (0, 2) and lowest.event_timestamp_ms < in_flight.since_ms
     and exists (select from segment s where s.partition_id = p.partition_id and s.deleted_at is null and s.state = 1)
