@@ -334,39 +334,39 @@ CREATE VIEW shelfmark_audit.topics AS
     max(partitions.changed_at) AS changed_at
    FROM shelfmark_audit.partitions
   GROUP BY partitions.cluster_id, partitions.topic, partitions.topic_id;
-INSERT INTO shelfmark.broker_heartbeat VALUES ('released', 1, '1@broker-1/ee867dc6-fad2-4e4a-b243-9a0dfe6e9aa3', 1, 'catalogue', '(unpackaged build)', 'ready', 1, 300500, '2026-12-25 11:24:25.831354+05:45', '');
+INSERT INTO shelfmark.broker_heartbeat VALUES ('released', 1, '1@broker-1/0236e5cd-efe1-43a7-9e2a-854236c69521', 1, 'catalogue', '(unpackaged build)', 'ready', 1, 300500, '2026-12-25 11:31:36.197727+05:45', '');
 INSERT INTO shelfmark.broker_progress VALUES ('released', 1, 1, '', '', '', 'stopped', '');
-INSERT INTO shelfmark.catalogue_id VALUES ('released', 'PdFXnnjgSaK7uG-c9596uw', '');
-INSERT INTO shelfmark.cluster VALUES ('released', 'ready', 1, '2026-12-25 11:24:25.207375+05:45', 'test', 'a new cluster');
-INSERT INTO shelfmark.epoch_highest_offset VALUES (1798177165531684405, 0, 49, 2);
-INSERT INTO shelfmark.epoch_highest_offset VALUES (1798177165531684405, 1, 149, 6);
-INSERT INTO shelfmark.epoch_highest_offset VALUES (1798177165531684405, 2, 249, 9);
-INSERT INTO shelfmark.epoch_highest_offset VALUES (1798177165531684405, 3, 349, 11);
-INSERT INTO shelfmark.epoch_highest_offset VALUES (1798177165531684405, 4, 399, 11);
-INSERT INTO shelfmark.schema_history VALUES (0, NULL, '<< Flyway Schema Creation >>', 'SCHEMA', '"shelfmark"', NULL, 'owner', '2026-12-25 19:24:24.999266', 0, true);
-INSERT INTO shelfmark.schema_history VALUES (1, '1', 'catalogue', 'SQL', 'V1__catalogue.sql', 1107286748, 'owner', '2026-12-25 19:24:25.040819', 55, true);
-INSERT INTO shelfmark.schema_history VALUES (2, NULL, 'audit views', 'SQL', 'R__audit_views.sql', 1234964184, 'owner', '2026-12-25 19:24:25.112816', 39, true);
-INSERT INTO shelfmark.segment VALUES (1798177165531684405, 'ffffffff-ffff-ffff-0000-000000000000', 0, 99, 1700000000000, 1800000000003, 4, 2, 1024, 1, 3, true, '{0,1}', '{0,50}', '\x00ff', '2026-12-25 11:24:25.571022+05:45', 'released');
-INSERT INTO shelfmark.segment VALUES (1798177165531684405, 'ffffffff-ffff-ffff-0000-000000000001', 100, 199, 1700000000001, 1800000000002, 7, 6, 1025, 1, 2, false, '{1,2}', '{100,150}', '\x00ff', NULL, NULL);
-INSERT INTO shelfmark.segment VALUES (1798177165531684405, 'ffffffff-ffff-ffff-0000-000000000002', 200, 299, 1700000000002, 1800000000001, 9, 9, 1026, 1, 1, true, '{2,3}', '{200,250}', '\x00ff', NULL, NULL);
-INSERT INTO shelfmark.segment VALUES (1798177165531684405, 'ffffffff-ffff-ffff-0000-000000000003', 300, 399, 1700000000003, 1800000000001, 11, 11, 1027, 1, 1, false, '{3,4}', '{300,350}', '\x00ff', NULL, NULL);
-INSERT INTO shelfmark.segment VALUES (1798177165531684405, 'ffffffff-ffff-ffff-0000-000000000004', 400, 499, 1700000000004, 1800000000000, 12, 0, 1028, 1, 0, true, '{4,5}', '{400,450}', NULL, NULL, NULL);
-INSERT INTO shelfmark.segment VALUES (1798177165606959836, 'ffffffff-ffff-ffff-0000-000000000000', 0, 99, 1700000000000, 1800000000000, 1, 0, 1024, 1, 0, true, '{0,1}', '{0,50}', NULL, NULL, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798177165531684405, 1, '2026-12-25 11:24:25.528388+05:45', '2027-01-01 11:24:25.528388+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000000', 1, NULL, 0, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798177165531684405, 2, '2026-12-25 11:24:25.558054+05:45', '2027-01-01 11:24:25.558054+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000000', 1, 0, 1, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798177165531684405, 3, '2026-12-25 11:24:25.566+05:45', '2027-01-01 11:24:25.566+05:45', 1800000000002, 'ffffffff-ffff-ffff-0000-000000000000', 1, 1, 2, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798177165531684405, 4, '2026-12-25 11:24:25.571022+05:45', '2027-01-01 11:24:25.571022+05:45', 1800000000003, 'ffffffff-ffff-ffff-0000-000000000000', 1, 2, 3, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798177165531684405, 5, '2026-12-25 11:24:25.575307+05:45', '2027-01-01 11:24:25.575307+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000001', 1, NULL, 0, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798177165531684405, 6, '2026-12-25 11:24:25.579982+05:45', '2027-01-01 11:24:25.579982+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000001', 1, 0, 1, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798177165531684405, 7, '2026-12-25 11:24:25.584938+05:45', '2027-01-01 11:24:25.584938+05:45', 1800000000002, 'ffffffff-ffff-ffff-0000-000000000001', 1, 1, 2, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798177165531684405, 8, '2026-12-25 11:24:25.587464+05:45', '2027-01-01 11:24:25.587464+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000002', 1, NULL, 0, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798177165531684405, 9, '2026-12-25 11:24:25.591032+05:45', '2027-01-01 11:24:25.591032+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000002', 1, 0, 1, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798177165531684405, 10, '2026-12-25 11:24:25.594476+05:45', '2027-01-01 11:24:25.594476+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000003', 1, NULL, 0, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798177165531684405, 11, '2026-12-25 11:24:25.597801+05:45', '2027-01-01 11:24:25.597801+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000003', 1, 0, 1, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798177165531684405, 12, '2026-12-25 11:24:25.601363+05:45', '2027-01-01 11:24:25.601363+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000004', 1, NULL, 0, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798177165606959836, 1, '2026-12-25 11:24:25.604459+05:45', '2027-01-01 11:24:25.604459+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000000', 1, NULL, 0, NULL);
-INSERT INTO shelfmark.topic_partition VALUES (1798177165531684405, 'released', 'ffffffff-ffff-fff9-0000-000000000007', 3, 'orders', 12, 4, 99, NULL);
-INSERT INTO shelfmark.topic_partition VALUES (1798177165606959836, 'released', '00000000-0000-0008-ffff-fffffffffff8', 0, 'lost', 1, 1, 99, NULL);
+INSERT INTO shelfmark.catalogue_id VALUES ('released', 'neEiezVHQVG0ikeYQ03TVA', '');
+INSERT INTO shelfmark.cluster VALUES ('released', 'ready', 1, '2026-12-25 11:31:35.531731+05:45', 'test', 'a new cluster');
+INSERT INTO shelfmark.epoch_highest_offset VALUES (1798177595913271979, 0, 49, 2);
+INSERT INTO shelfmark.epoch_highest_offset VALUES (1798177595913271979, 1, 149, 6);
+INSERT INTO shelfmark.epoch_highest_offset VALUES (1798177595913271979, 2, 249, 9);
+INSERT INTO shelfmark.epoch_highest_offset VALUES (1798177595913271979, 3, 349, 11);
+INSERT INTO shelfmark.epoch_highest_offset VALUES (1798177595913271979, 4, 399, 11);
+INSERT INTO shelfmark.schema_history VALUES (0, NULL, '<< Flyway Schema Creation >>', 'SCHEMA', '"shelfmark"', NULL, 'owner', '2026-12-25 19:31:35.319544', 0, true);
+INSERT INTO shelfmark.schema_history VALUES (1, '1', 'catalogue', 'SQL', 'V1__catalogue.sql', 1107286748, 'owner', '2026-12-25 19:31:35.362931', 55, true);
+INSERT INTO shelfmark.schema_history VALUES (2, NULL, 'audit views', 'SQL', 'R__audit_views.sql', 955513892, 'owner', '2026-12-25 19:31:35.436926', 38, true);
+INSERT INTO shelfmark.segment VALUES (1798177595913271979, 'ffffffff-ffff-ffff-0000-000000000000', 0, 99, 1700000000000, 1800000000003, 4, 2, 1024, 1, 3, true, '{0,1}', '{0,50}', '\x00ff', '2026-12-25 11:31:35.965999+05:45', 'released');
+INSERT INTO shelfmark.segment VALUES (1798177595913271979, 'ffffffff-ffff-ffff-0000-000000000001', 100, 199, 1700000000001, 1800000000002, 7, 6, 1025, 1, 2, false, '{1,2}', '{100,150}', '\x00ff', NULL, NULL);
+INSERT INTO shelfmark.segment VALUES (1798177595913271979, 'ffffffff-ffff-ffff-0000-000000000002', 200, 299, 1700000000002, 1800000000001, 9, 9, 1026, 1, 1, true, '{2,3}', '{200,250}', '\x00ff', NULL, NULL);
+INSERT INTO shelfmark.segment VALUES (1798177595913271979, 'ffffffff-ffff-ffff-0000-000000000003', 300, 399, 1700000000003, 1800000000001, 11, 11, 1027, 1, 1, false, '{3,4}', '{300,350}', '\x00ff', NULL, NULL);
+INSERT INTO shelfmark.segment VALUES (1798177595913271979, 'ffffffff-ffff-ffff-0000-000000000004', 400, 499, 1700000000004, 1800000000000, 12, 0, 1028, 1, 0, true, '{4,5}', '{400,450}', NULL, NULL, NULL);
+INSERT INTO shelfmark.segment VALUES (1798177596014965229, 'ffffffff-ffff-ffff-0000-000000000000', 0, 99, 1700000000000, 1800000000000, 1, 0, 1024, 1, 0, true, '{0,1}', '{0,50}', NULL, NULL, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798177595913271979, 1, '2026-12-25 11:31:35.91009+05:45', '2027-01-01 11:31:35.91009+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000000', 1, NULL, 0, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798177595913271979, 2, '2026-12-25 11:31:35.9448+05:45', '2027-01-01 11:31:35.9448+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000000', 1, 0, 1, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798177595913271979, 3, '2026-12-25 11:31:35.954143+05:45', '2027-01-01 11:31:35.954143+05:45', 1800000000002, 'ffffffff-ffff-ffff-0000-000000000000', 1, 1, 2, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798177595913271979, 4, '2026-12-25 11:31:35.965999+05:45', '2027-01-01 11:31:35.965999+05:45', 1800000000003, 'ffffffff-ffff-ffff-0000-000000000000', 1, 2, 3, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798177595913271979, 5, '2026-12-25 11:31:35.97254+05:45', '2027-01-01 11:31:35.97254+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000001', 1, NULL, 0, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798177595913271979, 6, '2026-12-25 11:31:35.977991+05:45', '2027-01-01 11:31:35.977991+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000001', 1, 0, 1, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798177595913271979, 7, '2026-12-25 11:31:35.984249+05:45', '2027-01-01 11:31:35.984249+05:45', 1800000000002, 'ffffffff-ffff-ffff-0000-000000000001', 1, 1, 2, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798177595913271979, 8, '2026-12-25 11:31:35.987286+05:45', '2027-01-01 11:31:35.987286+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000002', 1, NULL, 0, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798177595913271979, 9, '2026-12-25 11:31:35.992071+05:45', '2027-01-01 11:31:35.992071+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000002', 1, 0, 1, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798177595913271979, 10, '2026-12-25 11:31:35.997797+05:45', '2027-01-01 11:31:35.997797+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000003', 1, NULL, 0, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798177595913271979, 11, '2026-12-25 11:31:36.003465+05:45', '2027-01-01 11:31:36.003465+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000003', 1, 0, 1, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798177595913271979, 12, '2026-12-25 11:31:36.008185+05:45', '2027-01-01 11:31:36.008185+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000004', 1, NULL, 0, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798177596014965229, 1, '2026-12-25 11:31:36.012816+05:45', '2027-01-01 11:31:36.012816+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000000', 1, NULL, 0, NULL);
+INSERT INTO shelfmark.topic_partition VALUES (1798177595913271979, 'released', 'ffffffff-ffff-fff9-0000-000000000007', 3, 'orders', 12, 4, 99, NULL);
+INSERT INTO shelfmark.topic_partition VALUES (1798177596014965229, 'released', '00000000-0000-0008-ffff-fffffffffff8', 0, 'lost', 1, 1, 99, NULL);
 ALTER TABLE ONLY shelfmark.broker_heartbeat
     ADD CONSTRAINT broker_heartbeat_pkey PRIMARY KEY (cluster_id, broker_id);
 ALTER TABLE ONLY shelfmark.broker_progress
@@ -542,7 +542,7 @@ CREATE OR REPLACE VIEW shelfmark_audit.anomalies AS
                     s.deleted_at,
                     s.deleted_from
                    FROM shelfmark.segment s
-                  WHERE ((s.partition_id = p_1.partition_id) AND (s.deleted_at IS NULL))
+                  WHERE ((s.partition_id = p_1.partition_id) AND (s.deleted_at IS NULL) AND (s.state <> 1))
                   ORDER BY s.start_offset, s.segment_id
                  LIMIT 1) lowest)
           WHERE ((lowest.state = ANY (ARRAY[0, 2])) AND (lowest.event_timestamp_ms < in_flight.since_ms) AND (EXISTS ( SELECT
