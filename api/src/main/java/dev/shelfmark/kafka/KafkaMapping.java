@@ -131,12 +131,7 @@ public final class KafkaMapping {
     }
 
     public static SegmentState state(RemoteLogSegmentState state) {
-        return switch (state) {
-            case COPY_SEGMENT_STARTED -> SegmentState.COPY_SEGMENT_STARTED;
-            case COPY_SEGMENT_FINISHED -> SegmentState.COPY_SEGMENT_FINISHED;
-            case DELETE_SEGMENT_STARTED -> SegmentState.DELETE_SEGMENT_STARTED;
-            case DELETE_SEGMENT_FINISHED -> SegmentState.DELETE_SEGMENT_FINISHED;
-        };
+        return SegmentState.valueOf(state.name());
     }
 
     public static RemoteLogSegmentState state(SegmentState state) {
@@ -149,10 +144,6 @@ public final class KafkaMapping {
     }
 
     public static PartitionDeletion state(RemotePartitionDeleteState state) {
-        return switch (state) {
-            case DELETE_PARTITION_MARKED -> PartitionDeletion.DELETE_PARTITION_MARKED;
-            case DELETE_PARTITION_STARTED -> PartitionDeletion.DELETE_PARTITION_STARTED;
-            case DELETE_PARTITION_FINISHED -> PartitionDeletion.DELETE_PARTITION_FINISHED;
-        };
+        return PartitionDeletion.valueOf(state.name());
     }
 }

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,7 +33,7 @@ public final class Soak implements Callable<Integer> {
     private double minutes;
 
     @Option(names = "--seed", description = "Repeats the faults of an earlier run. Default: a random seed.")
-    private @Nullable Long seed;
+    private long seed = ThreadLocalRandom.current().nextLong(1_000_000);
 
     @Option(names = "--store", defaultValue = "postgres", description = "${COMPLETION-CANDIDATES}. Default: postgres.")
     private Store store = Store.POSTGRES;
@@ -55,10 +54,9 @@ public final class Soak implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        long chosen = seed != null ? seed : ThreadLocalRandom.current().nextLong(1_000_000);
         Duration length = Duration.ofMillis((long) (minutes * 60_000));
         try (CatalogueServer catalogue = store == Store.POSTGRES ? JdbcCatalogue.start() : DynamoDbCatalogue.start();
-                SoakRun run = new SoakRun(catalogue, length, chosen, plant)) {
+                SoakRun run = new SoakRun(catalogue, length, seed, plant)) {
             List<String> faults = run.findFaults();
             System.out.println(faults.isEmpty() ? "No fault found." : "Found " + faults.size() + " faults.");
             return faults.isEmpty() ? 0 : 1;

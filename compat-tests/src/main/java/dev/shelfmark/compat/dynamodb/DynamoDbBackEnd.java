@@ -1,8 +1,26 @@
 package dev.shelfmark.compat.dynamodb;
 
+import dev.shelfmark.compat.harness.CorruptibleHarness;
+import dev.shelfmark.compat.harness.FaultProxy;
+import dev.shelfmark.compat.harness.FaultyStore;
 import dev.shelfmark.compat.harness.StoreBackEnd;
 import dev.shelfmark.compat.harness.StoreHarness;
+import dev.shelfmark.dynamodb.DynamoDbStoreProvider;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.StoreContext;
+import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
 
 /** Runs the suite on a DynamoDB test server. */
 public final class DynamoDbBackEnd implements StoreBackEnd {
@@ -14,10 +32,123 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
 
     @Override
     public StoreHarness start() {
-        DynamoDbHarness harness = new DynamoDbHarness(DynamoDbServer.start());
+        Harness harness = new Harness(DynamoDbServer.start());
         try (StoreAdministration administration = harness.administration()) {
             administration.migrate();
         }
         return harness;
+    }
+
+    /** One table on a DynamoDB test server. */
+    private static final class Harness implements CorruptibleHarness {
+
+        /** An emulator on a busy machine is slower than DynamoDB. */
+        private static final Map<String, String> PATIENT =
+                Map.of("dynamodb.request.timeout.ms", "15000", "dynamodb.call.timeout.ms", "45000");
+
+        private static final Duration CALL_LIMIT = Duration.ofSeconds(4);
+
+        private final StoreProvider provider = new DynamoDbStoreProvider();
+        private final DynamoDbServer server;
+        private final DenyingEndpoint denying = new DenyingEndpoint();
+        private final String table = "shelfmark-compat-" + UUID.randomUUID();
+
+        Harness(DynamoDbServer server) {
+            this.server = server;
+        }
+
+        @Override
+        public CatalogueStore open(Retention retention, StoreListener listener) {
+            return provider.open(context(PATIENT, retention, listener));
+        }
+
+        @Override
+        public FaultyStore openFaulty(StoreListener listener) {
+            URI endpoint = server.endpoint();
+            FaultProxy proxy = new FaultProxy(endpoint.getHost(), endpoint.getPort());
+            Map<String, String> more = new HashMap<>();
+            more.put("dynamodb.endpoint", "http://" + proxy.host() + ":" + proxy.port());
+            more.put("dynamodb.connect.timeout.ms", "300");
+            more.put("dynamodb.request.timeout.ms", "500");
+            more.put("dynamodb.call.timeout.ms", Long.toString(CALL_LIMIT.toMillis()));
+            more.put("dynamodb.load.timeout.ms", Long.toString(CALL_LIMIT.toMillis()));
+            return new FaultyStore(provider.open(context(more, A_DAY, listener)), proxy);
+        }
+
+        @Override
+        public Duration callLimit() {
+            return CALL_LIMIT;
+        }
+
+        @Override
+        public StoreAdministration administration() {
+            return provider.open(context(PATIENT, A_DAY, StoreListener.NONE)).administration();
+        }
+
+        @Override
+        public CatalogueListing listing(StoreListener listener) {
+            return provider.open(context(PATIENT, A_DAY, listener)).listing();
+        }
+
+        @Override
+        public boolean recordsExpireByThemselves() {
+            return true;
+        }
+
+        @Override
+        public void forgetProgress(String clusterId, int brokerId) {
+            server.deleteItem(table, "progress#" + clusterId, String.format(Locale.ROOT, "%010d", brokerId));
+        }
+
+        @Override
+        public void loseHead(PartitionKey key) {
+            server.deleteItem(table, "partition#" + key, "HEAD");
+        }
+
+        @Override
+        public CatalogueStore openWithoutSchema() {
+            return open(Map.of("dynamodb.table", table + "-not-there"));
+        }
+
+        @Override
+        public CatalogueStore openWithoutRights(String secret) {
+            return open(Map.of(
+                    "dynamodb.endpoint",
+                    denying.endpoint().toString(),
+                    "dynamodb.credentials.secret.access.key",
+                    secret));
+        }
+
+        private CatalogueStore open(Map<String, String> more) {
+            return provider.open(context(more, A_DAY, StoreListener.NONE));
+        }
+
+        @Override
+        public void corruptClusterState(String clusterId) {
+            server.corruptState(table, "clusters", clusterId);
+        }
+
+        @Override
+        public void loseSegment(PartitionKey key, UUID segmentId) {
+            server.deleteItem(table, "partition#" + key, "SEGMENT#" + TextualId.of(segmentId));
+        }
+
+        @Override
+        public void corruptSegmentState(PartitionKey key, UUID segmentId) {
+            server.corruptState(table, "partition#" + key, "SEGMENT#" + TextualId.of(segmentId));
+        }
+
+        private StoreContext context(Map<String, String> more, Retention retention, StoreListener listener) {
+            Map<String, String> all = server.settings(table);
+            all.putAll(more);
+            return new StoreContext(provider.configDef().parse(all), retention, "shelfmark-compat", listener);
+        }
+
+        /** Does not delete the table from an external server. */
+        @Override
+        public void close() {
+            denying.close();
+            server.close();
+        }
     }
 }

@@ -39,23 +39,26 @@ public final class Concurrently {
                     return task.call();
                 }));
             }
-            List<T> results = new ArrayList<>();
-            for (Future<T> future : running) {
-                results.add(future.get(limit.toSeconds(), TimeUnit.SECONDS));
-            }
-            return results;
+            return running.stream().map(task -> result(task, "a thread", limit)).toList();
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    /** Waits for a result. A failed assertion is thrown as it is; any other failure names {@code what} failed. */
+    public static <T> T result(Future<T> future, String what, Duration limit) {
+        try {
+            return future.get(limit.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof AssertionError failure) {
                 throw failure;
             }
-            throw new IllegalStateException("one of the threads failed: " + e.getCause(), e.getCause());
+            throw new IllegalStateException(what + " failed: " + e.getCause(), e.getCause());
         } catch (TimeoutException e) {
-            throw new IllegalStateException("the threads took longer than " + limit, e);
+            throw new IllegalStateException(what + ": no answer within " + limit, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        } finally {
-            threads.shutdownNow();
+            throw new IllegalStateException(what + ": interrupted", e);
         }
     }
 

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /** The file that names the segments whose objects are to be deleted, with a line of JSON for each. */
-final class CleanPlan {
+record CleanPlan(OutputStream out) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -59,12 +59,6 @@ final class CleanPlan {
                                     .toString()))
                     .toList();
         }
-    }
-
-    private final OutputStream out;
-
-    CleanPlan(OutputStream out) {
-        this.out = out;
     }
 
     void add(List<Finding> findings, Consumer<Finding> planned) {

@@ -17,20 +17,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** Deletes the objects of a plan. Right before, it looks again at the clusters, at each segment's rows and at its objects. */
-final class Cleaner {
+record Cleaner(Survey.Sources sources, Bucket bucket, Workers requests) {
 
     /** After so many segments it looks at the clusters again. */
     private static final int BATCH = 200;
-
-    private final Survey.Sources sources;
-    private final Bucket bucket;
-    private final Workers requests;
-
-    Cleaner(Survey.Sources sources, Bucket bucket, Workers requests) {
-        this.sources = sources;
-        this.bucket = bucket;
-        this.requests = requests;
-    }
 
     /** Fails unless the catalogue can say for each of its clusters which topics it has. */
     void requireWholeCatalogue() {

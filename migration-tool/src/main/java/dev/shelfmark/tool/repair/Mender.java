@@ -90,7 +90,7 @@ final class Mender {
             return true;
         });
         try {
-            return head(key).version() > head.version();
+            return store.listing().head(key).version() > head.version();
         } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
             // The partition is still damaged, and is reported. The others go on.
             return false;
@@ -98,13 +98,9 @@ final class Mender {
     }
 
     private boolean raise(PartitionKey key, Finding.RaiseHighestOffset raise) {
-        PartitionHead head = head(key);
+        PartitionHead head = store.listing().head(key);
         return head.highestOffsets().getOrDefault(raise.epoch(), -1L) >= raise.offset()
                 || advance(key, head, Map.of(raise.epoch(), raise.offset()));
-    }
-
-    private PartitionHead head(PartitionKey key) {
-        return store.read(key, new Selection.ById(Set.of()), unused -> {});
     }
 
     private boolean advance(PartitionKey key, PartitionHead head, Map<Integer, Long> raised) {
