@@ -181,11 +181,14 @@ public final class Bench implements Callable<Integer> {
         probe.put(ManagerMeasurement.PARTITIONS, Integer.toString(layout.partitions()));
         probe.put(ManagerMeasurement.SEGMENTS, Integer.toString(layout.live()));
         probe.put(ManagerMeasurement.LOOKUPS, quick ? "5000" : "250000");
+        probe.put(ManagerMeasurement.PASSES, quick ? "1" : "3");
         probe.put(ManagerMeasurement.WRITE_SECONDS, quick ? "1" : "5");
         TestCluster.Builder broker = TestCluster.builder()
                 // More than twice what Kafka's default needs.
                 .asInProduction(Math.max(1024, layout.liveSegments() * 1_600 / (1024 * 1024)))
                 .jvmOption("-XX:-ExplicitGCInvokesConcurrent")
+                // As in a broker that has run for a while. The first use of a page can cost more than what is measured.
+                .jvmOption("-XX:+AlwaysPreTouch")
                 .brokerConfig("remote.log.storage.manager.class.name", Probe.class.getName())
                 .upWithin(LIMIT);
         probe.forEach((key, value) -> broker.brokerConfig("rsm.config." + key, value));

@@ -45,6 +45,7 @@ final class ManagerMeasurement {
     static final String PARTITIONS = "partitions";
     static final String SEGMENTS = "segments";
     static final String LOOKUPS = "lookups";
+    static final String PASSES = "passes";
     static final String WRITE_SECONDS = "write.seconds";
 
     private static final int WRITERS = 4;
@@ -98,10 +99,12 @@ final class ManagerMeasurement {
             Random random = new Random(1);
             lookUp(manager, "random lookup in memory", lookups, i -> random.nextLong(questions()));
             lookUp(manager, "sequential lookup in memory", 4 * lookups, i -> i % questions());
-            LockSupport.parkNanos(BETWEEN_PASSES.toNanos());
-            long pass = System.nanoTime();
-            retentionPass(manager);
-            add("retention pass over all partitions, ms", millisSince(pass));
+            for (int i = 0; i < number(PASSES); i++) {
+                LockSupport.parkNanos(BETWEEN_PASSES.toNanos());
+                long pass = System.nanoTime();
+                retentionPass(manager);
+                add("retention pass over all partitions, ms", millisSince(pass));
+            }
             report(manager);
             return held;
         }
