@@ -1,5 +1,6 @@
 package dev.shelfmark.catalogue;
 
+import com.github.benmanes.caffeine.cache.Cache;
 import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
@@ -64,7 +65,7 @@ final class CachedPartition {
     @Nullable
     PartitionIndex checkedSince(long nanos) {
         View held = view;
-        return held != null && holds(held, nanos) ? held.index() : null;
+        return held != null && fresh(held, nanos) ? held.index() : null;
     }
 
     /** Returns the number of cached segments. */
@@ -100,7 +101,7 @@ final class CachedPartition {
             if (held == null) {
                 return load(waitNanos);
             }
-            return holds(held, checkedAtOrAfterNanos) ? held.index() : follow(held, waitNanos);
+            return fresh(held, checkedAtOrAfterNanos) ? held.index() : follow(held, waitNanos);
         } finally {
             lock.unlock();
         }
@@ -250,12 +251,19 @@ final class CachedPartition {
      * Whether a cached view may be answered from: it agrees with a check that began at or after the given time and
      * after the last {@link #expire()}.
      */
-    private boolean holds(View held, long checkedAtOrAfterNanos) {
+    private boolean fresh(View held, long checkedAtOrAfterNanos) {
         return held.since(checkedAtOrAfterNanos) && held.since(notBeforeNanos);
     }
 
+    /** Tells the cache the new weight, if it is due. */
+    void weighIn(Cache<PartitionKey, CachedPartition> cache) {
+        if (needsWeighing()) {
+            cache.asMap().replace(key, this, this);
+        }
+    }
+
     /** Whether the weight has changed enough since the last time to tell the cache. If so, remembers the new weight. */
-    synchronized boolean needsWeighing() {
+    private synchronized boolean needsWeighing() {
         int weight = weight();
         if (Math.abs(weight - weighed) <= weighed / 16) {
             return false;

@@ -33,7 +33,7 @@ import java.util.UUID;
  * moved, or the outcome of the commit is unknown, it reads and decides again. No event is applied twice: if a lost
  * commit was applied, the next read shows it; if it is still on its way, either it or its repeat fails on the version.
  */
-final class CommitLoop {
+public final class CommitLoop {
 
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(5), Duration.ofSeconds(1));
 
@@ -49,13 +49,26 @@ final class CommitLoop {
         this.listener = listener;
     }
 
-    List<WriteOutcome> write(PartitionKey key, String topicName, List<MetadataEvent> events, Deadline deadline) {
+    /**
+     * Applies events to a partition, in order.
+     *
+     * @return the outcome of each event, in order. Events are committed together as far as one commit can hold them
+     * @throws StoreException if the store failed, or the deadline passed. Some events may be applied; repeating them is
+     *     safe
+     */
+    public List<WriteOutcome> write(PartitionKey key, String topicName, List<MetadataEvent> events, Deadline deadline) {
         List<WriteOutcome> outcomes = new ArrayList<>(events.size());
         int most = store.maxSegmentsPerCommit();
         for (int from = 0; from < events.size(); from += most) {
             List<MetadataEvent> batch = events.subList(from, Math.min(events.size(), from + most));
-            outcomes.addAll(writeBatch(key, topicName, batch, deadline));
+            try {
+                outcomes.addAll(writeBatch(key, topicName, batch, deadline));
+            } catch (StoreException.Corrupt e) {
+                cache.invalidate(key);
+                throw e;
+            }
         }
+        ifCached(key).ifPresent(cached -> cached.weighIn(cache));
         return outcomes;
     }
 

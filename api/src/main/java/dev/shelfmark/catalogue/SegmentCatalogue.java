@@ -5,9 +5,6 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.shelfmark.catalogue.StoreHealth.Patience;
 import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.catalogue.index.PartitionIndex;
-import dev.shelfmark.catalogue.rules.MetadataEvent;
-import dev.shelfmark.catalogue.rules.WriteOutcome;
-import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
@@ -20,7 +17,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -97,26 +93,9 @@ public final class SegmentCatalogue {
         this.sharedCheck = new BatchedVersionCheck(reads, settings.leaderMaxStaleness());
     }
 
-    /**
-     * Applies events to a partition, in order.
-     *
-     * @return the outcome of each event, in order. Events are committed together as far as one commit can hold them
-     * @throws StoreException if the store failed, or the deadline passed. Some events may be applied; repeating them is
-     *     safe
-     */
-    public List<WriteOutcome> write(PartitionKey key, String topicName, List<MetadataEvent> events, Deadline deadline) {
-        List<WriteOutcome> outcomes;
-        try {
-            outcomes = writer.write(key, topicName, events, deadline);
-        } catch (StoreException.Corrupt e) {
-            cache.invalidate(key);
-            throw e;
-        }
-        CachedPartition cached = cache.getIfPresent(key);
-        if (cached != null) {
-            weigh(key, cached);
-        }
-        return outcomes;
+    /** Returns the writer, which keeps this catalogue's cache up to date. */
+    public CommitLoop writer() {
+        return writer;
     }
 
     /** Finds the finished segment to read an offset of an epoch from. See {@link PartitionIndex#lookup}. */
@@ -327,7 +306,7 @@ public final class SegmentCatalogue {
             PartitionIndex index = cached.current(since, wait.toNanos());
             health.refreshed(key);
             damaged.remove(key);
-            weigh(key, cached);
+            cached.weighIn(cache);
             return index;
         } catch (StoreException.Corrupt e) {
             // Nothing may be answered from what was read before.
@@ -390,11 +369,5 @@ public final class SegmentCatalogue {
     private long room() {
         return settings.maxCachedSegments()
                 - cache.policy().eviction().orElseThrow().weightedSize().orElseThrow();
-    }
-
-    private void weigh(PartitionKey key, CachedPartition cached) {
-        if (cached.needsWeighing()) {
-            cache.asMap().replace(key, cached, cached);
-        }
     }
 }

@@ -92,7 +92,8 @@ public final class CataloguePlugin {
                 store, versions, readers, () -> BrokerThread.current().patience());
         this.catalogue = new SegmentCatalogue(reads, config.catalogueSettings(), metrics, loads);
         this.deletions = new DeletionWrites(watch);
-        this.writes = new WriteQueues(catalogue, watch::mayWrite, store.maxSegmentsPerCommit(), config, metrics);
+        this.writes =
+                new WriteQueues(catalogue.writer(), watch::mayWrite, store.maxSegmentsPerCommit(), config, metrics);
         this.gate = new ClusterGate(config.clusterId(), config.lease(), config.bridge(), catalogue::forget);
         this.background = new PluginThreads(config.brokerId(), "background").scheduler();
     }
@@ -190,9 +191,14 @@ public final class CataloguePlugin {
         }
         Duration timeout = config.duration(RlmmConfig.WRITE_TIMEOUT_MS);
         Optional<String> closedBecause = gate.closedBecause(began);
-        CompletableFuture<Void> future = closedBecause.isPresent()
-                ? deletions.notTried(report, "the catalogue takes no writes now: " + closedBecause.get())
-                : deletions.limited(report, timeout, limit -> writes.submit(key(partition), report, limit));
+        CompletableFuture<Void> future;
+        if (closedBecause.isPresent()) {
+            future = deletions.notTried(report, "the catalogue takes no writes now: " + closedBecause.get());
+        } else if (BrokerThread.current() == BrokerThread.METADATA) {
+            future = deletions.limited(report, timeout, limit -> writes.submit(key(partition), report, limit));
+        } else {
+            future = writes.submit(key(partition), report, timeout);
+        }
         return future.whenComplete((done, failure) -> {
             metrics.call(report.call()).record(System.nanoTime() - began);
             if (failure != null) {

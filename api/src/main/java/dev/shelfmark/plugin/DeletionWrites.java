@@ -32,15 +32,12 @@ public final class DeletionWrites {
     }
 
     /**
-     * Submits a report, with less than the usual time if it comes from the metadata thread.
+     * Submits a report of the metadata thread, with less than the usual time.
      *
      * @param submit starts the write, given how long it may take
      */
     public CompletableFuture<Void> limited(
             Report report, Duration usual, Function<Duration, CompletableFuture<Void>> submit) {
-        if (BrokerThread.current() != BrokerThread.METADATA) {
-            return submit.apply(usual);
-        }
         if (silent && watch.snapshot().seenAtNanos() - silentAtNanos <= 0) {
             return notTried(report, "not tried, as the store did not answer a moment ago");
         }

@@ -41,7 +41,9 @@ class BatchedVersionCheckTest {
     }
 
     private static void add(SegmentCatalogue catalogue, PartitionKey key, int number) {
-        catalogue.write(key, TOPIC, List.of(Segments.add(number, number, number)), Deadline.in(Duration.ofSeconds(5)));
+        catalogue
+                .writer()
+                .write(key, TOPIC, List.of(Segments.add(number, number, number)), Deadline.in(Duration.ofSeconds(5)));
     }
 
     private List<UUID> list(PartitionKey key) {
@@ -111,7 +113,7 @@ class BatchedVersionCheckTest {
 
     @Test
     void lookups_share_the_check_and_see_what_changed() {
-        otherBroker.write(PARTITIONS.get(3), TOPIC, List.of(Segments.finish(1)), Deadline.in(LONG));
+        otherBroker.writer().write(PARTITIONS.get(3), TOPIC, List.of(Segments.finish(1)), Deadline.in(LONG));
         store.asked.clear();
 
         assertThat(PARTITIONS.stream()

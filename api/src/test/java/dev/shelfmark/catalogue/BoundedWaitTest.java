@@ -50,7 +50,7 @@ class BoundedWaitTest {
 
     @BeforeEach
     void write() {
-        broker.write(PARTITION, TOPIC, List.of(add(1, 0, 9), finish(1)), Deadline.in(Duration.ofSeconds(5)));
+        broker.writer().write(PARTITION, TOPIC, List.of(add(1, 0, 9), finish(1)), Deadline.in(Duration.ofSeconds(5)));
     }
 
     @AfterEach
@@ -114,7 +114,8 @@ class BoundedWaitTest {
             CountDownLatch freeAgain = new CountDownLatch(1);
             one.execute(() -> await(freeAgain));
             assertThat(busy.highestOffset(PARTITION, 0)).as("from memory").contains(9L);
-            broker.write(PARTITION, TOPIC, List.of(add(2, 10, 19), finish(2)), Deadline.in(Duration.ofSeconds(5)));
+            broker.writer()
+                    .write(PARTITION, TOPIC, List.of(add(2, 10, 19), finish(2)), Deadline.in(Duration.ofSeconds(5)));
             freeAgain.countDown();
             assertThat(busy.highestOffset(PARTITION, 0)).as("from the store").contains(19L);
         } finally {

@@ -79,7 +79,7 @@ class SegmentCatalogueTest {
     }
 
     private static List<WriteOutcome> write(SegmentCatalogue catalogue, MetadataEvent... events) {
-        return catalogue.write(PARTITION, TOPIC, List.of(events), Deadline.in(Duration.ofSeconds(5)));
+        return catalogue.writer().write(PARTITION, TOPIC, List.of(events), Deadline.in(Duration.ofSeconds(5)));
     }
 
     private static Optional<UUID> lookup(SegmentCatalogue catalogue, int epoch, long offset) {
@@ -276,7 +276,7 @@ class SegmentCatalogueTest {
         @Test
         void is_looked_at_although_another_one_can_not_be_read() {
             PartitionKey damaged = new PartitionKey(PARTITION.clusterId(), PARTITION.topicId(), 99);
-            otherBroker.write(damaged, TOPIC, List.of(add(1, 0, 9)), Deadline.in(Duration.ofSeconds(5)));
+            otherBroker.writer().write(damaged, TOPIC, List.of(add(1, 0, 9)), Deadline.in(Duration.ofSeconds(5)));
             WatchedStore half = new WatchedStore(database, LONG) {
                 @Override
                 public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
@@ -384,7 +384,7 @@ class SegmentCatalogueTest {
         }
 
         private SegmentCatalogue bothHeld(WatchedStore half, PartitionKey other, Executor background) {
-            otherBroker.write(other, TOPIC, List.of(add(1, 0, 9)), Deadline.in(Duration.ofSeconds(5)));
+            otherBroker.writer().write(other, TOPIC, List.of(add(1, 0, 9)), Deadline.in(Duration.ofSeconds(5)));
             SegmentCatalogue fresh = new SegmentCatalogue(half, STRICT, CatalogueListener.NONE, background);
             fresh.leads(Set.of(PARTITION, other));
             assertThat(list(fresh)).containsExactly(id(1), id(2));
@@ -445,8 +445,8 @@ class SegmentCatalogueTest {
             list(broker);
             store.fates.add(Fate.ANSWER_LOST);
             store.beforeCommit = () -> store.beforeRead = () -> store.down = true;
-            assertThatThrownBy(() ->
-                            broker.write(PARTITION, TOPIC, List.of(finish(2)), Deadline.in(Duration.ofMillis(50))))
+            assertThatThrownBy(() -> broker.writer()
+                            .write(PARTITION, TOPIC, List.of(finish(2)), Deadline.in(Duration.ofMillis(50))))
                     .isInstanceOf(StoreException.class);
 
             assertUnanswered(broker);
@@ -539,8 +539,8 @@ class SegmentCatalogueTest {
             list(broker);
             store.fates.add(Fate.ANSWER_LOST);
             store.beforeCommit = () -> store.beforeRead = () -> store.down = true;
-            assertThatThrownBy(() ->
-                            broker.write(PARTITION, TOPIC, List.of(add(7, 70, 79)), Deadline.in(Duration.ofMillis(50))))
+            assertThatThrownBy(() -> broker.writer()
+                            .write(PARTITION, TOPIC, List.of(add(7, 70, 79)), Deadline.in(Duration.ofMillis(50))))
                     .isInstanceOf(StoreException.class);
 
             assertThat(lookup(broker, 0, 5)).contains(id(1));
@@ -560,8 +560,12 @@ class SegmentCatalogueTest {
             list(broker);
             store.fates.add(Fate.ANSWER_LOST);
             store.beforeCommit = () -> store.beforeRead = () -> store.down = true;
-            assertThatThrownBy(() -> broker.write(
-                            PARTITION, TOPIC, List.of(add(7, 70, 79), finish(7)), Deadline.in(Duration.ofMillis(50))))
+            assertThatThrownBy(() -> broker.writer()
+                            .write(
+                                    PARTITION,
+                                    TOPIC,
+                                    List.of(add(7, 70, 79), finish(7)),
+                                    Deadline.in(Duration.ofMillis(50))))
                     .isInstanceOf(StoreException.class);
 
             assertUnanswered(broker);
@@ -751,10 +755,11 @@ class SegmentCatalogueTest {
                         broker.leads(Set.of(key));
                         broker.list(key, Function.identity());
                     }
-                    broker.write(key, TOPIC, List.of(add(1, 0, 9)), Deadline.in(Duration.ofSeconds(5)));
+                    broker.writer().write(key, TOPIC, List.of(add(1, 0, 9)), Deadline.in(Duration.ofSeconds(5)));
                     store.fates.add(fate);
 
-                    assertThat(broker.write(key, TOPIC, List.of(finish(1)), Deadline.in(Duration.ofSeconds(5))))
+                    assertThat(broker.writer()
+                                    .write(key, TOPIC, List.of(finish(1)), Deadline.in(Duration.ofSeconds(5))))
                             .hasOnlyElementsOfType(WriteOutcome.Done.class);
 
                     assertThat(store.fates).isEmpty();
@@ -888,8 +893,8 @@ class SegmentCatalogueTest {
         void gives_up_at_its_deadline() {
             store.down = true;
 
-            assertThatThrownBy(() ->
-                            broker.write(PARTITION, TOPIC, List.of(add(1, 0, 9)), Deadline.in(Duration.ofMillis(80))))
+            assertThatThrownBy(() -> broker.writer()
+                            .write(PARTITION, TOPIC, List.of(add(1, 0, 9)), Deadline.in(Duration.ofMillis(80))))
                     .isInstanceOf(StoreException.Unavailable.class);
         }
     }
@@ -1017,7 +1022,7 @@ class SegmentCatalogueTest {
             for (int i = 0; i < 300; i++) {
                 events.add(add(i, i * 10L, i * 10L + 9));
             }
-            small.write(key, TOPIC, events, Deadline.in(Duration.ofSeconds(10)));
+            small.writer().write(key, TOPIC, events, Deadline.in(Duration.ofSeconds(10)));
             Iterator<SegmentRecord> all = small.list(key, Function.identity());
             int seen = 0;
             for (; all.hasNext(); all.next()) {

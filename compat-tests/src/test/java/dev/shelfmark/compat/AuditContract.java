@@ -111,7 +111,7 @@ abstract class AuditContract extends StoreContract {
     }
 
     private static void write(SegmentCatalogue catalogue, PartitionKey key, MetadataEvent event) {
-        assertThat(catalogue.write(key, "busy", List.of(event), Deadline.in(Duration.ofSeconds(30))))
+        assertThat(catalogue.writer().write(key, "busy", List.of(event), Deadline.in(Duration.ofSeconds(30))))
                 .containsExactly(new WriteOutcome.Done(true));
     }
 

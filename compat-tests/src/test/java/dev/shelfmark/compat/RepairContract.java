@@ -89,7 +89,7 @@ abstract class RepairContract extends StoreContract {
     }
 
     private void report(MetadataEvent... events) {
-        assertThat(catalogue().write(key, TOPIC, List.of(events), Deadline.in(Duration.ofSeconds(60))))
+        assertThat(catalogue().writer().write(key, TOPIC, List.of(events), Deadline.in(Duration.ofSeconds(60))))
                 .allMatch(WriteOutcome.Done.class::isInstance);
     }
 

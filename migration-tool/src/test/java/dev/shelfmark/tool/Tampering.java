@@ -70,6 +70,7 @@ public final class Tampering {
             List<MetadataEvent> events) {
         try (InMemoryCatalogueStore store = new InMemoryCatalogueStore(database, Retention.NONE, StoreListener.NONE)) {
             new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run)
+                    .writer()
                     .write(
                             KafkaMapping.key(clusterId, partition),
                             partition.topic(),

@@ -129,7 +129,9 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     /** Writes a report to the source of truth. Throws nothing; the future completes by a deadline. */
     public CompletableFuture<Void> write(Report report) {
         Duration wait = config.duration(RlmmConfig.MIGRATION_WRITE_WAIT_MS);
-        return catalogue.deletions().limited(report, wait, limit -> writes.submit(report, limit));
+        return BrokerThread.current() == BrokerThread.METADATA
+                ? catalogue.deletions().limited(report, wait, limit -> writes.submit(report, limit))
+                : writes.submit(report, wait);
     }
 
     /**

@@ -1,6 +1,6 @@
 package dev.shelfmark.plugin.writes;
 
-import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.catalogue.CommitLoop;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.plugin.config.PluginThreads;
@@ -39,7 +39,7 @@ public final class WriteQueues {
     private static final String LIMIT =
             "(" + RlmmConfig.BROKER_PREFIX + RlmmConfig.WRITE_TIMEOUT_MS + ", less for a deletion of a topic)";
 
-    private final SegmentCatalogue catalogue;
+    private final CommitLoop commits;
     private final BooleanSupplier mayWrite;
     private final RlmmMetrics metrics;
     private final int maxBatch;
@@ -50,14 +50,10 @@ public final class WriteQueues {
 
     /** @param mayWrite whether events may be written yet; until then they wait */
     public WriteQueues(
-            SegmentCatalogue catalogue,
-            BooleanSupplier mayWrite,
-            int maxBatch,
-            RlmmConfig config,
-            RlmmMetrics metrics) {
+            CommitLoop commits, BooleanSupplier mayWrite, int maxBatch, RlmmConfig config, RlmmMetrics metrics) {
         this.mayWrite = mayWrite;
         this.metrics = metrics;
-        this.catalogue = catalogue;
+        this.commits = commits;
         this.maxBatch = maxBatch;
         this.writers = new PluginThreads(config.brokerId(), "writer").pool(config.writeThreads(), Integer.MAX_VALUE);
         // After the close there is nothing to write: it fails what is left.
@@ -139,7 +135,7 @@ public final class WriteQueues {
 
     private void write(PartitionKey key, List<Write> batch) {
         try {
-            List<WriteOutcome> outcomes = catalogue.write(
+            List<WriteOutcome> outcomes = commits.write(
                     key,
                     batch.get(batch.size() - 1).report.partition().topic(),
                     batch.stream().map(pending -> pending.report.event()).toList(),

@@ -10,6 +10,9 @@ package dev.shelfmark.store.cluster;
  *           cutover                             rollback
  * IMPORTING ──────▶ DRAINING_TO_READY ──▶ READY ──────▶ DRAINING_TO_BRIDGED ──▶ BRIDGED
  *     ◀──── given up ───┘                   ◀──── given up ───┘
+ *
+ * BRIDGED ── migrate ──▶ IMPORTING      (also a READY that 'init' set by mistake)
+ * any state ── state set, or a recovery ──▶ RESTORING ──▶ READY, or IMPORTING
  * </pre>
  */
 public enum ClusterState {

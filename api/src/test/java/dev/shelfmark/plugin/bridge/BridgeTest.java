@@ -187,6 +187,7 @@ final class BridgeTest {
         try (InMemoryCatalogueStore store =
                 new InMemoryCatalogueStore(server.database, Retention.NONE, StoreListener.NONE)) {
             new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run)
+                    .writer()
                     .write(
                             KafkaMapping.key(cluster, partition),
                             partition.topic(),

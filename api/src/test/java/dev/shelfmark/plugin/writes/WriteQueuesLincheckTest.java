@@ -42,7 +42,7 @@ public class WriteQueuesLincheckTest {
             Runnable::run);
 
     private static final WriteQueues QUEUES = new WriteQueues(
-            CATALOGUE,
+            CATALOGUE.writer(),
             () -> true,
             10,
             SwitchableProvider.config(Map.of("cluster.id", CLUSTER, "write.threads", "2")),

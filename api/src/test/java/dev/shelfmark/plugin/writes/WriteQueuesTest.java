@@ -98,7 +98,7 @@ final class WriteQueuesTest {
         RlmmConfig config = SwitchableProvider.config(Map.of("write.threads", "1"));
         SegmentCatalogue catalogue = new SegmentCatalogue(
                 stuckInReads(), CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run);
-        return new WriteQueues(catalogue, () -> true, 10, config, new RlmmMetrics());
+        return new WriteQueues(catalogue.writer(), () -> true, 10, config, new RlmmMetrics());
     }
 
     private CatalogueStore stuckInReads() {

@@ -170,12 +170,14 @@ public abstract class HistoryContract extends StoreContract {
                 new UpdateSegment(id, COPY_SEGMENT_FINISHED, null, 3, 5), // again, by another broker
                 new DeletePartition(DELETE_PARTITION_MARKED, 4, 6),
                 new DeletePartition(DELETE_PARTITION_MARKED, 9, 7)); // done already
-        catalogue.write(key, "orders", events, Deadline.in(Duration.ofSeconds(30)));
-        catalogue.write(
-                key,
-                "orders",
-                List.of(new UpdateSegment(id, DELETE_SEGMENT_STARTED, null, 5, 8, DeletionReason.EXPIRATION)),
-                Deadline.in(Duration.ofSeconds(30)));
+        catalogue.writer().write(key, "orders", events, Deadline.in(Duration.ofSeconds(30)));
+        catalogue
+                .writer()
+                .write(
+                        key,
+                        "orders",
+                        List.of(new UpdateSegment(id, DELETE_SEGMENT_STARTED, null, 5, 8, DeletionReason.EXPIRATION)),
+                        Deadline.in(Duration.ofSeconds(30)));
         assertThat(history(listing(), key, 10))
                 .containsExactly(
                         new StateChange.OfSegment(

@@ -207,7 +207,7 @@ final class RowTransfer {
         PartitionKey key = new PartitionKey(plan.clusterId(), topicId, partition.number());
         for (List<MetadataEvent> batch :
                 KafkaClients.batches(events, Math.min(EVENTS_PER_COMMIT, store.maxSegmentsPerCommit()))) {
-            catalogue.write(key, partition.topic(), batch, Deadline.in(COMMIT_LIMIT));
+            catalogue.writer().write(key, partition.topic(), batch, Deadline.in(COMMIT_LIMIT));
         }
         return lineage.log().equals(partition.log())
                 && store.listing().head(key).liveSegments() == partition.log().segments();

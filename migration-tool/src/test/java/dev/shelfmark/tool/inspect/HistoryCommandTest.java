@@ -63,6 +63,7 @@ final class HistoryCommandTest {
 
     private void report(PartitionKey key, String topic, MetadataEvent... events) {
         new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run)
+                .writer()
                 .write(key, topic, List.of(events), Deadline.in(Duration.ofSeconds(10)));
     }
 

@@ -251,7 +251,8 @@ final class RandomHistory implements ObjectStorage {
     }
 
     private void write(MetadataEvent event) {
-        for (WriteOutcome outcome : catalogue.write(key, TOPIC, List.of(event), Deadline.in(Duration.ofSeconds(10)))) {
+        for (WriteOutcome outcome :
+                catalogue.writer().write(key, TOPIC, List.of(event), Deadline.in(Duration.ofSeconds(10)))) {
             if (!outcome.equals(new WriteOutcome.Done(true))) {
                 throw new AssertionError(TextualId.of(topicId) + ": " + outcome);
             }

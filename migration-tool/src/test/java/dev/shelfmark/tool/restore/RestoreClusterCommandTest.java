@@ -66,6 +66,7 @@ class RestoreClusterCommandTest {
     private void tier(String cluster, String topic, long start) {
         UUID id = UUID.randomUUID();
         new SegmentCatalogue(shell.store(), CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run)
+                .writer()
                 .write(
                         new PartitionKey(cluster, new UUID(1, topic.hashCode()), 0),
                         topic,

@@ -119,6 +119,7 @@ public interface CatalogueServer extends AutoCloseable {
         PartitionKey key = KafkaMapping.key(clusterId, partition);
         try (CatalogueStore store = provider().open(context(brokerSettings()))) {
             new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run)
+                    .writer()
                     .write(key, partition.topic(), events, Deadline.in(Duration.ofSeconds(30)));
         }
     }
