@@ -68,7 +68,7 @@ final class SoakRun implements AutoCloseable {
         String key = settings.containsKey("jdbc.url") ? "jdbc.url" : "dynamodb.endpoint";
         String address = settings.getOrDefault(key, "");
         URI server = URI.create(address.replace("jdbc:", ""));
-        // Deletions fail within an outage, not after it, so that retention tries again and again.
+        // Shorter than an outage, so that deletions fail and retention must repeat them.
         settings.put("write.timeout.ms", "1000");
         database = new FaultProxy(server.getHost(), server.getPort());
         settings.put(key, address.replace(server.getAuthority(), database.host() + ":" + database.port()));

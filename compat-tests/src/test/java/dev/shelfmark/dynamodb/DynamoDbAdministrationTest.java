@@ -99,14 +99,11 @@ final class DynamoDbAdministrationTest {
     /** The page's table has a key, tags and provisioned units; it also shows what a restored table lacks. */
     @Test
     void theTableOfTheDocumentationIsAcceptedAndCompleted() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "dynamodb.md"));
-        int begin = page.indexOf("cat > table.json <<'EOF'\n") + "cat > table.json <<'EOF'\n".length();
+        String json = Files.readString(Path.of("..", "docs", "dynamodb-table.json"));
         CreateTableRequest documented = JsonMapper.builder()
                 .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
                 .build()
-                .readValue(
-                        page.substring(begin, page.indexOf("EOF", begin)),
-                        CreateTableRequest.serializableBuilderClass())
+                .readValue(json, CreateTableRequest.serializableBuilderClass())
                 .build();
         String table = newTable();
         client.createTable(documented.toBuilder().tableName(table).build());

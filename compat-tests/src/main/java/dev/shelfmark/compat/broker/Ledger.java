@@ -87,7 +87,7 @@ public final class Ledger implements AutoCloseable {
         return this;
     }
 
-    /** Forgets the records from an offset on, which the cluster has lost, and replaces the producers. */
+    /** Notes that the cluster has lost all records from an offset on. Starts new producers. */
     public void lost(long from) {
         committed.tailMap(from, true).clear();
         close();
