@@ -62,6 +62,10 @@ public final class LeaderEpochs {
         return epochs[position];
     }
 
+    public int lastEpoch() {
+        return epochs[epochs.length - 1];
+    }
+
     public long startOffset(int position) {
         return startOffsets[position];
     }

@@ -44,6 +44,11 @@ public record PartitionHead(
     public PartitionHead after(PartitionHead before) {
         NavigableMap<Integer, Long> highest = new TreeMap<>(before.highestOffsets);
         highest.putAll(highestOffsets);
-        return new PartitionHead(version, topicName, liveSegments, maxOffsetSpan, deletion, highest);
+        return with(version, highest);
+    }
+
+    /** Returns this head with another version and other highest offsets. */
+    public PartitionHead with(long newVersion, NavigableMap<Integer, Long> highest) {
+        return new PartitionHead(newVersion, topicName, liveSegments, maxOffsetSpan, deletion, highest);
     }
 }

@@ -1,5 +1,7 @@
 package dev.shelfmark.store;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,22 @@ public record SegmentRecord(
     /** Whether the offset is between the segment's start and end offset, in any epoch. */
     public boolean holds(long offset) {
         return startOffset <= offset && offset <= endOffset;
+    }
+
+    /** The offsets that a segment holds of one leader epoch; never empty. The end is inclusive. */
+    public record EpochRange(int epoch, long start, long end) {}
+
+    /** Returns the ranges by ascending epoch. They lie within the segment's offsets, even if its epochs do not. */
+    public List<EpochRange> epochRanges() {
+        List<EpochRange> ranges = new ArrayList<>();
+        for (int i = 0; i < leaderEpochs.size(); i++) {
+            long start = Math.max(startOffset, leaderEpochs.startOffset(i));
+            long end = leaderEpochs.heldEndOffset(i, endOffset);
+            if (start <= end) {
+                ranges.add(new EpochRange(leaderEpochs.epoch(i), start, end));
+            }
+        }
+        return ranges;
     }
 
     /**

@@ -203,9 +203,16 @@ abstract class RepairContract extends StoreContract {
         row(upload(segment(0)));
         ((CorruptibleHarness) harness())
                 .loseSegment(key, row(upload(segment(100))).segmentId());
+        PartitionKey torn = key;
+        key = new PartitionKey(key.clusterId(), UUID.randomUUID(), 0);
+        upload(segment(0));
+        assertThat(run(1, "check CONFIG --output csv --cluster=" + key.clusterId()))
+                .contains("HEAD_MISMATCH", TextualId.of(torn.topicId()));
         close();
 
-        assertThat(repair(0)).contains("1 x HEAD_MISMATCH", "1 x MISSING_ROW");
+        assertThat(repair(0)).contains("1 x HEAD_MISMATCH", "2 x MISSING_ROW");
+        assertThat(listed()).containsExactly(0L);
+        key = torn;
         assertThat(listed()).containsExactly(0L, 100L);
     }
 
@@ -222,6 +229,28 @@ abstract class RepairContract extends StoreContract {
 
         assertThat(listed()).containsExactly(0L, 100L, 200L);
         assertThat(store().listing().segments(key, Kept.LIVE)).allMatch(row -> row.sizeInBytes() == 1000);
+    }
+
+    /** For stores whose harness can damage a head. The first partition has no objects. */
+    final void rewritesUnreadableHeads() throws IOException {
+        SegmentRecord expired = row(segment(0));
+        report(update(expired, DELETE_SEGMENT_STARTED), update(expired, SegmentState.DELETE_SEGMENT_FINISHED));
+        ((CorruptibleHarness) harness()).corruptHead(key);
+        key = new PartitionKey(key.clusterId(), UUID.randomUUID(), 0);
+        row(upload(segment(0)).toBuilder().sizeInBytes(1).build());
+        upload(segment(100));
+        row(upload(segment(200)));
+        ((CorruptibleHarness) harness()).corruptHead(key);
+        assertThat(repair(1)).contains("2 x UNREADABLE_ROW", "--rewrite").doesNotContain("is closed");
+
+        repair(0, " --rewrite");
+
+        row(segment(300));
+        assertThat(listed()).containsExactly(0L, 100L, 200L, 300L);
+        assertThat(catalogue().lookup(key, 2, 99, SegmentRecord::sizeInBytes)).contains(1000);
+        assertThat(store().listing().partitions(key.clusterId()))
+                .hasSize(2)
+                .allMatch(partition -> partition.topicName().equals(TOPIC));
     }
 
     @Test

@@ -26,6 +26,11 @@ final class RepairTest {
         }
 
         @Test
+        void unreadableHeads() throws IOException {
+            rewritesUnreadableHeads();
+        }
+
+        @Test
         void aCommitThatWasCutInHalf() throws IOException {
             mendsACommitThatWasCutInHalf();
         }
@@ -39,6 +44,11 @@ final class RepairTest {
         @Tag("long")
         void wrongRows() throws IOException {
             rewritesWrongRows();
+        }
+
+        @Test
+        void unreadableHeads() throws IOException {
+            rewritesUnreadableHeads();
         }
 
         @Test

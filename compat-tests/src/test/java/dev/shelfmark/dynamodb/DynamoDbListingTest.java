@@ -2,6 +2,8 @@ package dev.shelfmark.dynamodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.dynamodb.items.HeadItem;
+import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
@@ -90,5 +92,38 @@ final class DynamoDbListingTest {
                 .satisfiesExactlyInAnyOrder(
                         reason -> assertThat(reason).contains("no head"),
                         reason -> assertThat(reason).contains("MAYBE"));
+    }
+
+    @Test
+    void onlyItemsThatStopABrokerAreDiscarded() {
+        CatalogueStore store = dynamoDb.store(StoreListener.NONE);
+        PartitionKey key = Commits.partition();
+        String pk = ItemKeys.partition(key);
+        store.commit(key, Commits.commit(0, 1, Map.of(1, 9L, 100, 19L)));
+        spoil(pk, ItemKeys.HEAD, "currentVersion", "one");
+        spoil(pk, ItemKeys.highest(0), "1", "nine");
+        for (String foreign : new String[] {"A note", "SEGMENT#no id", "a harmless note"}) {
+            spoil(pk, foreign, "text", "hello");
+        }
+
+        dynamoDb.administration(Map.of()).discardUnreadable(key);
+
+        assertThat(dynamoDb.listing().head(key).highestOffsets()).isEqualTo(Map.of(100, 19L));
+        assertThat(dynamoDb.listing().segments(key, Kept.DELETED)).isEmpty();
+        assertThat(dynamoDb.client()
+                        .getItem(request -> request.tableName(dynamoDb.table()).key(ItemKeys.of(pk, "a harmless note")))
+                        .hasItem())
+                .isTrue();
+    }
+
+    @Test
+    void aCopyOfAHeadIsNotTakenForIt() {
+        CatalogueStore store = dynamoDb.store(StoreListener.NONE);
+        PartitionKey key = Commits.partition();
+        store.commit(key, Commits.commit(0, 1, Map.of()));
+        Item copy = HeadItem.NEW.toItem(ItemKeys.partition(key)).with(ItemKeys.SK, "HEAD.bak");
+        dynamoDb.client().putItem(request -> request.tableName(dynamoDb.table()).item(copy.attributes()));
+
+        assertThat(dynamoDb.listing().head(key).version()).isEqualTo(1);
     }
 }

@@ -8,6 +8,7 @@ import dev.shelfmark.dynamodb.connection.DynamoDbTable;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.Query;
+import dev.shelfmark.dynamodb.listing.UnreadableItems;
 import dev.shelfmark.dynamodb.load.DynamoDbBulkLoader;
 import dev.shelfmark.dynamodb.load.ImportProgress;
 import dev.shelfmark.dynamodb.partition.PartitionWriter;
@@ -117,6 +118,12 @@ record DynamoDbAdministration(
 
     private Call deletion(String of) {
         return table.changing("delete.cluster", "deletion of " + of);
+    }
+
+    @Override
+    public void discardUnreadable(PartitionKey key) {
+        TableSchema.require(table);
+        new UnreadableItems(table, key).discard();
     }
 
     @Override

@@ -4,11 +4,14 @@ import dev.shelfmark.jdbc.cluster.ClusterDao;
 import dev.shelfmark.jdbc.cluster.ProgressDao;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
+import dev.shelfmark.jdbc.listing.UnreadableRows;
 import dev.shelfmark.jdbc.load.JdbcBulkLoader;
 import dev.shelfmark.jdbc.schema.Grants;
 import dev.shelfmark.jdbc.schema.SchemaMigrator;
 import dev.shelfmark.jdbc.schema.StartupChecks;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
@@ -25,7 +28,7 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 
 /** Administers the PostgreSQL catalogue as its owner, on the connections of a store. */
-record JdbcAdministration(Database database, ClusterDao clusterDao, ProgressDao progressDao)
+record JdbcAdministration(Database database, ClusterDao clusterDao, ProgressDao progressDao, CatalogueListing listing)
         implements StoreAdministration {
 
     @Override
@@ -76,6 +79,12 @@ record JdbcAdministration(Database database, ClusterDao clusterDao, ProgressDao 
     public void deleteCluster(String clusterId, LongConsumer deleted) {
         ensureSupported();
         new ClusterDao(database.patient()).delete(clusterId, deleted);
+    }
+
+    @Override
+    public void discardUnreadable(PartitionKey key) {
+        ensureSupported();
+        new UnreadableRows(database, listing).discard(key);
     }
 
     @Override

@@ -141,7 +141,7 @@ final class JdbcCatalogueStore implements CatalogueStore, VersionReading {
 
     @Override
     public StoreAdministration administration() {
-        return new JdbcAdministration(database, clusters, progress);
+        return new JdbcAdministration(database, clusters, progress, listing());
     }
 
     @Override

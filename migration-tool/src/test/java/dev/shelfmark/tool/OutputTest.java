@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.bucket.SpillFiles;
+import dev.shelfmark.tool.bucket.SpillFile;
 import dev.shelfmark.tool.cli.console.EscapingWriter;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -85,8 +85,7 @@ final class OutputTest {
     /** Writes more temporary files than it may. */
     static final class Spilling {
         public static void main(String[] args) {
-            try (SpillFiles<byte[]> files =
-                    new SpillFiles<>(Path.of(args[0]), (bytes, out) -> out.write(bytes), in -> in.readNBytes(1_000))) {
+            try (SpillFile<Integer, byte[]> files = new SpillFile<>(Path.of(args[0]), byte[].class)) {
                 for (int i = 0; i < 10_000; i++) {
                     files.add(i, new byte[1_000]);
                 }

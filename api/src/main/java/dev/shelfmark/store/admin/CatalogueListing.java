@@ -142,7 +142,7 @@ public interface CatalogueListing extends AutoCloseable {
     /**
      * A row that cannot be understood: it is damaged, or a newer build wrote it. An operator must act.
      *
-     * @param id identifies the row: the textual id of a segment or topic, or the version of a change
+     * @param id identifies the row: the textual id of a segment, {@code TOPICID-PARTITION}, or the version of a change
      * @param reason why the row cannot be understood
      */
     record Unreadable<T>(String id, String reason) implements Listed<T> {}

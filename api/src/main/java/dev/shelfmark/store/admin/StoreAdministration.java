@@ -1,6 +1,7 @@
 package dev.shelfmark.store.admin;
 
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.CatalogueProgress;
@@ -71,6 +72,13 @@ public interface StoreAdministration extends AutoCloseable {
      * @param deleted is told now and then how many partitions this call has removed
      */
     void deleteCluster(String clusterId, LongConsumer deleted);
+
+    /**
+     * Makes a partition readable: removes the records of segments and the highest offsets that cannot be understood, and
+     * resets what cannot be understood of its head. Changes nothing else, so the head may not fit the segments
+     * afterwards. Not atomic, but safe to repeat. The caller first sets a state in which no broker answers.
+     */
+    void discardUnreadable(PartitionKey key);
 
     /** Same as {@link CatalogueStore#progress}. */
     Optional<CatalogueProgress> progress(String clusterId);

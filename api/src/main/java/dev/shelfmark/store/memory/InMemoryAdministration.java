@@ -1,5 +1,6 @@
 package dev.shelfmark.store.memory;
 
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -84,6 +85,11 @@ public class InMemoryAdministration implements StoreAdministration {
             cluster.record = Optional.empty();
             database.clusters.remove(clusterId);
         }
+    }
+
+    @Override
+    public void discardUnreadable(PartitionKey key) {
+        // Records in memory are never unreadable.
     }
 
     @Override

@@ -125,7 +125,7 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
 
         @Override
         public void corruptClusterState(String clusterId) {
-            server.corruptState(table, "clusters", clusterId);
+            server.corruptState(table, "clusters", clusterId, "state");
         }
 
         @Override
@@ -134,8 +134,13 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
         }
 
         @Override
+        public void corruptHead(PartitionKey key) {
+            server.corruptState(table, "partition#" + key, "HEAD", "deletion");
+        }
+
+        @Override
         public void corruptSegmentState(PartitionKey key, UUID segmentId) {
-            server.corruptState(table, "partition#" + key, "SEGMENT#" + TextualId.of(segmentId));
+            server.corruptState(table, "partition#" + key, "SEGMENT#" + TextualId.of(segmentId), "state");
         }
 
         private StoreContext context(Map<String, String> more, Retention retention, StoreListener listener) {

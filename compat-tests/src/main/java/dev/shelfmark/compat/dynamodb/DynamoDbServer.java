@@ -127,13 +127,13 @@ public record DynamoDbServer(URI endpoint, String description, Runnable stop) im
     }
 
     /** Gives an existing item a state that no version knows. */
-    void corruptState(String table, String pk, String sk) {
+    void corruptState(String table, String pk, String sk, String attribute) {
         try (DynamoDbClient client = client()) {
             client.updateItem(request -> request.tableName(table)
                     .key(Map.of("pk", AttributeValue.fromS(pk), "sk", AttributeValue.fromS(sk)))
                     .updateExpression("SET #state = :unknown")
                     .conditionExpression("attribute_exists(#state)")
-                    .expressionAttributeNames(Map.of("#state", "state"))
+                    .expressionAttributeNames(Map.of("#state", attribute))
                     .expressionAttributeValues(Map.of(":unknown", AttributeValue.fromS("FROM_A_NEWER_BUILD"))));
         }
     }

@@ -23,6 +23,9 @@ public interface CorruptibleHarness extends StoreHarness {
     /** Gives a segment's record a state that no version knows. */
     void corruptSegmentState(PartitionKey key, UUID segmentId);
 
+    /** Gives a partition's head a state of deletion that no version knows. */
+    void corruptHead(PartitionKey key);
+
     /** Removes a segment's record and leaves its head, as a restore that cuts a commit in half does. */
     void loseSegment(PartitionKey key, UUID segmentId);
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
@@ -78,5 +79,25 @@ public abstract class RefusalsContract extends StoreContract {
         assertThat(listing.segments(partition.key(), CatalogueListing.Kept.LIVE, first.next(), 1)
                         .items())
                 .containsExactly(new CatalogueListing.Found<>(sound));
+    }
+
+    @Test
+    @DisplayName("Discarding what is unreadable makes a partition readable, and keeps the rest")
+    void discardUnreadable() {
+        SegmentRecord corrupted = partition.putOne(Segments.finished(0, 9));
+        SegmentRecord sound = partition.putOne(Segments.finished(10, 19));
+        PartitionHead head = partition.head();
+        administration().discardUnreadable(partition.key());
+        assertThat(partition.head()).isEqualTo(head);
+
+        corruptible().corruptSegmentState(partition.key(), corrupted.segmentId());
+        corruptible().corruptHead(partition.key());
+        assertThatThrownBy(partition::head).isInstanceOf(StoreException.Corrupt.class);
+        administration().discardUnreadable(partition.key());
+
+        assertThat(listing().segments(partition.key(), CatalogueListing.Kept.LIVE))
+                .containsExactly(sound);
+        assertThat(partition.head().topicName()).isEqualTo(head.topicName());
+        assertThat(partition.head().highestOffsets()).isEqualTo(head.highestOffsets());
     }
 }

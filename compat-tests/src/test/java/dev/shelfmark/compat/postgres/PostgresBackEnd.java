@@ -163,6 +163,14 @@ public final class PostgresBackEnd implements StoreBackEnd {
         }
 
         @Override
+        public void corruptHead(PartitionKey key) {
+            database.execute(
+                    "update shelfmark.topic_partition set deletion = 9, live_segments = -1, max_offset_span = -1"
+                            + " where cluster_id = '" + key.clusterId() + "' and topic_id = '" + key.topicId()
+                            + "' and partition = " + key.partition());
+        }
+
+        @Override
         public void corruptSegmentState(PartitionKey key, UUID segmentId) {
             database.execute("update shelfmark.segment set state = 9 where segment_id = '" + segmentId + "'");
         }

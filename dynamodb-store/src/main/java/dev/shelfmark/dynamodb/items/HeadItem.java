@@ -110,13 +110,7 @@ public record HeadItem(PartitionHead head, String lastCommit, long from, int liv
     }
 
     public PartitionHead toHead(NavigableMap<Integer, Long> highestOffsets) {
-        return new PartitionHead(
-                version(),
-                head.topicName(),
-                head.liveSegments(),
-                head.maxOffsetSpan(),
-                head.deletion(),
-                highestOffsets);
+        return head.with(version(), highestOffsets);
     }
 
     private static byte[] concatenated(Set<UUID> ids) {

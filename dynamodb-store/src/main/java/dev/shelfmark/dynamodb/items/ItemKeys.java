@@ -55,6 +55,8 @@ public final class ItemKeys {
     public static final String POSITION = "position";
     public static final String FINISHED_POSITION = "finishedPosition";
     public static final String TXN_POSITION = "txnPosition";
+    /** Of an item of the registry. */
+    public static final String FIRST_TOPIC_NAME = "topicNameAtFirst";
     /** In seconds since 1970, for DynamoDB's time to live. */
     public static final String EXPIRES_AT = "expiresAt";
 

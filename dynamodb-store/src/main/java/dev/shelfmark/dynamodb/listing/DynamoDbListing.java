@@ -77,7 +77,8 @@ public final class DynamoDbListing implements CatalogueListing {
             try {
                 keys.add(ItemKeys.registered(clusterId, item.sortKey()));
             } catch (IllegalArgumentException e) {
-                summaries.add(new Unreadable<>(item.sortKey(), String.valueOf(e.getMessage())));
+                String advice = "; Shelfmark did not write this item of " + registry + ", so delete it yourself";
+                summaries.add(new Unreadable<>("item " + item.sortKey(), e.getMessage() + advice));
             }
         }
         Map<String, Item> heads = heads(call, keys);

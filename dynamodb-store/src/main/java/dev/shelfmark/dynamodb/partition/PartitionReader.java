@@ -290,7 +290,7 @@ public final class PartitionReader {
                     ofLastCommit++;
                 }
                 HighestItem.mergeInto(highest, item);
-            } else {
+            } else if (item.sortKey().equals(ItemKeys.HEAD)) {
                 head = known.known(key, HeadItem.parse(item));
             }
         }

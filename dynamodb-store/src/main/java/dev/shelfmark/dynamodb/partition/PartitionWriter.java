@@ -108,8 +108,8 @@ public final class PartitionWriter {
         List<Write> writes = new ArrayList<>();
         if (first) {
             Item registered = Item.of(ItemKeys.registry(key.clusterId()), ItemKeys.registered(key));
-            writes.add(
-                    Write.put(registered.with("topicNameAtFirst", commit.head().topicName())));
+            writes.add(Write.put(
+                    registered.with(ItemKeys.FIRST_TOPIC_NAME, commit.head().topicName())));
         }
         if (retention.keepsHistory() && !commit.changes().isEmpty()) {
             long expiresAt = expiry(retention.history());

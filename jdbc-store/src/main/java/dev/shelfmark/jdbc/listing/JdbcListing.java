@@ -110,8 +110,8 @@ public final class JdbcListing implements CatalogueListing {
             limit :limit
             """;
 
-    /** A position has a number and an id. This one is before all rows, because no number is negative. */
-    private static final String START = position(-1, new UUID(0, 0));
+    /** A position has a number and an id. This one is before all rows, even damaged ones with a negative number. */
+    private static final String START = position(Long.MIN_VALUE, new UUID(0, 0));
 
     private final CatalogueStore store;
     private final Database database;

@@ -13,6 +13,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.admin.StoreAdministration;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -25,7 +26,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Deleted segments leave after their time, and nothing else does. */
+/** Deleted segments leave after their time, unreadable ones when the owner says so, and nothing else does. */
 final class PurgeTest {
 
     private final TestDatabase database = TestServer.shared().database();
@@ -139,5 +140,17 @@ final class PurgeTest {
         try (CatalogueStore patient = database.store(Duration.ofSeconds(Long.MAX_VALUE), StoreListener.NONE)) {
             assertThat(patient.purgeDeleted(key.clusterId(), 10)).isZero();
         }
+    }
+
+    @Test
+    void aRowBelowAllOffsetsIsFoundAndDiscarded() {
+        List<SegmentRecord> live = put(key, SegmentState.COPY_SEGMENT_FINISHED, 2);
+        database.execute("update shelfmark.segment set start_offset = -7 where start_offset = 100");
+
+        try (StoreAdministration owner = database.administration()) {
+            owner.discardUnreadable(key);
+        }
+
+        assertThat(all(key)).containsExactly(live.get(1));
     }
 }

@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.bucket;
 
+import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.SegmentRecord;
@@ -12,11 +14,13 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
@@ -72,47 +76,36 @@ public final class Bucket implements AutoCloseable {
     }
 
     private void listBelow(String below, Consumer<StoredSegment> segments) {
-        Grouping grouping = new Grouping(segments);
         if (inventory == null) {
-            storage.list(below).forEachOrdered(grouping::add);
+            group(storage.list(below), segments);
         } else {
-            inventory.list(below, this::name, grouping::add);
+            inventory.list(below, this::name, objects -> group(objects, segments));
         }
-        grouping.endSegment();
     }
 
     /** Joins consecutive objects into segments. */
-    private final class Grouping {
-        private final Consumer<StoredSegment> consumer;
-        private final Map<String, StoredObject> files = new HashMap<>();
-        private @Nullable SegmentName current;
-        private String currentPath = "";
-
-        Grouping(Consumer<StoredSegment> consumer) {
-            this.consumer = consumer;
+    private void group(Stream<StoredObject> objects, Consumer<StoredSegment> segments) {
+        PeekingIterator<StoredObject> rest = Iterators.peekingIterator(objects.iterator());
+        while (rest.hasNext()) {
+            String key = Objects.requireNonNull(rest.peek()).key();
+            name(key).map(name -> take(rest, path(key, name), name.segment())).ifPresentOrElse(segments, rest::next);
         }
+    }
 
-        void add(StoredObject object) {
-            ObjectName name = name(object.key()).orElse(null);
-            if (name == null) {
-                return;
-            }
-            String path = object.key()
-                    .substring(0, object.key().length() - name.file().length());
-            if (!path.equals(currentPath)) {
-                endSegment();
-                currentPath = path;
-                current = name.segment();
-            }
-            files.put(name.file(), object);
+    /** Takes the next objects as long as their keys begin with a segment's path. Skips those that are not its files. */
+    private StoredSegment take(PeekingIterator<StoredObject> objects, String path, SegmentName name) {
+        Map<String, StoredObject> files = new HashMap<>();
+        while (objects.hasNext() && Objects.requireNonNull(objects.peek()).key().startsWith(path)) {
+            StoredObject object = Objects.requireNonNull(objects.next());
+            layout.parse(object.key())
+                    .filter(parsed -> object.key().equals(path + parsed.file()))
+                    .ifPresent(parsed -> files.put(parsed.file(), object));
         }
+        return new StoredSegment(name, files);
+    }
 
-        void endSegment() {
-            if (current != null) {
-                consumer.accept(new StoredSegment(current, files));
-                files.clear();
-            }
-        }
+    private static String path(String key, ObjectName name) {
+        return key.substring(0, key.length() - name.file().length());
     }
 
     /** Parses a full key; empty unless it is that of a segment's object directly below the prefix. */
@@ -138,15 +131,11 @@ public final class Bucket implements AutoCloseable {
     }
 
     /**
-     * Reads a segment's metadata; see {@link SegmentLayout#describe}.
+     * Reads the metadata of a segment of which no file is {@link #missing}; see {@link SegmentLayout#describe}.
      *
-     * @throws UnreadableSegmentException if an object is missing, archived, too large or invalid
+     * @throws UnreadableSegmentException if an object is gone, archived, too large or invalid
      */
     public RemoteLogSegmentMetadata describe(StoredSegment segment) throws UnreadableSegmentException {
-        List<String> missing = missing(segment);
-        if (!missing.isEmpty()) {
-            throw new UnreadableSegmentException("it lacks " + String.join(", ", missing));
-        }
         try {
             return accept(layout.describe(segment, storage), segment);
         } catch (NoSuchFileException e) {
@@ -208,16 +197,11 @@ public final class Bucket implements AutoCloseable {
     /** Returns the objects that the segment of a key has now, which may be none. {@link #name} must accept the key. */
     public StoredSegment segmentOf(String key) {
         ObjectName name = name(key).orElseThrow();
-        return objectsAt(key.substring(0, key.length() - name.file().length()), name.segment());
+        return objectsAt(path(key, name), name.segment());
     }
 
     private StoredSegment objectsAt(String path, SegmentName name) {
-        Map<String, StoredObject> files = new HashMap<>();
-        storage.list(path)
-                .forEach(object -> layout.parse(object.key())
-                        .filter(parsed -> object.key().equals(path + parsed.file()))
-                        .ifPresent(parsed -> files.put(parsed.file(), object)));
-        return new StoredSegment(name, files);
+        return take(Iterators.peekingIterator(storage.list(path).iterator()), path, name);
     }
 
     /** Deletes an object if it exists. Refuses any key that {@link #name} does not accept. */

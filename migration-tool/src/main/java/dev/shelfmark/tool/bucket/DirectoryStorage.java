@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.bucket;
 
+import com.google.common.collect.Streams;
+import com.google.common.graph.Traverser;
 import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
@@ -10,15 +12,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.Objects;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The files below a directory, such as a mounted share. A file's key is its relative path, with slashes. */
 public final class DirectoryStorage implements ObjectStorage {
@@ -34,17 +29,11 @@ public final class DirectoryStorage implements ObjectStorage {
 
     @Override
     public Stream<StoredObject> list(String prefix) {
-        Deque<Path> pending = new ArrayDeque<>(entries(path(prefix.substring(0, prefix.lastIndexOf('/') + 1)), prefix));
-        return Stream.iterate(nextFile(pending), Objects::nonNull, previous -> nextFile(pending))
-                .flatMap(this::object);
-    }
-
-    /** Walks on, depth first. Does not follow links to directories, which could form a loop. */
-    private @Nullable Path nextFile(Deque<Path> pending) {
-        while (!pending.isEmpty() && Files.isDirectory(pending.getFirst(), LinkOption.NOFOLLOW_LINKS)) {
-            entries(pending.pop(), "").descendingSet().forEach(pending::push);
-        }
-        return pending.poll();
+        List<Path> first = entries(path(prefix.substring(0, prefix.lastIndexOf('/') + 1)), prefix);
+        // Does not follow links to directories, which could form a loop.
+        Traverser<Path> tree = Traverser.forTree(
+                entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS) ? entries(entry, "") : List.of());
+        return Streams.stream(tree.depthFirstPreOrder(first)).flatMap(this::object);
     }
 
     @Override
@@ -55,13 +44,14 @@ public final class DirectoryStorage implements ObjectStorage {
                 .toList();
     }
 
-    private NavigableSet<Path> entries(Path directory, String prefix) {
+    private List<Path> entries(Path directory, String prefix) {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.filter(entry -> key(entry).startsWith(prefix))
-                    .collect(Collectors.toCollection(TreeSet::new));
+                    .sorted()
+                    .toList();
         } catch (NoSuchFileException | NotDirectoryException e) {
             requireRoot(e);
-            return new TreeSet<>();
+            return List.of();
         } catch (IOException e) {
             throw failure("list", directory, e);
         }

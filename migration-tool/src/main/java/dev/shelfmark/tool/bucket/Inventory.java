@@ -2,10 +2,10 @@ package dev.shelfmark.tool.bucket;
 
 import dev.shelfmark.tool.cli.failure.FileErrors;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.LineNumberReader;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,13 +13,13 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 /**
@@ -33,31 +33,22 @@ public record Inventory(Path file, Path workDirectory) {
     private static final Pattern LINE =
             Pattern.compile("\"[^\"]*\",\"([^\"]{1,4096})\",\"([0-9]+)\",\"([^\"]+)\"(,.*)?");
 
-    /** Passes on the objects whose keys begin with a prefix, those of a segment one after another. */
-    void list(String prefix, Function<String, Optional<ObjectName>> names, Consumer<StoredObject> objects) {
-        try (SpillFiles<StoredObject> bySegment =
-                new SpillFiles<>(workDirectory, StoredObject::write, StoredObject::read)) {
-            read(object -> {
+    /** Passes on the objects whose keys begin with a prefix, for one partition after another, in the order of their keys. */
+    void list(String prefix, Function<String, Optional<ObjectName>> names, Consumer<Stream<StoredObject>> partitions) {
+        try (SpillFile<Object, StoredObject> objects = new SpillFile<>(workDirectory, StoredObject.class);
+                InputStream raw = Files.newInputStream(file);
+                InputStream in = file.toString().endsWith(".gz") ? new GZIPInputStream(raw) : raw) {
+            LineNumberReader lines = new LineNumberReader(new InputStreamReader(in, StandardCharsets.UTF_8));
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                StoredObject object = parse(line, lines.getLineNumber());
                 if (object.key().startsWith(prefix)) {
                     names.apply(object.key())
-                            .ifPresent(name -> bySegment.add(name.segment().hashCode(), object));
+                            .map(ObjectName::segment)
+                            .ifPresent(name -> objects.add(List.of(name.topicId(), name.partition()), object));
                 }
-            });
-            bySegment.forEachPiece(piece -> {
-                Set<StoredObject> sorted = new TreeSet<>(Comparator.comparing(StoredObject::key));
-                sorted.addAll(piece);
-                sorted.forEach(objects);
-            });
-        }
-    }
-
-    private void read(Consumer<StoredObject> objects) {
-        try (InputStream raw = Files.newInputStream(file);
-                InputStream in = file.toString().endsWith(".gz") ? new GZIPInputStream(raw) : raw) {
-            BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
-            long number = 0;
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                objects.accept(parse(line, ++number));
+            }
+            for (Object partition : objects.keys()) {
+                partitions.accept(objects.get(partition).stream().sorted(Comparator.comparing(StoredObject::key)));
             }
         } catch (IOException e) {
             throw ToolFailure.usage("can't read the inventory " + file + ": " + FileErrors.reason(e), e);

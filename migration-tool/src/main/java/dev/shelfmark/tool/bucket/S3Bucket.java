@@ -2,6 +2,7 @@ package dev.shelfmark.tool.bucket;
 
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
@@ -38,7 +39,8 @@ public final class S3Bucket implements ObjectStorage {
     /** The maximum number of concurrent requests. The SDK's default is lower than what an operator may ask for. */
     public static final int MOST_CONNECTIONS = 256;
 
-    private static final int FORBIDDEN = 403;
+    private static final AwsRegionProviderChain REGION_ELSEWHERE = new AwsRegionProviderChain(
+            new SystemSettingsRegionProvider(), new AwsProfileRegionProvider(), () -> Region.US_EAST_1);
 
     private final S3Client client;
     private final String bucket;
@@ -61,7 +63,7 @@ public final class S3Bucket implements ObjectStorage {
                     .overrideConfiguration(
                             limits -> limits.apiCallTimeout(CALL_LIMIT).apiCallAttemptTimeout(ATTEMPT_LIMIT));
             if (region != null || endpoint != null) {
-                builder.region(region != null ? Region.of(region) : configuredRegion());
+                builder.region(region != null ? Region.of(region) : REGION_ELSEWHERE.getRegion());
             }
             if (endpoint != null) {
                 builder.endpointOverride(endpoint).forcePathStyle(true);
@@ -70,15 +72,6 @@ public final class S3Bucket implements ObjectStorage {
         } catch (SdkException e) {
             String hint = region == null ? "; does the environment say in which region it is? Give --s3-region" : "";
             throw ToolFailure.usage("no client for bucket " + bucket + ": " + e.getMessage() + hint, e);
-        }
-    }
-
-    private static Region configuredRegion() {
-        try {
-            return new AwsRegionProviderChain(new SystemSettingsRegionProvider(), new AwsProfileRegionProvider())
-                    .getRegion();
-        } catch (SdkException none) {
-            return Region.US_EAST_1;
         }
     }
 
@@ -143,7 +136,7 @@ public final class S3Bucket implements ObjectStorage {
     }
 
     private ToolFailure failure(String action, SdkException e) {
-        boolean denied = e instanceof S3Exception answer && answer.statusCode() == FORBIDDEN;
+        boolean denied = e instanceof S3Exception answer && answer.statusCode() == HttpURLConnection.HTTP_FORBIDDEN;
         String hint = denied
                 ? "; the login needs s3:ListBucket, to read objects s3:GetObject, and to delete them s3:DeleteObject"
                 : "; check --bucket, --s3-region and --s3-endpoint, and that the storage can be reached";

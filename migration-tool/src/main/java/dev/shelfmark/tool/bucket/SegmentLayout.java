@@ -31,13 +31,6 @@ public interface SegmentLayout {
     /** What the keys of a segment have between the RemoteStorageManager's prefix and the name of the file. */
     String segmentPrefix(String topic, SegmentName segment, long startOffset);
 
-    /** The keys of a segment's {@link #required} objects below the RemoteStorageManager's prefix. */
-    default List<String> keys(
-            String prefix, String topic, UUID topicId, int partition, long startOffset, UUID segmentId) {
-        String common = prefix + segmentPrefix(topic, new SegmentName(topicId, partition, segmentId), startOffset);
-        return required().stream().map(common::concat).toList();
-    }
-
     /**
      * Returns the metadata that the broker passed to the RemoteStorageManager with a segment, and the custom metadata
      * that it got back. Needs bounded memory, whatever the objects contain. If they do not have the topic's name, it is

@@ -1,7 +1,10 @@
 package dev.shelfmark.tool.cluster;
 
 import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.BulkLoader;
+import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -11,6 +14,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -25,6 +29,9 @@ public final class ClusterRecords {
 
     /** The message for a catalogue without clusters. */
     public static final String NO_CLUSTER = "the catalogue has no clusters. " + HOW_TO_REGISTER;
+
+    /** Longer than any step of an import. A killed command blocks the next for this time. */
+    private static final Duration CLAIM_TERM = Duration.ofSeconds(60);
 
     private static final int ATTEMPTS = 10;
     private static final Duration PAUSE = Duration.ofMillis(500);
@@ -115,5 +122,30 @@ public final class ClusterRecords {
                 throw ToolFailure.refused("interrupted");
             }
         }
+    }
+
+    /**
+     * Claims the right to import or recover a cluster's rows while it is in a state. Waits for another's claim to expire,
+     * because its holder may have been killed, and fails if it is renewed.
+     *
+     * @param proceed throws to end the wait
+     */
+    public BulkLoader claim(String clusterId, ClusterState during, Consumer<String> notices, Runnable proceed) {
+        Deadline deadline = Deadline.in(CLAIM_TERM.multipliedBy(2));
+        LoadClaim first = administration.claimLoad(clusterId, during, user, CLAIM_TERM);
+        if (first instanceof LoadClaim.Held held) {
+            notices.accept("waiting: the command of " + held.holder() + " runs or was killed; its claim ends at "
+                    + held.until());
+        }
+        LoadClaim claim = first;
+        while (claim instanceof LoadClaim.Held held) {
+            if (!held.equals(first) || deadline.passed() || !Backoff.sleep(PAUSE)) {
+                throw ToolFailure.refused("another import or repair of cluster " + clusterId + " is running, by "
+                        + held.holder() + ": let it finish, or stop it and run this again");
+            }
+            proceed.run();
+            claim = administration.claimLoad(clusterId, during, user, CLAIM_TERM);
+        }
+        return ((LoadClaim.Granted) claim).loader();
     }
 }

@@ -8,7 +8,10 @@ import dev.shelfmark.tool.kafka.Brokers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** What the age of a heartbeat says. Brokers write one every minute; the rest of each limit is for clocks that differ. */
 public final class Heartbeats {
@@ -30,6 +33,15 @@ public final class Heartbeats {
                 .filter(beat -> beat.at().isAfter(now.minus(RECENT)) && !registered.contains(beat.brokerId()))
                 .map(BrokerHeartbeat::brokerId)
                 .toList();
+    }
+
+    /** Returns which of these {@link Brokers#registeredBrokers} are active, but have no such heartbeat. */
+    public static Set<Integer> lacking(
+            Map<Integer, Boolean> brokers, List<BrokerHeartbeat> heartbeats, Predicate<BrokerHeartbeat> such) {
+        Map<Integer, Boolean> left = new TreeMap<>(brokers);
+        left.values().removeIf(active -> !active);
+        heartbeats.stream().filter(such).forEach(beat -> left.remove(beat.brokerId()));
+        return left.keySet();
     }
 
     /** Fails unless a broker's last heartbeat is at least this old. */

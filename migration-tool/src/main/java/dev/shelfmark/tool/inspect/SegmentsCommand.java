@@ -10,6 +10,7 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.bucket.SegmentLayout;
+import dev.shelfmark.tool.bucket.SegmentName;
 import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.Column.Form;
 import dev.shelfmark.tool.cli.console.OutputOption;
@@ -168,9 +169,9 @@ public final class SegmentsCommand extends InspectCommand {
     }
 
     private List<String> keys(SegmentLayout names, Row row) {
-        SegmentRecord segment = row.segment;
-        return names.keys(
-                prefix, row.topic, row.key.topicId(), row.key.partition(), segment.startOffset(), segment.segmentId());
+        SegmentName name = new SegmentName(row.key.topicId(), row.key.partition(), row.segment.segmentId());
+        String common = prefix + names.segmentPrefix(row.topic, name, row.segment.startOffset());
+        return names.required().stream().map(common::concat).toList();
     }
 
     /** A leader epoch: {@code 3:1000-1499} as text, an object in JSON. */

@@ -6,7 +6,6 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
-import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -22,7 +21,6 @@ import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import dev.shelfmark.tool.kafka.TopicInfo;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,9 +36,6 @@ final class Migration {
     /** The way out wherever metadata is missing but the objects are not. */
     static final String RECOVERY = "'shelfmark repair --bucket' brings back every segment whose objects exist"
             + " (docs/migration.md#metadata-is-missing)";
-
-    /** Longer than any step of an import. A killed import blocks the next for this time. */
-    private static final Duration CLAIM_TERM = Duration.ofSeconds(60);
 
     /** The pause between two polls. */
     static final Duration POLL = Duration.ofMillis(200);
@@ -217,28 +212,9 @@ final class Migration {
         }
     }
 
-    /**
-     * Claims the right to import in the present state. Waits for another's claim to expire, because its holder may have
-     * been killed, and fails if it is renewed.
-     */
+    /** Claims the right to import in the present state. */
     BulkLoader claim() {
-        Instant until = null;
-        while (true) {
-            LoadClaim claim = administration.claimLoad(clusterId, record().state(), context.user(), CLAIM_TERM);
-            if (claim instanceof LoadClaim.Granted granted) {
-                return granted.loader();
-            }
-            LoadClaim.Held held = (LoadClaim.Held) claim;
-            if (until == null) {
-                until = held.until();
-                progress.line(
-                        "waiting: the import by " + held.holder() + " runs or was killed; its claim ends at " + until);
-            } else if (!until.equals(held.until())) {
-                throw ToolFailure.refused("another import of cluster " + clusterId + " is running, by " + held.holder()
-                        + ": let it finish, or stop it and run this again");
-            }
-            pause(POLL);
-        }
+        return records.claim(clusterId, record().state(), progress::line, this::proceed);
     }
 
     /**

@@ -162,7 +162,6 @@ final class PartitionReplay {
     private PartitionHead raised(PartitionHead head) {
         NavigableMap<Integer, Long> raised = new TreeMap<>(head.highestOffsets());
         raised.entrySet().removeAll(base.highestOffsets().entrySet());
-        return new PartitionHead(
-                head.version(), head.topicName(), head.liveSegments(), head.maxOffsetSpan(), head.deletion(), raised);
+        return head.with(head.version(), raised);
     }
 }

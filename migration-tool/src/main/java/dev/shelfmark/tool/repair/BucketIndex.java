@@ -7,34 +7,30 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.bucket.SegmentName;
-import dev.shelfmark.tool.bucket.SpillFiles;
-import dev.shelfmark.tool.bucket.StoredObject;
+import dev.shelfmark.tool.bucket.SpillFile;
 import dev.shelfmark.tool.bucket.StoredSegment;
 import dev.shelfmark.tool.bucket.UnreadableSegmentException;
 import dev.shelfmark.tool.cli.Workers;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One listing of a bucket, grouped by partition in temporary files. Memory holds the largest partition, or some
- * thousand segments.
+ * One listing of a bucket, grouped by partition in a temporary file. Memory holds one partition.
  *
  * <p>The bucket is listed before the catalogue is read. A segment has its row before its upload begins, so the row of
  * every listed object is found, if it has one.
@@ -47,13 +43,13 @@ final class BucketIndex implements AutoCloseable {
      * The objects of a segment.
      *
      * @param complete whether every required object exists
-     * @param description what they say; null if they were not read, or cannot be
+     * @param described what they say, in Kafka's format; null if they were not read, or cannot be
      * @param problem why they cannot be read; empty if nothing is known to be wrong
      */
     record Segment(
             StoredSegment stored,
             boolean complete,
-            @Nullable RemoteLogSegmentMetadata description,
+            @Nullable ByteBuffer described,
             String problem) {
 
         UUID id() {
@@ -61,46 +57,25 @@ final class BucketIndex implements AutoCloseable {
         }
 
         String firstKey() {
-            return stored.files().values().stream()
-                    .map(StoredObject::key)
-                    .sorted()
-                    .findFirst()
-                    .orElseThrow();
+            return stored.objects().get(0).key();
         }
 
-        long writtenMs() {
-            return stored.lastModified().toEpochMilli();
+        boolean unread() {
+            return described == null && problem.isEmpty();
         }
 
-        /** The finished row that the objects describe, dated no later than now; null without a description. */
-        @Nullable
-        SegmentRecord row(Instant now) {
-            return description == null
-                    ? null
-                    : KafkaMapping.record(description).toBuilder()
+        Optional<RemoteLogSegmentMetadata> description() {
+            return Optional.ofNullable(described)
+                    .map(bytes -> (RemoteLogSegmentMetadata) SERDE.deserialize(Utils.toArray(bytes)));
+        }
+
+        /** The finished row that the objects describe, dated no later than now. */
+        Optional<SegmentRecord> row(Instant now) {
+            return description()
+                    .map(description -> KafkaMapping.record(description).toBuilder()
                             .state(COPY_SEGMENT_FINISHED)
-                            .eventTimestampMs(Math.min(Math.max(0, writtenMs()), now.toEpochMilli()))
-                            .build();
-        }
-
-        private void write(DataOutputStream out) throws IOException {
-            stored.write(out);
-            out.writeBoolean(complete);
-            out.writeBoolean(description != null);
-            if (description != null) {
-                byte[] bytes = SERDE.serialize(description);
-                out.writeInt(bytes.length);
-                out.write(bytes);
-            }
-            out.writeUTF(problem);
-        }
-
-        private static Segment read(DataInputStream in) throws IOException {
-            return new Segment(
-                    StoredSegment.read(in),
-                    in.readBoolean(),
-                    in.readBoolean() ? (RemoteLogSegmentMetadata) SERDE.deserialize(in.readNBytes(in.readInt())) : null,
-                    in.readUTF());
+                            .eventTimestampMs(Math.min(Math.max(0, stored.writtenMs()), now.toEpochMilli()))
+                            .build());
         }
     }
 
@@ -108,8 +83,7 @@ final class BucketIndex implements AutoCloseable {
     private final String clusterId;
     private final Workers requests;
     private final boolean readAll;
-    private final SpillFiles<Segment> files;
-    private final Set<PartitionKey> partitions = new HashSet<>();
+    private final SpillFile<PartitionKey, Segment> file;
 
     /** @param readAll whether to read even the segments whose rows look right */
     BucketIndex(Bucket bucket, String clusterId, Workers requests, boolean readAll, Path workDirectory) {
@@ -117,7 +91,7 @@ final class BucketIndex implements AutoCloseable {
         this.clusterId = clusterId;
         this.requests = requests;
         this.readAll = readAll;
-        this.files = new SpillFiles<>(workDirectory, Segment::write, Segment::read);
+        this.file = new SpillFile<>(workDirectory, Segment.class);
     }
 
     Bucket bucket() {
@@ -138,11 +112,12 @@ final class BucketIndex implements AutoCloseable {
             if (topic != null && !topic.isEmpty() && !bucket.inFolderOf(topic, stored)) {
                 return;
             }
-            partitions.add(key(stored.name()));
-            if (readNow.test(stored.name().topicId())) {
-                requests.start(() -> read(listed(stored)), this::spill);
+            PartitionKey key = new PartitionKey(
+                    clusterId, stored.name().topicId(), stored.name().partition());
+            if (readNow.test(key.topicId())) {
+                requests.start(() -> read(listed(stored)), segment -> file.add(key, segment));
             } else {
-                spill(listed(stored));
+                file.add(key, listed(stored));
             }
         };
         if (only) {
@@ -153,69 +128,50 @@ final class BucketIndex implements AutoCloseable {
         requests.finish();
     }
 
-    private PartitionKey key(SegmentName name) {
-        return new PartitionKey(clusterId, name.topicId(), name.partition());
-    }
-
     private Segment listed(StoredSegment stored) {
         List<String> missing = bucket.missing(stored);
         return new Segment(
                 stored, missing.isEmpty(), null, missing.isEmpty() ? "" : "it lacks " + String.join(", ", missing));
     }
 
-    private static boolean unread(Segment segment) {
-        return segment.description() == null && segment.problem().isEmpty();
-    }
-
     private Segment read(Segment segment) {
-        if (!unread(segment)) {
+        if (!segment.unread()) {
             return segment;
         }
         try {
             RemoteLogSegmentMetadata description = bucket.describe(segment.stored());
-            String problem =
-                    RowRules.wrongEpochs(KafkaMapping.record(description)).orElse("");
-            return new Segment(segment.stored(), true, problem.isEmpty() ? description : null, problem);
+            Optional<String> wrong = RowRules.wrongEpochs(KafkaMapping.record(description));
+            ByteBuffer described = wrong.isEmpty() ? ByteBuffer.wrap(SERDE.serialize(description)) : null;
+            return new Segment(segment.stored(), true, described, wrong.orElse(""));
         } catch (UnreadableSegmentException e) {
             return new Segment(segment.stored(), true, null, String.valueOf(e.getMessage()));
         }
     }
 
-    private void spill(Segment segment) {
-        files.add(key(segment.stored().name()).hashCode(), segment);
-    }
-
     /** The partitions that have objects. */
     Set<PartitionKey> partitions() {
-        return partitions;
+        return file.keys();
     }
 
-    /** Passes on each of them with its segments by id. The same objects come in the same order. */
-    void forEach(BiConsumer<PartitionKey, Map<UUID, Segment>> each) {
-        files.forEachPiece(piece -> {
-            Map<PartitionKey, Map<UUID, Segment>> grouped = new TreeMap<>(Survey.ORDER);
-            for (Segment segment : piece) {
-                grouped.computeIfAbsent(key(segment.stored().name()), key -> new TreeMap<>())
-                        .merge(segment.id(), segment, this::genuine);
-            }
-            grouped.forEach(each);
-        });
+    /** Reads the segments of a partition, by id. */
+    Map<UUID, Segment> segments(PartitionKey key) {
+        Map<UUID, Segment> segments = new TreeMap<>();
+        file.get(key).forEach(segment -> segments.merge(segment.id(), segment, this::genuine));
+        return segments;
     }
 
     /** Of objects that have the same ids in different keys, chooses those that are where brokers look for them. */
     private Segment genuine(Segment one, Segment other) {
-        return !other.complete() || read(one).description() != null ? one : other;
+        return !other.complete() || read(one).described() != null ? one : other;
     }
 
-    /** The name of a partition's topic, or null if its objects do not have it. */
-    @Nullable
-    String topicName(Map<UUID, Segment> segments) {
+    /** The name of a partition's topic, if its objects have it. */
+    Optional<String> topicName(Map<UUID, Segment> segments) {
         return segments.values().stream()
-                .flatMap(segment -> Stream.ofNullable(read(segment).description()))
+                .flatMap(segment -> read(segment).description().stream())
                 .findFirst()
                 .map(description -> description.topicIdPartition().topic())
-                .filter(name -> !name.isEmpty())
-                .orElse(null);
+                .filter(name -> !name.isEmpty());
     }
 
     /** Adds to the evidence what the objects say, wherever the rules need that. */
@@ -232,7 +188,7 @@ final class BucketIndex implements AutoCloseable {
         RecordCover doubled = new RecordCover();
         segments.values().stream()
                 .filter(mayComeBack)
-                .flatMap(segment -> Stream.ofNullable(segment.row(evidence.now())))
+                .flatMap(segment -> segment.row(evidence.now()).stream())
                 .forEach(doubled::add);
         boolean fill = lacksCustomMetadata(evidence);
         Stream<SegmentRecord> compared = finished.stream()
@@ -242,7 +198,7 @@ final class BucketIndex implements AutoCloseable {
     }
 
     private void readEach(Stream<Segment> wanted, Map<UUID, Segment> into) {
-        for (Segment segment : wanted.filter(BucketIndex::unread).toList()) {
+        for (Segment segment : wanted.filter(Segment::unread).toList()) {
             requests.start(() -> read(segment), described -> into.put(segment.id(), described));
         }
         requests.finish();
@@ -250,8 +206,10 @@ final class BucketIndex implements AutoCloseable {
 
     /** When a segment was uploaded, by its description, or -1: a copy's objects have the time of the copying. */
     long uploadedMs(Segment segment) {
-        RemoteLogSegmentMetadata description = read(segment).description();
-        return description == null ? -1 : description.eventTimestampMs();
+        return read(segment)
+                .description()
+                .map(RemoteLogSegmentMetadata::eventTimestampMs)
+                .orElse(-1L);
     }
 
     /** Reads one segment whose row has no custom metadata, to see whether it should have some. */
@@ -260,7 +218,7 @@ final class BucketIndex implements AutoCloseable {
                 && evidence.rows().in(COPY_SEGMENT_FINISHED).stream()
                         .filter(row -> row.customMetadata() == null)
                         .flatMap(row -> Stream.ofNullable(evidence.objectsOf(row)))
-                        .flatMap(segment -> Stream.ofNullable(read(segment).description()))
+                        .flatMap(segment -> read(segment).description().stream())
                         .limit(1)
                         .anyMatch(description -> description.customMetadata().isPresent());
     }
@@ -286,6 +244,6 @@ final class BucketIndex implements AutoCloseable {
 
     @Override
     public void close() {
-        files.close();
+        file.close();
     }
 }

@@ -95,7 +95,9 @@ public final class CleanCommand extends SurveyCommand {
         try (Workers pool = new Workers(requests, requests, context().stopped())) {
             Cleaner cleaner = new Cleaner(survey.sources(), Objects.requireNonNull(bucket), pool);
             survey.ofCluster().forEach(this::requireTrust);
-            cleaner.requireWholeCatalogue();
+            cleaner.readyClusters();
+            // Also those of other clusters: it must be known which topics they have.
+            survey.topics().unreadable().forEach(this::requireTrust);
             requireRightBucket(survey, bucket, false);
             if (!yes) {
                 new ResultFile("--plan", planFile)

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.repair;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.hash.Hashing;
 import dev.shelfmark.tool.bucket.StoredObject;
 import dev.shelfmark.tool.bucket.StoredSegment;
 import dev.shelfmark.tool.cli.console.Json;
@@ -15,9 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -25,14 +23,12 @@ import java.util.stream.LongStream;
 /** The file that names the segments whose objects are to be deleted, with a line of JSON for each. */
 record CleanPlan(OutputStream out) {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     /** A line. It names the reason, so that an object is deleted only for the one that the operator has seen. */
-    record Item(Kind kind, String cluster, String topic, List<Entry> objects) {
+    record Item(Kind kind, String cluster, String topic, List<StoredObject> objects) {
 
         static Item of(Finding finding) {
             Finding.Place place = finding.place();
-            return new Item(finding.kind(), place.clusterId(), place.topic(), Entry.of(finding.objects()));
+            return new Item(finding.kind(), place.clusterId(), place.topic(), entries(finding.objects()));
         }
 
         private byte[] line() {
@@ -40,25 +36,16 @@ record CleanPlan(OutputStream out) {
         }
 
         private long fingerprint() {
-            UUID hash = UUID.nameUUIDFromBytes(line());
-            return hash.getMostSignificantBits() ^ hash.getLeastSignificantBits();
+            return Hashing.sha256().hashBytes(line()).asLong();
         }
     }
 
-    /** An object. Its time is in whole seconds, because some listings have no fractions. */
-    record Entry(String key, long size, String lastModified) {
-
-        static List<Entry> of(StoredSegment segment) {
-            return segment.files().values().stream()
-                    .sorted(Comparator.comparing(StoredObject::key))
-                    .map(object -> new Entry(
-                            object.key(),
-                            object.size(),
-                            object.lastModified()
-                                    .truncatedTo(ChronoUnit.SECONDS)
-                                    .toString()))
-                    .toList();
-        }
+    /** A segment's objects as a plan has them: with whole seconds, because some listings have no fractions. */
+    static List<StoredObject> entries(StoredSegment segment) {
+        return segment.objects().stream()
+                .map(object -> new StoredObject(
+                        object.key(), object.size(), object.lastModified().truncatedTo(ChronoUnit.SECONDS)))
+                .toList();
     }
 
     void add(List<Finding> findings, Consumer<Finding> planned) {
@@ -78,7 +65,7 @@ record CleanPlan(OutputStream out) {
      */
     static Predicate<Finding> approvedBy(Path saved) {
         LongStream.Builder lines = LongStream.builder();
-        try (MappingIterator<Item> items = JSON.readerFor(Item.class).readValues(Files.newInputStream(saved))) {
+        try (MappingIterator<Item> items = Json.MAPPER.readerFor(Item.class).readValues(Files.newInputStream(saved))) {
             while (items.hasNextValue()) {
                 lines.add(items.nextValue().fingerprint());
             }

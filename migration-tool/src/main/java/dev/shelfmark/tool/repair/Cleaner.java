@@ -1,11 +1,13 @@
 package dev.shelfmark.tool.repair;
 
+import com.google.common.collect.Lists;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.bucket.SegmentName;
+import dev.shelfmark.tool.bucket.StoredObject;
 import dev.shelfmark.tool.cli.Workers;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.Refusals;
@@ -22,19 +24,8 @@ record Cleaner(Survey.Sources sources, Bucket bucket, Workers requests) {
     /** After so many segments it looks at the clusters again. */
     private static final int BATCH = 200;
 
-    /** Fails unless the catalogue can say for each of its clusters which topics it has. */
-    void requireWholeCatalogue() {
-        for (String cluster : readyClusters()) {
-            sources.listing()
-                    .partitions(cluster)
-                    .onUnreadable(row -> {
-                        throw untrusted(cluster, "has the unreadable partition " + row.id());
-                    })
-                    .forEach(readable -> {});
-        }
-    }
-
-    private List<String> readyClusters() {
+    /** The ids of the catalogue's clusters. Fails unless all are ready, and used by their brokers. */
+    List<String> readyClusters() {
         List<ClusterRecord> clusters = sources.listing().clusters();
         for (ClusterRecord cluster : clusters) {
             if (cluster.state() != ClusterState.READY) {
@@ -54,9 +45,9 @@ record Cleaner(Survey.Sources sources, Bucket bucket, Workers requests) {
 
     /** Deletes the objects of findings, and passes on each of which it has done so. The others had changed. */
     void delete(List<Finding> findings, Consumer<Finding> deleted) {
-        for (int from = 0; from < findings.size(); from += BATCH) {
+        for (List<Finding> batch : Lists.partition(findings, BATCH)) {
             List<String> clusters = readyClusters();
-            for (Finding finding : findings.subList(from, Math.min(findings.size(), from + BATCH))) {
+            for (Finding finding : batch) {
                 SegmentName name = finding.objects().name();
                 if (clusters.stream().noneMatch(cluster -> hasLiveRow(cluster, name))) {
                     requests.start(() -> deleteUnchanged(finding), done -> done.ifPresent(deleted));
@@ -78,9 +69,9 @@ record Cleaner(Survey.Sources sources, Bucket bucket, Workers requests) {
 
     /** A new or rewritten object means that somebody is uploading or restoring the segment. */
     private Optional<Finding> deleteUnchanged(Finding finding) {
-        List<CleanPlan.Entry> judged = CleanPlan.Entry.of(finding.objects());
-        List<CleanPlan.Entry> now =
-                CleanPlan.Entry.of(bucket.segmentOf(judged.get(0).key()));
+        List<StoredObject> judged = CleanPlan.entries(finding.objects());
+        List<StoredObject> now =
+                CleanPlan.entries(bucket.segmentOf(judged.get(0).key()));
         if (!judged.containsAll(now)) {
             return Optional.empty();
         }

@@ -7,7 +7,6 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.bucket.StoredSegment;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -61,8 +60,11 @@ public record Finding(
      */
     record PutRow(@Nullable SegmentRecord before, SegmentRecord after) implements Action {}
 
-    /** Replaces a head that is still at the version at which its rows were read, and some rows with it. */
-    record PutHead(long expectedVersion, PartitionHead head, List<SegmentRecord> rows) implements Action {}
+    /** Replaces a head that is still at the version at which its rows were read. */
+    record PutHead(long expectedVersion, PartitionHead head) implements Action {}
+
+    /** Removes what the store cannot read of a partition. The next pass finds it missing. */
+    record DiscardUnreadable() implements Action {}
 
     record RaiseHighestOffset(int epoch, long offset) implements Action {}
 
@@ -79,11 +81,11 @@ public record Finding(
                 .since(Instant.ofEpochMilli(row.eventTimestampMs()));
     }
 
-    Finding segment(String id) {
+    Finding segment(@Nullable String id) {
         return new Finding(kind, place, id, startOffset, endOffset, epoch, since, detail, action);
     }
 
-    Finding offsets(@Nullable Long start, long end, @Nullable Integer ofEpoch) {
+    Finding offsets(@Nullable Long start, @Nullable Long end, @Nullable Integer ofEpoch) {
         return new Finding(kind, place, segmentId, start, end, ofEpoch, since, detail, action);
     }
 

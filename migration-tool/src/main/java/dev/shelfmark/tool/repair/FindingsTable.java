@@ -33,24 +33,18 @@ final class FindingsTable implements AutoCloseable {
             Column.of("topicId", row -> row.first.place().topicId(), Form.WIDE),
             Column.of("partition", row -> row.first.place().partition()),
             Column.of("segmentId", row -> row.count == 1 ? row.first.segmentId() : null, Form.NOTE),
-            Column.titled("startOffset", "FROM", Row::start),
-            Column.titled("endOffset", "TO", Row::end),
+            Column.titled("startOffset", "FROM", row -> row.first.startOffset()),
+            Column.titled("endOffset", "TO", row -> row.first.endOffset()),
             Column.of("epoch", row -> row.first.epoch(), Form.WIDE),
             Column.of("count", Row::count, Form.COUNT),
             Column.of("severity", row -> row.first.kind().severity().name().toLowerCase(Locale.ROOT)),
             Column.of("result", Row::result),
-            Column.of("since", Row::since, Form.NOTE),
+            Column.of("since", row -> row.first.since(), Form.NOTE),
             Column.of("detail", Row::detail, Form.NOTE),
             Column.of("command", row -> command(row.first), Form.WIDE));
 
-    /** The findings of one cause. It keeps only the first, because the table buffers its rows. */
-    record Row(
-            Finding first,
-            int count,
-            @Nullable Long start,
-            @Nullable Long end,
-            @Nullable Instant since,
-            String result) {
+    /** The findings of one cause. It keeps only the first, widened to all, because the table buffers its rows. */
+    record Row(Finding first, int count, String result) {
         String detail() {
             return (count == 1 ? "" : "for example " + first.segmentId() + ": ") + first.detail();
         }
@@ -99,13 +93,10 @@ final class FindingsTable implements AutoCloseable {
             unmended.add(same.get(0).kind());
         }
         messages.end();
-        rows.add(new Row(
-                same.get(0),
-                same.size(),
-                known(same, Finding::startOffset).min(Long::compare).orElse(null),
-                known(same, Finding::endOffset).max(Long::compare).orElse(null),
-                known(same, Finding::since).min(Instant::compareTo).orElse(null),
-                result));
+        Long start = known(same, Finding::startOffset).min(Long::compare).orElse(null);
+        Long end = known(same, Finding::endOffset).max(Long::compare).orElse(null);
+        Instant since = known(same, Finding::since).min(Instant::compareTo).orElse(null);
+        rows.add(new Row(same.get(0).offsets(start, end, same.get(0).epoch()).since(since), same.size(), result));
     }
 
     private static <T> Stream<T> known(List<Finding> findings, Function<Finding, @Nullable T> value) {

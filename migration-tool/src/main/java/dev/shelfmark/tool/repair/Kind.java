@@ -35,8 +35,7 @@ public enum Kind {
             Severity.LOSS,
             Remedy.REWRITE,
             "A row cannot be read, so brokers do not answer for its partition.",
-            "If a newer build wrote it, use that build. Otherwise a segment's row is written anew from its objects. For"
-                    + " a partition's own row, recover into an empty database (docs/restore.md)."),
+            "If a newer build wrote it, use that build. Otherwise it is written anew from the objects."),
     HEAD_MISMATCH(
             Severity.ERROR,
             Remedy.RECOVER,
@@ -107,7 +106,7 @@ public enum Kind {
             Severity.ERROR,
             Remedy.REWRITE,
             "The leader epochs of a row lie outside its offsets, or go back. Some lookups fail.",
-            "The row is written anew from its objects."),
+            "The row is written anew from its objects. If they have the same epochs, see CONTRADICTION."),
     STALLED_UPLOAD(
             Severity.ERROR,
             Remedy.BY_HAND,

@@ -4,6 +4,7 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 
+import com.google.common.collect.Lists;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
@@ -30,8 +31,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -60,21 +59,20 @@ final class Mender {
         Set<Finding> failed = new HashSet<>();
         List<Finding> rows = new ArrayList<>();
         for (Finding finding : findings) {
-            Finding.Place place = finding.place();
+            PartitionKey key = finding.place().key();
             if (finding.action() instanceof Finding.PutHead put) {
-                if (!putHead(place.key(), put)) {
+                if (!putHead(key, put)) {
                     return Set.copyOf(findings);
                 }
             } else if (finding.action() instanceof Finding.RaiseHighestOffset raise) {
-                retry(place.key(), () -> raise(place.key(), raise));
+                retry(() -> raise(key, raise));
+            } else if (finding.action() instanceof Finding.DiscardUnreadable) {
+                retry(() -> store.administration().discardUnreadable(key));
             } else {
                 rows.add(finding);
             }
         }
-        int most = store.maxSegmentsPerCommit();
-        for (int from = 0; from < rows.size(); from += most) {
-            putRows(rows.subList(from, Math.min(rows.size(), from + most)), failed);
-        }
+        Lists.partition(rows, store.maxSegmentsPerCommit()).forEach(batch -> putRows(batch, failed));
         return failed;
     }
 
@@ -84,10 +82,9 @@ final class Mender {
      */
     private boolean putHead(PartitionKey key, Finding.PutHead put) {
         PartitionHead head = put.head();
-        retry(key, () -> {
-            store.commit(key, new PartitionCommit(put.expectedVersion(), head, put.rows(), List.of()));
-            advance(key, head, Map.of());
-            return true;
+        retry(() -> {
+            store.commit(key, new PartitionCommit(put.expectedVersion(), head, List.of(), List.of()));
+            store.commit(key, advance(head, Map.of()));
         });
         try {
             return store.listing().head(key).version() > head.version();
@@ -97,28 +94,21 @@ final class Mender {
         }
     }
 
-    private boolean raise(PartitionKey key, Finding.RaiseHighestOffset raise) {
+    private void raise(PartitionKey key, Finding.RaiseHighestOffset raise) {
         PartitionHead head = store.listing().head(key);
-        return head.highestOffsets().getOrDefault(raise.epoch(), -1L) >= raise.offset()
-                || advance(key, head, Map.of(raise.epoch(), raise.offset()));
+        if (head.highestOffsets().getOrDefault(raise.epoch(), -1L) < raise.offset()) {
+            commit(key, advance(head, Map.of(raise.epoch(), raise.offset())));
+        }
     }
 
-    private boolean advance(PartitionKey key, PartitionHead head, Map<Integer, Long> raised) {
-        PartitionHead next = new PartitionHead(
-                head.version() + 1,
-                head.topicName(),
-                head.liveSegments(),
-                head.maxOffsetSpan(),
-                head.deletion(),
-                new TreeMap<>(raised));
-        return store.commit(key, new PartitionCommit(head.version(), next, List.of(), List.of()))
-                instanceof CommitResult.Committed;
+    private static PartitionCommit advance(PartitionHead head, Map<Integer, Long> raised) {
+        PartitionHead next = head.with(head.version() + 1, new TreeMap<>(raised));
+        return new PartitionCommit(head.version(), next, List.of(), List.of());
     }
 
     private void putRows(List<Finding> batch, Set<Finding> failed) {
-        Finding.Place place = batch.get(0).place();
         try {
-            retry(place.key(), () -> tryRows(place, batch, failed));
+            retry(() -> tryRows(batch.get(0).place(), batch, failed));
         } catch (StoreException.Unsupported e) {
             // A segment that exceeds the store's limits must not cost the others.
             if (batch.size() == 1) {
@@ -129,7 +119,7 @@ final class Mender {
         }
     }
 
-    private boolean tryRows(Finding.Place place, List<Finding> batch, Set<Finding> failed) {
+    private void tryRows(Finding.Place place, List<Finding> batch, Set<Finding> failed) {
         Set<UUID> ids =
                 batch.stream().map(finding -> put(finding).after().segmentId()).collect(Collectors.toSet());
         Map<UUID, SegmentRecord> rows = new HashMap<>();
@@ -152,9 +142,7 @@ final class Mender {
                 failed.add(finding);
             }
         }
-        return update.commit()
-                .map(commit -> store.commit(place.key(), over(rows.keySet(), commit)) instanceof CommitResult.Committed)
-                .orElse(true);
+        update.commit().ifPresent(commit -> commit(place.key(), over(rows.keySet(), commit)));
     }
 
     private static Finding.PutRow put(Finding finding) {
@@ -195,25 +183,26 @@ final class Mender {
         return new PartitionCommit(commit.expectedVersion(), commit.head(), commit.segments(), changes);
     }
 
-    /** @param attempt returns false after a conflict */
-    private void retry(PartitionKey key, BooleanSupplier attempt) {
+    /** Makes {@link #retry} try again after a conflict. */
+    private void commit(PartitionKey key, PartitionCommit commit) {
+        if (!(store.commit(key, commit) instanceof CommitResult.Committed)) {
+            throw new StoreException.Unavailable(
+                    "partition " + key + " keeps changing; run the same command again", null);
+        }
+    }
+
+    private void retry(Runnable attempt) {
         Deadline deadline = Deadline.in(LIMIT);
         for (int attempts = 1; ; attempts++) {
-            StoreException failure;
             try {
                 permission.run();
-                if (attempt.getAsBoolean()) {
-                    return;
-                }
-                failure = new StoreException.Unavailable(
-                        "partition " + key + " keeps changing; run the same command again", null);
+                attempt.run();
+                return;
             } catch (StoreException.OutcomeUnknown | StoreException.Unavailable e) {
-                failure = e;
+                if (deadline.passed() || !Backoff.sleep(PAUSES.pause(attempts))) {
+                    throw e;
+                }
             }
-            if (deadline.passed() || Thread.currentThread().isInterrupted()) {
-                throw failure;
-            }
-            LockSupport.parkNanos(PAUSES.pause(attempts).toNanos());
         }
     }
 }

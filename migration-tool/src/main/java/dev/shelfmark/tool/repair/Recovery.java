@@ -1,20 +1,20 @@
 package dev.shelfmark.tool.repair;
 
+import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.BulkLoader;
-import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.ClusterRecords;
+import dev.shelfmark.tool.cluster.Heartbeats;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
-import dev.shelfmark.tool.kafka.Brokers;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,7 +24,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Keeps a catalogue closed to brokers and to other recoveries, and opens it in the end. A recovery that ends any other
@@ -34,7 +35,6 @@ final class Recovery implements AutoCloseable {
 
     static final Duration RENEWAL = Duration.ofSeconds(10);
 
-    private static final Duration TERM = Duration.ofSeconds(60);
     private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
 
     private final StoreAdministration administration;
@@ -49,19 +49,13 @@ final class Recovery implements AutoCloseable {
             StoreAdministration administration,
             ClusterRecords records,
             String clusterId,
-            String user,
+            Supplier<BulkLoader> claiming,
             Duration renewal) {
         this.administration = administration;
         this.records = records;
         records.registerIfUnknown(clusterId, ClusterState.RESTORING, StateMeaning.REPAIR_UNFINISHED);
         cluster = records.get(clusterId);
-        LoadClaim answer = administration.claimLoad(clusterId, ClusterState.RESTORING, user, TERM);
-        if (answer instanceof LoadClaim.Held held) {
-            throw ToolFailure.refused("another migration or repair of cluster " + clusterId + " is running, by "
-                    + held.holder() + ", or was killed less than " + TERM.toSeconds() + " s ago; run this again after "
-                    + held.until());
-        }
-        claim = ((LoadClaim.Granted) answer).loader();
+        claim = claiming.get();
         try {
             cluster = records.move(cluster, ClusterState.RESTORING, StateMeaning.REPAIR_UNFINISHED);
         } catch (RuntimeException e) {
@@ -84,23 +78,17 @@ final class Recovery implements AutoCloseable {
      *
      * @return false if the time ran out
      */
-    boolean awaitBrokers(Brokers brokers, Duration limit) {
-        Map<Integer, Boolean> awaited = new HashMap<>(brokers.registeredBrokers());
-        awaited.values().removeIf(active -> !active);
+    boolean awaitBrokers(Map<Integer, Boolean> brokers, Duration limit) {
+        Predicate<BrokerHeartbeat> stopped = beat -> beat.acknowledgedRevision() == cluster.revision();
         Deadline deadline = Deadline.in(limit);
-        while (true) {
-            administration.heartbeats(cluster.clusterId()).stream()
-                    .filter(beat -> beat.acknowledgedRevision() == cluster.revision())
-                    .forEach(beat -> awaited.remove(beat.brokerId()));
-            if (awaited.isEmpty()
-                    || !Refusals.ofCatalogue(administration, cluster.clusterId())
-                            .isEmpty()) {
-                return true;
-            } else if (deadline.passed()) {
+        while (!Heartbeats.lacking(brokers, administration.heartbeats(cluster.clusterId()), stopped)
+                        .isEmpty()
+                && Refusals.ofCatalogue(administration, cluster.clusterId()).isEmpty()) {
+            if (deadline.passed() || !Backoff.sleep(LOOK_AGAIN.dividedBy(4))) {
                 return false;
             }
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos() / 4);
         }
+        return true;
     }
 
     private synchronized void renew() {

@@ -109,14 +109,10 @@ public final class RepairCommand extends SurveyCommand {
             throw ToolFailure.usage("--rewrite needs --bucket");
         }
         compare |= rewrite;
+        options.allTopicsAreOurs = unknownTopics;
         if (unknownTopics && brokerOptions.connection().isPresent()) {
             throw ToolFailure.usage("the brokers know their topics: leave out --unknown-topics");
         }
-    }
-
-    @Override
-    boolean allTopicsAreOurs() {
-        return unknownTopics;
     }
 
     @Override
@@ -208,10 +204,11 @@ public final class RepairCommand extends SurveyCommand {
                 target().administration(),
                 target().clusters(),
                 clusterId,
-                context().user(),
+                () -> target().clusters()
+                        .claim(clusterId, ClusterState.RESTORING, progress()::line, context()::requireRunning),
                 Recovery.RENEWAL)) {
             progress().line("the catalogue of cluster " + clusterId + " is closed");
-            if (brokers != null && !recovery.awaitBrokers(brokers, wait)) {
+            if (brokers != null && !recovery.awaitBrokers(brokers.registeredBrokers(), wait)) {
                 if (brokers.metadataTopic().isPresent()) {
                     throw staysClosed(
                             "not every broker uses this database, and some may still write to Kafka's metadata topic."
@@ -220,8 +217,10 @@ public final class RepairCommand extends SurveyCommand {
                 err().println("warning: not every broker has shown that it uses this database. If one refuses the"
                         + " catalogue later, run this again");
             }
-            if (rewrite) {
-                retireWrongRows(survey, new Mender(target().store(), recovery::check));
+            Mender mender = new Mender(target().store(), recovery::check);
+            if (rewrite && removeWrongRows(survey, mender)) {
+                // The store changes nothing else in a partition as long as it cannot read it.
+                removeWrongRows(survey, mender);
             }
             requireComplete(mend(survey, bucket, true, recovery::check), wasInUse);
             if (brokers == null) {
@@ -244,15 +243,23 @@ public final class RepairCommand extends SurveyCommand {
         }
     }
 
-    /** The next pass brings them back from their objects, or reports what is left. */
-    private void retireWrongRows(Survey survey, Mender mender) {
+    /** The next pass brings them back from their objects, or reports what is left. Returns whether any was unreadable. */
+    private boolean removeWrongRows(Survey survey, Mender mender) {
+        long before = mended;
         survey.run(true, findings -> {
-            if (findings.stream().anyMatch(this::rewrites)) {
+            List<Finding> wrong = findings.stream().filter(this::rewrites).toList();
+            if (!wrong.isEmpty() && wrong.get(0).kind() == Kind.UNREADABLE_ROW) {
+                // One action covers the partition.
+                mender.mend(wrong.subList(0, 1));
+                mended++;
+            } else if (!wrong.isEmpty()) {
                 mender.mend(findings.stream()
                         .filter(finding -> rewrites(finding) || finding.action() instanceof Finding.PutHead)
                         .toList());
             }
         });
+        survey.readTopics();
+        return mended > before;
     }
 
     private void requireComplete(Survey.Run run, boolean wasInUse) {
@@ -337,7 +344,7 @@ public final class RepairCommand extends SurveyCommand {
                     case REPAIR -> readable;
                     case RECOVER -> readable && closed;
                     case RETIRE -> readable && !needsNaming(finding);
-                    // With --yes, retireWrongRows has dealt with it.
+                    // With --yes, removeWrongRows has dealt with it.
                     case REWRITE -> rewrite && !yes;
                     case CLEAN, CLEAN_IF_NAMED, BY_HAND -> false;
                 };

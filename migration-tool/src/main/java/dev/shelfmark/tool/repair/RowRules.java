@@ -6,9 +6,9 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentRecord.EpochRange;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.tool.bucket.ObjectName;
 import dev.shelfmark.tool.cli.console.Human;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.inspect.UploadProgress;
@@ -18,12 +18,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,70 +31,32 @@ final class RowRules {
     /** A counted head skips so many versions, to be above whatever is left of commits whose rows are lost. */
     private static final long VERSION_JUMP = 1_000_000;
 
-    private final Evidence evidence;
-    private final Rows rows;
-    private final List<SegmentRecord> live;
-    private final Finding.Place place;
-    private final List<Finding> findings = new ArrayList<>();
-
-    private RowRules(Evidence evidence) {
-        this.evidence = evidence;
-        this.rows = evidence.rows();
-        this.live = rows.live();
-        this.place = evidence.place();
-    }
+    private RowRules() {}
 
     static List<Finding> judge(Evidence evidence) {
-        RowRules rules = new RowRules(evidence);
-        rules.unreadable();
-        rules.head();
-        for (SegmentRecord row : rules.live) {
+        Rows rows = evidence.rows();
+        Finding.Place place = evidence.place();
+        List<Finding> findings = new ArrayList<>();
+        rows.unreadable()
+                .forEach((id, why) -> findings.add(Finding.of(Kind.UNREADABLE_ROW, place, why)
+                        .segment(id.isEmpty() ? null : id)
+                        .mendedBy(new Finding.DiscardUnreadable())));
+        if (findings.isEmpty()) {
+            head(rows, place, findings);
+        }
+        for (SegmentRecord row : rows.live()) {
             // It needs no action: the row also contradicts its objects.
-            wrongEpochs(row)
-                    .ifPresent(
-                            why -> rules.findings.add(Finding.of(Kind.EPOCHS_OUTSIDE_SEGMENT, rules.place, row, why)));
+            wrongEpochs(row).ifPresent(why -> findings.add(Finding.of(Kind.EPOCHS_OUTSIDE_SEGMENT, place, row, why)));
         }
-        rules.purgeBacklog();
-        return rules.findings;
-    }
-
-    private void unreadable() {
-        long version = rows.head().version();
-        for (Map.Entry<String, String> row : rows.unreadable().entrySet()) {
-            Finding.PutHead retire = null;
-            if (evidence.objects() != null && row.getKey().matches(ObjectName.ID)) {
-                retire = overwrite(TextualId.parse(row.getKey()), version);
-                // The mender commits each head twice.
-                version += 2;
-            }
-            findings.add(Finding.of(Kind.UNREADABLE_ROW, place, row.getValue())
-                    .segment(row.getKey())
-                    .mendedBy(retire));
-        }
-    }
-
-    /** Puts a retired row without content in the place of an unreadable one. The next pass counts the head anew. */
-    private Finding.PutHead overwrite(UUID id, long version) {
-        SegmentRecord blank = SegmentRecord.builder(id, 0, 0, LeaderEpochs.of(0, 0))
-                .sizeInBytes(0)
-                .version(version + 1)
-                .finishedVersion(version + 1)
-                .build();
-        PartitionHead head = new PartitionHead(
-                version + 1,
-                place.topic(),
-                live.size(),
-                rows.head().maxOffsetSpan(),
-                rows.head().deletion(),
-                new TreeMap<>());
-        return new Finding.PutHead(version, head, List.of(evidence.retire(blank).after()));
+        purgeBacklog(evidence, findings);
+        return findings;
     }
 
     /** The one definition of a correct head. A highest offset above all segments is normal: it survives them. */
-    private void head() {
+    private static void head(Rows rows, Finding.Place place, List<Finding> findings) {
         PartitionHead head = rows.head();
-        long count = (long) live.size() + rows.unreadableLive();
-        long widest = live.stream()
+        long count = rows.live().size();
+        long widest = rows.live().stream()
                 .mapToLong(row -> row.endOffset() - row.startOffset())
                 .max()
                 .orElse(0);
@@ -104,12 +64,16 @@ final class RowRules {
                 rows.all().stream().mapToLong(SegmentRecord::version).max().orElse(0);
         NavigableMap<Integer, Long> raised = new TreeMap<>();
         for (SegmentRecord row : rows.in(COPY_SEGMENT_FINISHED)) {
-            EpochRange.of(row).forEach(range -> raised.merge(range.epoch(), range.end(), Math::max));
+            LeaderEpochs epochs = row.leaderEpochs();
+            for (int i = 0; i < epochs.size(); i++) {
+                long end = epochs.endOffset(i, row.endOffset());
+                if (end >= epochs.startOffset(i) && end > head.highestOffsets().getOrDefault(epochs.epoch(i), -1L)) {
+                    raised.merge(epochs.epoch(i), end, Math::max);
+                }
+            }
         }
-        raised.entrySet()
-                .removeIf(end -> end.getValue() <= head.highestOffsets().getOrDefault(end.getKey(), -1L));
 
-        String mismatch = mismatch(count, widest, newest);
+        String mismatch = rows.torn() != null ? rows.torn() : mismatch(head, count, widest, newest);
         if (mismatch != null) {
             PartitionHead counted = new PartitionHead(
                     Math.max(head.version(), newest) + VERSION_JUMP,
@@ -119,10 +83,7 @@ final class RowRules {
                     head.deletion(),
                     raised);
             findings.add(Finding.of(Kind.HEAD_MISMATCH, place, mismatch)
-                    .mendedBy(
-                            rows.unreadable().isEmpty()
-                                    ? new Finding.PutHead(head.version(), counted, List.of())
-                                    : null));
+                    .mendedBy(new Finding.PutHead(head.version(), counted)));
         }
         if (rows.torn() == null && head.version() > 0) {
             raised.forEach((epoch, end) -> {
@@ -135,12 +96,8 @@ final class RowRules {
         }
     }
 
-    private @Nullable String mismatch(long count, long widest, long newest) {
-        PartitionHead head = rows.head();
-        if (rows.torn() != null) {
-            // An unreadable row explains it, and is a finding already.
-            return rows.unreadable().isEmpty() ? rows.torn() : null;
-        } else if (count != head.liveSegments()) {
+    private static @Nullable String mismatch(PartitionHead head, long count, long widest, long newest) {
+        if (count != head.liveSegments()) {
             return "the head counts " + head.liveSegments() + " live segments, there are " + count;
         } else if (widest > head.maxOffsetSpan()) {
             return "the head knows a span of " + head.maxOffsetSpan() + " offsets, one segment has " + widest;
@@ -168,15 +125,16 @@ final class RowRules {
         return Optional.empty();
     }
 
-    private void purgeBacklog() {
+    private static void purgeBacklog(Evidence evidence, List<Finding> findings) {
         long dueMs = evidence.now().minus(evidence.options().purgeAfter).toEpochMilli();
-        LongSummaryStatistics due = rows.in(DELETE_SEGMENT_FINISHED).stream()
+        LongSummaryStatistics due = evidence.rows().in(DELETE_SEGMENT_FINISHED).stream()
                 .mapToLong(SegmentRecord::eventTimestampMs)
                 .filter(deletedMs -> deletedMs < dueMs)
                 .summaryStatistics();
         if (due.getCount() > 0) {
             String detail = "not purged: " + Human.count(due.getCount(), "record") + " of deleted segments";
-            findings.add(Finding.of(Kind.PURGE_BACKLOG, place, detail).since(Instant.ofEpochMilli(due.getMin())));
+            findings.add(
+                    Finding.of(Kind.PURGE_BACKLOG, evidence.place(), detail).since(Instant.ofEpochMilli(due.getMin())));
         }
     }
 
@@ -215,7 +173,7 @@ final class RowRules {
         List<Finding> gaps = new ArrayList<>();
         NavigableMap<Integer, Long> ends = new TreeMap<>();
         for (SegmentRecord segment : readable) {
-            for (EpochRange range : EpochRange.of(segment)) {
+            for (EpochRange range : segment.epochRanges()) {
                 long start = Math.max(evidence.log().start(), continuation(ends, range));
                 // The first epoch begins inside its segment if records were deleted before the upload.
                 long end =
@@ -249,7 +207,7 @@ final class RowRules {
                 .orElse(Long.MAX_VALUE);
     }
 
-    private static Finding gap(Kind kind, Evidence evidence, long start, long end, @Nullable Integer epoch) {
+    static Finding gap(Kind kind, Evidence evidence, long start, long end, @Nullable Integer epoch) {
         return Finding.of(kind, evidence.place(), "no readable segment holds offsets " + start + " to " + end)
                 .offsets(start, end, epoch);
     }

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,15 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param head read after the rows, so it is at least as new
  * @param torn why the store gives no head that fits its last commit, or null. The head then has only its version
  * @param byId the live rows by start offset, then the deleted ones
- * @param unreadable why rows cannot be read, by their ids
- * @param unreadableLive how many of those are listed as live
+ * @param unreadable why rows cannot be read, by the ids of their segments. The head's id is empty
  */
-record Rows(
-        PartitionHead head,
-        @Nullable String torn,
-        Map<UUID, SegmentRecord> byId,
-        Map<String, String> unreadable,
-        int unreadableLive) {
+record Rows(PartitionHead head, @Nullable String torn, Map<UUID, SegmentRecord> byId, Map<String, String> unreadable) {
 
     /**
      * Reads a partition by the listings, which also show rows whose head is lost.
@@ -41,24 +33,26 @@ record Rows(
     static Rows read(CatalogueListing listing, PartitionKey key, long listedVersion, Runnable beforeEachPage) {
         Map<UUID, SegmentRecord> rows = new LinkedHashMap<>();
         Map<String, String> unreadable = new LinkedHashMap<>();
-        Consumer<Kept> read = kept -> listing.segments(key, kept)
-                .beforeEachPage(beforeEachPage)
-                .onUnreadable(row -> unreadable.put(row.id(), row.reason()))
-                .forEach(row -> rows.put(row.segmentId(), row));
-        read.accept(Kept.LIVE);
-        int live = unreadable.size();
-        read.accept(Kept.DELETED);
-        String failure = null;
+        for (Kept kept : List.of(Kept.LIVE, Kept.DELETED)) {
+            listing.segments(key, kept)
+                    .beforeEachPage(beforeEachPage)
+                    .onUnreadable(row -> unreadable.put(row.id(), row.reason()))
+                    .forEach(row -> rows.put(row.segmentId(), row));
+        }
+        String torn = null;
         // Twice, so that a commit that is being applied does not pass for damage.
         for (int attempt = 0; attempt < 2; attempt++) {
             try {
-                return new Rows(listing.head(key), null, rows, unreadable, live);
+                return new Rows(listing.head(key), null, rows, unreadable);
             } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
-                failure = String.valueOf(e.getMessage());
+                torn = String.valueOf(e.getMessage());
+                // A store may read the segments of the last commit with the head, and fail at those.
+                if (e instanceof StoreException.Corrupt && unreadable.isEmpty()) {
+                    unreadable.put("", torn);
+                }
             }
         }
-        PartitionHead head = new PartitionHead(listedVersion, "", 0, 0, PartitionDeletion.NONE, new TreeMap<>());
-        return new Rows(head, failure, rows, unreadable, live);
+        return new Rows(PartitionHead.NEW.with(listedVersion, new TreeMap<>()), torn, rows, unreadable);
     }
 
     Collection<SegmentRecord> all() {

@@ -10,6 +10,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.cluster.Actor;
 import dev.shelfmark.tool.kafka.LogRange;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -21,7 +22,6 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +75,7 @@ final class SegmentRules {
             List<SegmentRecord> byOffset = new ArrayList<>(readable.values());
             byOffset.sort(Comparator.comparingLong(SegmentRecord::startOffset));
             mayHaveGaps = findings.addAll(RowRules.gaps(evidence, byOffset)) || evidence.localStart() < 0;
+            lostEnd();
             if (!evidence.closed()) {
                 dangling(Kind.DANGLING_COPY, COPY_SEGMENT_STARTED, Set.of(COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED));
                 dangling(
@@ -126,7 +127,7 @@ final class SegmentRules {
     }
 
     private void compare(SegmentRecord row, BucketIndex.Segment objects) {
-        SegmentRecord described = objects.row(evidence.now());
+        SegmentRecord described = objects.row(evidence.now()).orElse(null);
         if (described == null) {
             if (!objects.problem().isEmpty()) {
                 found(Kind.CONTRADICTION, row, objects.problem(), null);
@@ -175,7 +176,7 @@ final class SegmentRules {
     /** Says why brokers would delete a segment, or mistake its records for later ones; null if they would not. */
     private @Nullable String outsideLog(SegmentRecord segment) {
         LogRange log = evidence.log();
-        int lastEpoch = segment.leaderEpochs().epoch(segment.leaderEpochs().size() - 1);
+        int lastEpoch = segment.leaderEpochs().lastEpoch();
         if (!evidence.belowLogStart(segment) && lastEpoch < log.leaderEpoch()) {
             return "its last leader epoch is " + lastEpoch + ", and the log begins with " + log.leaderEpoch();
         }
@@ -194,7 +195,7 @@ final class SegmentRules {
     /** Finds the complete segments of the log that the catalogue does not offer. */
     private void bringBack(List<BucketIndex.Segment> objects) {
         List<SegmentRecord> candidates = objects.stream()
-                .flatMap(segment -> Stream.ofNullable(segment.row(evidence.now())))
+                .flatMap(segment -> segment.row(evidence.now()).stream())
                 .filter(segment -> !evidence.belowLogStart(segment) && outsideLog(segment) == null)
                 .sorted(UPLOAD_ORDER)
                 .toList();
@@ -246,10 +247,26 @@ final class SegmentRules {
         if (evidence.closed() || standing == Topics.Standing.PRESENT) {
             return 0;
         }
-        Map.Entry<Integer, Long> highest = rows.head().highestOffsets().lastEntry();
         List<SegmentRecord> finished = rows.in(COPY_SEGMENT_FINISHED);
-        long next = highest == null ? 0 : highest.getValue() + 1;
-        return finished.isEmpty() ? next : finished.get(0).startOffset();
+        return finished.isEmpty() ? highestOffset() + 1 : finished.get(0).startOffset();
+    }
+
+    private long highestOffset() {
+        Map.Entry<Integer, Long> ofLastEpoch = rows.head().highestOffsets().lastEntry();
+        return ofLastEpoch == null ? -1 : ofLastEpoch.getValue();
+    }
+
+    /** Brokers do not upload again what the head counts as tiered. Without its segment it is lost with the local copy. */
+    private void lostEnd() {
+        long start = readable.values().stream()
+                .mapToLong(row -> row.endOffset() + 1)
+                .reduce(evidence.log().start(), Math::max);
+        if (evidence.topic().tiered() && !evidence.leaderless() && start <= highestOffset()) {
+            mayHaveGaps = true;
+            if (evidence.closed() && evidence.localStart() <= start) {
+                findings.add(RowRules.gap(Kind.NOT_COVERED, evidence, start, highestOffset(), null));
+            }
+        }
     }
 
     private void comesBack(SegmentRecord segment) {
@@ -266,7 +283,7 @@ final class SegmentRules {
      * replaced if others had them once: retention may have deleted those.
      */
     private boolean replaced(SegmentRecord row, SegmentRecord described) {
-        int lastEpoch = row.leaderEpochs().epoch(row.leaderEpochs().size() - 1);
+        int lastEpoch = row.leaderEpochs().lastEpoch();
         boolean everFinished = rows.head().highestOffsets().getOrDefault(lastEpoch, -1L) >= row.endOffset();
         return covered(described) || (evidence.log().start() < 0 && row.finishedVersion() == 0 && everFinished);
     }
@@ -299,14 +316,14 @@ final class SegmentRules {
         }
     }
 
-    /** Decides which objects may be deleted. Nothing else does. */
+    /** Decides which of the {@link #ownObjects} may be deleted. What follows in {@code clean} can only spare some. */
     private void unowned(BucketIndex.Segment objects) {
         SegmentRecord row = rows.byId().get(objects.id());
         if (readable.containsKey(objects.id()) || (row != null && (row.state().live() || evidence.inFlight(row)))) {
             return;
         }
-        SegmentRecord described = objects.row(evidence.now());
-        // A row without a size stands in for an unreadable one, and its offsets mean nothing.
+        SegmentRecord described = objects.row(evidence.now()).orElse(null);
+        // Version 0.1.0 put rows without a size in the place of unreadable ones. Their offsets mean nothing.
         SegmentRecord segment = described == null && row != null && row.sizeInBytes() > 0 ? row : described;
         String outside = described == null ? null : outsideLog(described);
         if (standing == Topics.Standing.UNKNOWN) {
@@ -338,12 +355,12 @@ final class SegmentRules {
 
     /** Young objects are never deleted. They are reported only where records are at stake. */
     private void deletable(Kind kind, BucketIndex.Segment objects, String why) {
-        boolean young = evidence.young(objects.writtenMs());
+        boolean young = evidence.young(objects.stored().writtenMs());
         if (!young || kind != Kind.ORPHAN) {
             String detail = why + (young ? "; younger than --age" : "") + ": " + objects.firstKey();
             findings.add(Finding.of(kind, place, detail)
                     .segment(TextualId.of(objects.id()))
-                    .since(objects.stored().lastModified())
+                    .since(Instant.ofEpochMilli(objects.stored().writtenMs()))
                     .mendedBy(young ? null : new Finding.DeleteObjects(objects.stored())));
         }
     }

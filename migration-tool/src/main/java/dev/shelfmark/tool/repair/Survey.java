@@ -7,7 +7,6 @@ import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -26,18 +25,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -53,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Survey {
 
-    static final Comparator<PartitionKey> ORDER =
+    private static final Comparator<PartitionKey> ORDER =
             Comparator.comparing(PartitionKey::topicId).thenComparingInt(PartitionKey::partition);
 
     private static final int MAX_READS = 5;
@@ -79,7 +76,6 @@ public final class Survey {
 
     private Topics topics;
     private @Nullable BucketIndex index;
-    private boolean allTopicsAreOurs;
 
     /** Reads the cluster's topics. */
     public Survey(Sources sources, SurveyOptions options, ToolContext context, ProgressDisplay progress) {
@@ -88,36 +84,31 @@ public final class Survey {
         this.options = options;
         this.context = context;
         this.progress = progress;
-        this.topics = new Topics(sources, context.now().minus(options.age));
+        this.topics = new Topics(sources, options, context.now());
     }
 
     Sources sources() {
         return sources;
     }
 
-    /** Whether the filter selects anything that the catalogue or the brokers have. */
-    boolean selectsSomething() {
-        return !topics.selected().isEmpty();
+    Topics topics() {
+        return topics;
     }
 
-    /**
-     * Lists a bucket, with which all later runs compare the catalogue.
-     *
-     * @param ours whether topics that only the bucket has count as this cluster's
-     */
-    void list(BucketIndex bucket, boolean ours) {
+    /** Asks the catalogue and the brokers anew which topics and partitions there are. */
+    void readTopics() {
+        topics = new Topics(sources, options, context.now());
+    }
+
+    /** Lists a bucket, with which all later runs compare the catalogue. */
+    void list(BucketIndex bucket) {
         index = bucket;
-        allTopicsAreOurs = ours;
         Map<UUID, String> names = new HashMap<>();
         topics.selected().forEach(key -> names.put(key.topicId(), topics.name(key)));
         // An empty catalogue needs every segment, so reading need not wait for the end of the listing.
-        Predicate<UUID> readNow = topicId -> topics.listed().isEmpty() && isOurs(topicId);
+        Predicate<UUID> readNow = topicId -> topics.listed().isEmpty() && topics.ours(topicId);
         bucket.list(names, sources.filter().topic() != null, readNow, steps("segments listed"));
-        topics = new Topics(sources, context.now().minus(options.age));
-    }
-
-    private boolean isOurs(UUID topicId) {
-        return topics.all().containsKey(topicId) || (allTopicsAreOurs && !topics.foreign(topicId));
+        readTopics();
     }
 
     /** Returns a counter that shows progress, and fails when the command is stopped. */
@@ -136,7 +127,7 @@ public final class Survey {
      */
     Optional<String> suspicion(boolean closed) {
         BucketIndex bucket = Objects.requireNonNull(index);
-        if (bucket.partitions().stream().noneMatch(key -> isOurs(key.topicId()))) {
+        if (bucket.partitions().stream().noneMatch(key -> topics.ours(key.topicId()))) {
             boolean expected = closed
                     || !bucket.partitions().isEmpty()
                     || topics.listed().values().stream()
@@ -168,7 +159,9 @@ public final class Survey {
             if (evidence.topic().standing() != Topics.Standing.UNKNOWN && !withoutRow.isEmpty()) {
                 // Only some layouts have the offset in their keys.
                 lastWithoutRow.add(Collections.max(withoutRow, Comparator.comparing(BucketIndex.Segment::firstKey)));
-                lastWithoutRow.add(Collections.max(withoutRow, Comparator.comparing(BucketIndex.Segment::writtenMs)));
+                lastWithoutRow.add(Collections.max(
+                        withoutRow,
+                        Comparator.comparing(segment -> segment.stored().writtenMs())));
             }
         });
         return lost.getMax() > there.getMax()
@@ -252,22 +245,23 @@ public final class Survey {
             if (brokers != null) {
                 askForLocalStarts(brokers);
             }
-            Map<String, String> unreadable = new TreeMap<>();
-            sources.listing()
-                    .partitions(sources.clusterId())
-                    .onUnreadable(row -> unreadable.put(row.id(), row.reason()))
-                    .forEach(readable -> {});
+            Set<PartitionKey> reported = new HashSet<>();
             gather(evidence -> {
                 List<Finding> findings = judgeSettled(evidence);
                 // A head that is only missing is no loss: it comes back when its partition is mended.
-                if (evidence.rows().torn() == null && findings.stream().anyMatch(Finding::needsRecovery)) {
-                    unreadable.remove(
-                            evidence.place().topicId() + "-" + evidence.key().partition());
+                if (!evidence.rows().unreadable().isEmpty() || findings.stream().anyMatch(Finding::needsRecovery)) {
+                    reported.add(evidence.key());
                 }
                 found.accept(findings);
             });
-            unreadable.forEach((id, why) -> found.accept(List.of(
-                    Finding.of(Kind.UNREADABLE_ROW, new Finding.Place(sources.clusterId(), id, "", null), why))));
+            for (Finding head : topics.unreadable()) {
+                PartitionKey key =
+                        head.place().partition() == null ? null : head.place().key();
+                if (head.place().clusterId().equals(sources.clusterId()) && !reported.contains(key)) {
+                    boolean selected = key != null && sources.filter().passes(key, topics.name(key));
+                    found.accept(List.of(head.mendedBy(selected ? new Finding.DiscardUnreadable() : null)));
+                }
+            }
             if (brokers != null && topics.all().isEmpty()) {
                 sawAllGaps = false;
                 doubts.add("the brokers show this login no topic");
@@ -293,42 +287,30 @@ public final class Survey {
         }
 
         private void gather(Consumer<Evidence> each) {
-            Set<PartitionKey> left = new TreeSet<>(ORDER);
-            left.addAll(topics.selected());
+            Set<PartitionKey> keys = new TreeSet<>(ORDER);
+            keys.addAll(topics.selected());
             if (index != null) {
-                index.partitions().stream().filter(topics::selected).forEach(left::add);
+                index.partitions().stream().filter(topics::selected).forEach(keys::add);
             }
-            Map<PartitionKey, LogRange> logs = topics.logs(left);
-            BiConsumer<PartitionKey, Map<UUID, BucketIndex.Segment>> visit = (key, objects) -> {
-                if (left.remove(key)) {
-                    partitions += topics.listed().containsKey(key) || !objects.isEmpty() ? 1 : 0;
-                    each.accept(new Evidence(
-                            key,
-                            topic(key.topicId(), objects),
-                            rows(key),
-                            logs.getOrDefault(key, LogRange.UNKNOWN),
-                            localStarts.getOrDefault(key, sawAllGaps ? 0L : -1L),
-                            index == null ? null : objects,
-                            closed,
-                            context.now(),
-                            options));
-                }
-            };
-            if (index != null) {
-                index.forEach(visit);
+            Map<PartitionKey, LogRange> logs = topics.logs(keys);
+            for (PartitionKey key : keys) {
+                Map<UUID, BucketIndex.Segment> objects = index == null ? Map.of() : index.segments(key);
+                partitions += topics.listed().containsKey(key) || !objects.isEmpty() ? 1 : 0;
+                each.accept(new Evidence(
+                        key,
+                        topics.topic(key.topicId(), () -> index == null ? Optional.empty() : index.topicName(objects)),
+                        rows(key),
+                        logs.getOrDefault(key, LogRange.UNKNOWN),
+                        localStarts.getOrDefault(key, sawAllGaps ? 0L : -1L),
+                        index == null ? null : objects,
+                        closed,
+                        context.now(),
+                        options));
             }
-            List.copyOf(left).forEach(key -> visit.accept(key, new TreeMap<>()));
-        }
-
-        private Topics.Topic topic(UUID id, Map<UUID, BucketIndex.Segment> objects) {
-            Topics.Topic known = topics.all().get(id);
-            return known != null
-                    ? known
-                    : topics.discover(id, Objects.requireNonNull(index).topicName(objects), allTopicsAreOurs);
         }
 
         private Rows rows(PartitionKey key) {
-            Rows rows = Rows.read(sources.listing(), key, listedVersion(key), pages);
+            Rows rows = Rows.read(sources.listing(), key, topics.version(key), pages);
             if (index != null && closed) {
                 // Rows that come back get the same fields of custom metadata as those that are left.
                 for (SegmentRecord row : rows.in(COPY_SEGMENT_FINISHED)) {
@@ -338,16 +320,11 @@ public final class Survey {
             return rows;
         }
 
-        private long listedVersion(PartitionKey key) {
-            PartitionSummary listed = topics.listed().get(key);
-            return listed == null ? 0 : listed.version();
-        }
-
         /** Reads a partition again as long as it has findings and changes. */
         private List<Finding> judgeSettled(Evidence first) {
             Evidence evidence = first;
             List<Finding> findings = judge(evidence);
-            long before = listedVersion(evidence.key());
+            long before = topics.version(evidence.key());
             Map<Object, Integer> seen = new HashMap<>();
             for (int reads = 1; !findings.isEmpty() && evidence.rows().head().version() != before; reads++) {
                 findings.forEach(finding -> seen.merge(finding.identity(), 1, Integer::sum));
@@ -357,7 +334,7 @@ public final class Survey {
                     doubts.add("some partitions changed during every read, so their heads were not compared");
                     break;
                 }
-                LockSupport.parkNanos(PAUSES.pause(reads).toNanos());
+                Backoff.sleep(PAUSES.pause(reads));
                 before = evidence.rows().head().version();
                 evidence = evidence.with(rows(evidence.key()), evidence.log());
                 findings = judge(evidence);

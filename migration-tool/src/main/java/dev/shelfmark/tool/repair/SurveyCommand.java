@@ -29,7 +29,7 @@ abstract class SurveyCommand extends InspectCommand {
     final BucketOptions bucketOptions = new BucketOptions();
 
     @Mixin
-    private final SurveyOptions options = new SurveyOptions();
+    final SurveyOptions options = new SurveyOptions();
 
     @Mixin
     private final OutputOption output = new OutputOption();
@@ -79,7 +79,9 @@ abstract class SurveyCommand extends InspectCommand {
                     .map(id -> new Survey.Sources(id, filter(), listing, target().administration(), brokers))
                     .map(sources -> new Survey(sources, options, context(), progress()))
                     .toList();
-            if (narrowed() && surveys.stream().noneMatch(Survey::selectsSomething)) {
+            if (narrowed()
+                    && surveys.stream()
+                            .allMatch(survey -> survey.topics().selected().isEmpty())) {
                 // The walk fails with the topics that there are, if there are any.
                 partitions(listing);
                 throw ToolFailure.refused("no partition matches " + filter());
@@ -92,7 +94,7 @@ abstract class SurveyCommand extends InspectCommand {
     private List<String> clusters(CatalogueListing listing, @Nullable Brokers brokers) {
         String id = brokers == null ? filter().cluster() : brokers.clusterId();
         // A lost catalogue does not know its cluster.
-        return id != null && (brokers != null || allTopicsAreOurs()) ? List.of(id) : filter().clusters(listing);
+        return id != null && (brokers != null || options.allTopicsAreOurs) ? List.of(id) : filter().clusters(listing);
     }
 
     private boolean runWithBucket(Survey survey) {
@@ -100,14 +102,9 @@ abstract class SurveyCommand extends InspectCommand {
                 Workers pool = new Workers(requests, READ_AHEAD, context().stopped());
                 BucketIndex index = new BucketIndex(
                         bucket, survey.sources().clusterId(), pool, compare, bucketOptions.workDirectory())) {
-            survey.list(index, allTopicsAreOurs());
+            survey.list(index);
             return run(List.of(survey), bucket);
         }
-    }
-
-    /** Whether the operator vouches that every topic in the bucket is this cluster's. */
-    boolean allTopicsAreOurs() {
-        return false;
     }
 
     /** Whether the options select only some topics or partitions. */

@@ -4,7 +4,7 @@ import dev.shelfmark.tool.inspect.UploadProgress;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** The options that say from which age something is a finding. */
+/** The options that say what counts as a finding. */
 public final class SurveyOptions {
 
     @Option(
@@ -29,4 +29,7 @@ public final class SurveyOptions {
             description = "When the row of a deleted segment must be gone: deleted.segments.retention.ms plus some"
                     + " days, because DynamoDB removes expired items late. The default is ${DEFAULT-VALUE}.")
     Duration purgeAfter = Duration.ofDays(10);
+
+    /** Whether the operator vouches that every topic in the bucket is this cluster's. Only {@code repair} asks. */
+    boolean allTopicsAreOurs;
 }

@@ -8,6 +8,7 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.tool.bucket.ObjectName;
 import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.Actor;
 import dev.shelfmark.tool.kafka.Brokers;
@@ -16,15 +17,20 @@ import dev.shelfmark.tool.kafka.TopicInfo;
 import dev.shelfmark.tool.kafka.TopicStatus;
 import dev.shelfmark.tool.kafka.TopicStatus.Presence;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -59,28 +65,34 @@ final class Topics {
      * @param shared whether another cluster of the catalogue has it
      */
     record Topic(
-            String name, Standing standing, @Nullable TopicInfo info, Map<Integer, Integer> leaders, boolean shared) {}
+            String name, Standing standing, @Nullable TopicInfo info, Map<Integer, Integer> leaders, boolean shared) {
+
+        boolean tiered() {
+            return info != null && info.tiered();
+        }
+    }
+
+    private static final Pattern PARTITION = Pattern.compile(ObjectName.ID + "-([0-9]{1,9})");
 
     private final Survey.Sources sources;
     private final @Nullable Brokers brokers;
+    private final boolean vouched;
     private final Map<UUID, Topic> topics = new HashMap<>();
     private final Map<PartitionKey, PartitionSummary> partitions = new HashMap<>();
     private final Set<UUID> ofOthers = new HashSet<>();
     private final Set<String> hidden = new TreeSet<>();
+    private final List<Finding> unreadable = new ArrayList<>();
 
-    /**
-     * Reads the catalogue's partitions, and asks the brokers afterwards: a new topic must not pass for a deleted one.
-     *
-     * @param lately a topic that a broker has written to since then is not deleted
-     */
-    Topics(Survey.Sources sources, Instant lately) {
+    /** Reads the catalogue's partitions, and asks the brokers afterwards: a new topic must not pass for a deleted one. */
+    Topics(Survey.Sources sources, SurveyOptions options, Instant now) {
+        this.vouched = options.allTopicsAreOurs;
         this.sources = sources;
         this.brokers = sources.brokers();
         CatalogueListing listing = sources.listing();
         for (ClusterRecord cluster : listing.clusters()) {
-            for (PartitionSummary partition :
-                    listing.partitions(cluster.clusterId()).onUnreadable(reportedLater -> {})) {
-                if (cluster.clusterId().equals(sources.clusterId())) {
+            String id = cluster.clusterId();
+            for (PartitionSummary partition : listing.partitions(id).onUnreadable(row -> noteUnreadable(id, row))) {
+                if (id.equals(sources.clusterId())) {
                     partitions.put(partition.key(), partition);
                 } else {
                     ofOthers.add(partition.key().topicId());
@@ -90,8 +102,21 @@ final class Topics {
         partitions.forEach((key, partition) -> put(key.topicId(), partition.topicName(), Standing.ASSUMED));
         if (brokers != null) {
             ask(brokers);
-            partitions.keySet().forEach(key -> doubtDeletion(key, lately));
+            partitions.keySet().forEach(key -> doubtDeletion(key, now.minus(options.age)));
         }
+    }
+
+    private void noteUnreadable(String clusterId, CatalogueListing.Unreadable<?> row) {
+        Matcher id = PARTITION.matcher(row.id());
+        Finding.Place place = id.matches()
+                ? new Finding.Place(clusterId, id.group(1), id.group(1), Integer.valueOf(id.group(2)))
+                : new Finding.Place(clusterId, row.id(), "", null);
+        unreadable.add(Finding.of(Kind.UNREADABLE_ROW, place, "cluster " + clusterId + ": " + row.reason()));
+    }
+
+    /** The partitions of all clusters whose heads are missing or cannot be read. */
+    List<Finding> unreadable() {
+        return unreadable;
     }
 
     private Topic put(UUID id, String name, Standing standing) {
@@ -141,14 +166,15 @@ final class Topics {
     }
 
     /**
-     * Takes in a topic that only the bucket has. By its id a hidden topic looks like a foreign one, so it is asked for
-     * by name.
-     *
-     * @param name as its objects have it, or null
-     * @param ours whether the operator vouches that it is this cluster's
+     * Returns a topic. By its id a hidden topic looks like a foreign one, so if only the bucket has it, the brokers are
+     * asked for the name that its objects have.
      */
-    Topic discover(UUID id, @Nullable String name, boolean ours) {
-        Standing standing = ours ? Standing.ASSUMED : Standing.UNKNOWN;
+    Topic topic(UUID id, Supplier<Optional<String>> nameInBucket) {
+        if (topics.containsKey(id)) {
+            return topics.get(id);
+        }
+        String name = nameInBucket.get().orElse(null);
+        Standing standing = vouched ? Standing.ASSUMED : Standing.UNKNOWN;
         if (name == null) {
             // Not kept: another of its partitions may have the name.
             return new Topic(TextualId.of(id), standing, null, Map.of(), ofOthers.contains(id));
@@ -168,9 +194,14 @@ final class Topics {
         return topics;
     }
 
-    /** Whether only other clusters of the catalogue have a topic. */
-    boolean foreign(UUID id) {
-        return ofOthers.contains(id) && !topics.containsKey(id);
+    /** Whether a topic counts as this cluster's. */
+    boolean ours(UUID id) {
+        return topics.containsKey(id) || (vouched && !ofOthers.contains(id));
+    }
+
+    /** The version at which the catalogue lists a partition, or 0. */
+    long version(PartitionKey key) {
+        return partitions.containsKey(key) ? partitions.get(key).version() : 0;
     }
 
     /** The partitions that the catalogue lists. */
@@ -185,14 +216,15 @@ final class Topics {
     }
 
     boolean selected(PartitionKey key) {
-        return !foreign(key.topicId()) && sources.filter().passes(key, name(key));
+        boolean foreign = ofOthers.contains(key.topicId()) && !topics.containsKey(key.topicId());
+        return !foreign && sources.filter().passes(key, name(key));
     }
 
     /** The selected partitions that the catalogue lists, or that are tiered, so that it may have lost them. */
     List<PartitionKey> selected() {
         Set<PartitionKey> keys = new HashSet<>(partitions.keySet());
         topics.forEach((id, topic) -> {
-            if (topic.info() != null && topic.info().tiered()) {
+            if (topic.tiered()) {
                 for (int number : topic.leaders().keySet()) {
                     keys.add(new PartitionKey(sources.clusterId(), id, number));
                 }

@@ -35,20 +35,14 @@ final class CoverageMap {
         LeaderEpochs held = segment.leaderEpochs();
         if (segment.state() != SegmentState.COPY_SEGMENT_FINISHED) {
             int mark = segment.state() == SegmentState.COPY_SEGMENT_STARTED ? COPYING : DELETING;
-            mark(segment.startOffset(), segment.endOffset(), mark, held.epoch(held.size() - 1));
+            mark(segment.startOffset(), segment.endOffset(), mark, held.lastEpoch());
             return;
         }
         if (readableTo >= 0 && segment.startOffset() > readableTo + 1) {
             mark(readableTo + 1, segment.startOffset() - 1, GAP, 0);
         }
         readableTo = Math.max(readableTo, segment.endOffset());
-        for (int i = 0; i < held.size(); i++) {
-            long from = Math.max(segment.startOffset(), held.startOffset(i));
-            long to = held.heldEndOffset(i, segment.endOffset());
-            if (from <= to) {
-                mark(from, to, READABLE, held.epoch(i));
-            }
-        }
+        segment.epochRanges().forEach(range -> mark(range.start(), range.end(), READABLE, range.epoch()));
     }
 
     private void mark(long from, long to, int mark, int epoch) {

@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.restore;
 
-import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentRecord.EpochRange;
 import dev.shelfmark.store.SegmentState;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -68,15 +68,13 @@ final class Lineage {
     }
 
     private void addRuns(SegmentRecord segment) {
-        LeaderEpochs own = segment.leaderEpochs();
         int previous = -1;
-        for (int i = 0; i < own.size(); i++) {
-            long start = Math.max(logStart, Math.max(segment.startOffset(), own.startOffset(i)));
-            long end = own.heldEndOffset(i, segment.endOffset()) + 1;
-            if (start < end) {
-                runs.computeIfAbsent(own.epoch(i), epoch -> new ArrayList<>())
-                        .add(new Run(own.epoch(i), start, end, previous, segment));
-                previous = own.epoch(i);
+        for (EpochRange range : segment.epochRanges()) {
+            if (range.end() >= logStart) {
+                long start = Math.max(logStart, range.start());
+                runs.computeIfAbsent(range.epoch(), epoch -> new ArrayList<>())
+                        .add(new Run(range.epoch(), start, range.end() + 1, previous, segment));
+                previous = range.epoch();
             }
         }
     }
@@ -133,7 +131,7 @@ final class Lineage {
 
     /** A segment that does not is a last resort: Kafka reads on into its stale records. */
     private boolean endsInLog(SegmentRecord segment) {
-        int epoch = segment.leaderEpochs().epoch(segment.leaderEpochs().size() - 1);
+        int epoch = segment.leaderEpochs().lastEpoch();
         var next = epochs.higherEntry(epoch);
         return epochs.containsKey(epoch) && (next == null || segment.endOffset() < next.getValue());
     }

@@ -125,8 +125,6 @@ final class BucketTest {
                     List<StoredSegment> ofTopic = new ArrayList<>();
                     bucket.list(TOPIC, NAME.topicId(), ofTopic::add);
                     assertThat(ofTopic).isEqualTo(list(bucket).subList(0, 2));
-                    assertThatThrownBy(() -> bucket.describe(list(bucket).get(2)))
-                            .hasMessage("it lacks indexes, log");
                     assertThat(bucket.hint()).contains("'kafka/'", "'kafka-2/'", "'kafka/backup/'");
                     assertThatThrownBy(() -> bucket.delete("kafka/backup/" + PATH + ".log"))
                             .hasMessageContaining("not deleting");

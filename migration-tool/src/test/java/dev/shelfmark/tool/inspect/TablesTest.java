@@ -96,6 +96,12 @@ final class TablesTest {
     }
 
     @Test
+    void theReasonsOfARepairAreNeverCut() {
+        assertThat(shell.runConfigured("repair").out())
+                .contains(LONG, "begun by broker 7; no leader is known, so it may go on (--bootstrap-server asks)");
+    }
+
+    @Test
     void theObjectKeysOfALookupAreNeverCut() {
         Result result = shell.runConfigured(
                 "segments --topic " + LONG + " --partition 117 --offset 12345000007 --layout aiven");

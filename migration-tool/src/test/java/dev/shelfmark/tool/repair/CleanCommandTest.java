@@ -16,6 +16,7 @@ import dev.shelfmark.tool.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -276,5 +277,31 @@ final class CleanCommandTest extends TieredCluster {
 
         assertThat(clean(" --yes").exits(1).err()).contains("warning: it is not known");
         assertThat(List.of(orphan, partial)).filteredOn(this::exists).containsExactly(partial);
+    }
+
+    @Test
+    void aPlanWithHostileKeysIsApplied() {
+        String name = "=a\n\u001b[2J\"b";
+        AuditFixture hostile =
+                new AuditFixture(shell.store(), new PartitionKey(Shell.CLUSTER, UUID.randomUUID(), 0), name);
+        SegmentRecord left = upload(hostile, segment(0, 99), "log");
+
+        assertThat(clean(" --include OBJECT_OF_UNKNOWN_TOPIC").exits(0).out()).doesNotContain("\u001b");
+        clean(" --yes").exits(0);
+
+        assertThat(object(hostile, left, "log")).doesNotExist();
+    }
+
+    @Test
+    void aPlanKeepsItsFormat() throws IOException {
+        clean("").exits(0);
+        Path log = object(orders, orphan, "log");
+
+        assertThat(directory.resolve("plan"))
+                .content()
+                .startsWith(
+                        "{\"kind\":\"ORPHAN\",\"cluster\":\"" + Shell.CLUSTER + "\",\"topic\":\"orders\",\"objects\":[")
+                .contains("{\"key\":\"" + bucket.relativize(log) + "\",\"size\":" + Files.size(log)
+                        + ",\"lastModified\":\"" + MONTH_AGO.truncatedTo(ChronoUnit.SECONDS) + "\"}");
     }
 }

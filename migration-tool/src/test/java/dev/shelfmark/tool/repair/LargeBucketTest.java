@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -30,10 +31,12 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A bucket that is made up while it is listed. {@code -Dshelfmark.segments=1000000} with a small heap shows its memory. */
+/** A bucket that is made up while it is listed. */
 final class LargeBucketTest extends TieredCluster implements ObjectStorage {
 
     private static final int SEGMENTS = Integer.getInteger("shelfmark.segments", 1_000);
@@ -49,6 +52,35 @@ final class LargeBucketTest extends TieredCluster implements ObjectStorage {
     @Test
     void everySegmentIsFound() {
         assertThat(missingRows(PartitionFilter.ALL)).isEqualTo(SEGMENTS);
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(900)
+    void aMillionSegmentsNeedLittleMemory() throws Exception {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Path output = directory.resolve("output");
+        Process process = new ProcessBuilder(
+                        java,
+                        "-Xmx64m",
+                        "-XX:+ExitOnOutOfMemoryError",
+                        "-Dshelfmark.segments=1000000",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        getClass().getName(),
+                        bucket.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor()).as(Files.readString(output)).isZero();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    public static void main(String[] args) throws IOException {
+        new LargeBucketTest(Path.of(args[0])).everySegmentIsFound();
     }
 
     @Test
@@ -73,7 +105,7 @@ final class LargeBucketTest extends TieredCluster implements ObjectStorage {
                         requests,
                         false,
                         directory)) {
-            survey.list(index, false);
+            survey.list(index);
             survey.run(
                     true,
                     findings -> missing.addAndGet(findings.stream()

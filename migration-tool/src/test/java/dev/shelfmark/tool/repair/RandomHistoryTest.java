@@ -72,6 +72,8 @@ final class RandomHistoryTest {
 
     /** Recovers a catalogue without brokers, and returns the kinds that it found. */
     private Set<Kind> rebuild(RandomHistory history, CatalogueStore into) {
+        SurveyOptions options = new SurveyOptions();
+        options.allTopicsAreOurs = true;
         Survey survey = new Survey(
                 new Survey.Sources(
                         RandomHistory.CLUSTER,
@@ -79,7 +81,7 @@ final class RandomHistoryTest {
                         into.listing(),
                         Objects.requireNonNull(administrations.get(into)),
                         null),
-                new SurveyOptions(),
+                options,
                 new ToolContext(
                         List.of(),
                         connection -> new MemoryBrokers("unused", 1),
@@ -101,7 +103,7 @@ final class RandomHistoryTest {
         Set<Kind> kinds = EnumSet.noneOf(Kind.class);
         try (Workers requests = new Workers(4, 100, () -> false);
                 BucketIndex index = new BucketIndex(bucket, RandomHistory.CLUSTER, requests, true, directory)) {
-            survey.list(index, true);
+            survey.list(index);
             survey.run(
                     true,
                     findings -> findings.forEach(finding -> {

@@ -164,10 +164,36 @@ final class RecoveryTest extends TieredCluster {
     void oneRecoveryRunsAtATime() {
         shell.registered(ClusterState.RESTORING);
         upload(segment(0, 99));
-        shell.provider.administration().claimLoad(Shell.CLUSTER, ClusterState.RESTORING, "eve", Duration.ofHours(1));
-
-        assertThat(repair(" --yes").exits(1).err()).contains("is running, by eve");
+        try (Recovery running = begin(Duration.ofMillis(5))) {
+            assertThat(repair(" --yes").exits(1).err()).contains("is running, by ada");
+            running.check();
+        }
         assertThat(rows()).isEmpty();
+    }
+
+    @Test
+    void aLostLastSegmentIsALossEvenWhileTheBrokersStillHaveIt() {
+        shell.registered(ClusterState.RESTORING);
+        whole(segment(0, 99));
+        row(upload(segment(100, 199), "log"));
+        SegmentRecord withoutRow = upload(segment(100, 199), "log");
+        localStart(100);
+
+        assertThat(repair(" --yes --retire orders").exits(1).err()).contains("1 x NOT_COVERED", "stays closed");
+        repair(" --yes" + LOSE).exits(0);
+        clean("").exits(0);
+        clean(" --yes").exits(0);
+        assertThat(object(orders, withoutRow, "log")).exists();
+    }
+
+    @Test
+    void theClaimOfAKilledRunIsWaitedFor() {
+        shell.registered(ClusterState.RESTORING);
+        upload(segment(0, 99));
+        shell.provider.administration().claimLoad(Shell.CLUSTER, ClusterState.RESTORING, "eve", Duration.ofSeconds(2));
+
+        repair(" --yes").exits(0);
+        assertThat(rows()).hasSize(1);
     }
 
     @Test
@@ -389,7 +415,12 @@ final class RecoveryTest extends TieredCluster {
 
     private Recovery begin(Duration renewal) {
         ClusterRecords records = new ClusterRecords(shell.provider.administration(), Clock.systemUTC(), "ada");
-        return new Recovery(shell.provider.administration(), records, Shell.CLUSTER, "ada", renewal);
+        return new Recovery(
+                shell.provider.administration(),
+                records,
+                Shell.CLUSTER,
+                () -> records.claim(Shell.CLUSTER, ClusterState.RESTORING, notice -> {}, () -> {}),
+                renewal);
     }
 
     private LoadClaim rival() {

@@ -1,0 +1,72 @@
+package dev.shelfmark.dynamodb.listing;
+
+import dev.shelfmark.dynamodb.connection.Call;
+import dev.shelfmark.dynamodb.connection.DynamoDbTable;
+import dev.shelfmark.dynamodb.items.HeadItem;
+import dev.shelfmark.dynamodb.items.HighestItem;
+import dev.shelfmark.dynamodb.items.Item;
+import dev.shelfmark.dynamodb.items.ItemKeys;
+import dev.shelfmark.dynamodb.items.Query;
+import dev.shelfmark.dynamodb.items.SegmentItem;
+import dev.shelfmark.dynamodb.items.Write;
+import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.StoreException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+
+/** Discards what cannot be read of a partition. If it is registered and then lacks a head, it gets one that counts nothing. */
+public record UnreadableItems(DynamoDbTable table, PartitionKey key) {
+
+    public void discard() {
+        String partition = ItemKeys.partition(key);
+        long newest = 1;
+        Query query = new Query(partition);
+        do {
+            for (Item item : reading().page(query)) {
+                try {
+                    newest = Math.max(newest, version(item));
+                } catch (StoreException.Corrupt unreadable) {
+                    changing().delete(partition, List.of(item.sortKey()));
+                }
+            }
+        } while (query.hasMore());
+
+        Optional<Item> registered = reading().get(ItemKeys.registry(key.clusterId()), ItemKeys.registered(key));
+        if (registered.isPresent() && reading().get(partition, ItemKeys.HEAD).isEmpty()) {
+            // Brokers can be asked whether the topic still exists only by its name.
+            String topic = registered
+                    .map(item -> item.attributes().get(ItemKeys.FIRST_TOPIC_NAME))
+                    .map(AttributeValue::s)
+                    .orElse("");
+            PartitionHead blank = new PartitionHead(newest, topic, 0, 0, PartitionDeletion.NONE, new TreeMap<>());
+            Item head = new HeadItem(blank, "", newest, 0, 0, Set.of()).toItem(partition);
+            changing().transaction(Write.put(head).ifAbsent());
+        }
+    }
+
+    /** Parses an item as a broker would, and returns its version; 0 if brokers never meet it. */
+    private static long version(Item item) {
+        if (SegmentItem.is(item)) {
+            return SegmentItem.parse(item).version();
+        } else if (item.sortKey().equals(ItemKeys.HEAD)) {
+            return HeadItem.parse(item).version();
+        } else if (HighestItem.is(item) || item.has(ItemKeys.VERSION)) {
+            HighestItem.mergeInto(new TreeMap<>(), item);
+            return item.number(ItemKeys.VERSION);
+        }
+        return 0;
+    }
+
+    private Call reading() {
+        return table.reading("discard.list", "items of " + key);
+    }
+
+    private Call changing() {
+        return table.changing("discard", "removal of the unreadable items of " + key);
+    }
+}

@@ -1,0 +1,37 @@
+package dev.shelfmark.jdbc.listing;
+
+import dev.shelfmark.jdbc.connection.Database;
+import dev.shelfmark.jdbc.connection.Request;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+
+/** Discards what cannot be read of a partition, in one statement. */
+public record UnreadableRows(Database database, CatalogueListing listing) {
+
+    private static final String DISCARD = """
+            with head as (
+              update <schema>.topic_partition
+              set live_segments = greatest(live_segments, 0), max_offset_span = greatest(max_offset_span, 0),
+                  deletion = case when deletion between 0 and 2 then deletion end
+              where cluster_id = :clusterId and topic_id = :topicId and partition = :partition
+              returning partition_id as id
+            )
+            delete from <schema>.segment where partition_id = (select id from head) and segment_id = any (:segmentIds)""";
+
+    public void discard(PartitionKey key) {
+        List<UUID> ids = new ArrayList<>();
+        for (Kept kept : Kept.values()) {
+            listing.segments(key, kept)
+                    .onUnreadable(row -> ids.add(TextualId.parse(row.id())))
+                    .forEach(readable -> {});
+        }
+        database.update(
+                Request.ownersChange("discard", key),
+                session -> session.sql(DISCARD).bind(key).bind("segmentIds", ids.toArray(UUID[]::new)));
+    }
+}
