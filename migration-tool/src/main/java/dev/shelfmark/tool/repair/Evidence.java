@@ -85,6 +85,10 @@ record Evidence(
         return rows.all().stream().filter(this::lost).toList();
     }
 
+    boolean tiered() {
+        return topic.info() != null && topic.info().tiered() && !leaderless();
+    }
+
     boolean leaderless() {
         return topic.standing() == Topics.Standing.PRESENT && log.start() < 0;
     }

@@ -82,7 +82,7 @@ public enum Kind {
     NOT_COVERED(
             Severity.LOSS,
             Remedy.BY_HAND,
-            "No readable segment holds the first or the last offsets that brokers have in the remote storage only.",
+            "No readable segment holds the first or the last offsets that brokers count as tiered.",
             "At the next leader change Kafka may give them up for good: follow docs/restore.md. If the bucket lacks"
                     + " them too, move consumer groups past them."),
     GAP(

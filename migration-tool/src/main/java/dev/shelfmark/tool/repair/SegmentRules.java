@@ -261,11 +261,11 @@ final class SegmentRules {
         long start = readable.values().stream()
                 .mapToLong(row -> row.endOffset() + 1)
                 .reduce(evidence.log().start(), Math::max);
-        if (evidence.topic().tiered() && !evidence.leaderless() && start <= highestOffset()) {
-            mayHaveGaps = true;
-            if (evidence.closed() && evidence.localStart() <= start) {
-                findings.add(RowRules.gap(Kind.NOT_COVERED, evidence, start, highestOffset(), null));
-            }
+        // After an unclean election the head's last epoch may be none of the log's.
+        boolean ofThisLog =
+                rows.head().highestOffsets().ceilingKey(evidence.log().leaderEpoch()) != null;
+        if (evidence.tiered() && ofThisLog && evidence.localStart() <= start && start <= highestOffset()) {
+            mayHaveGaps = findings.add(RowRules.gap(Kind.NOT_COVERED, evidence, start, highestOffset(), null));
         }
     }
 

@@ -65,12 +65,7 @@ final class Topics {
      * @param shared whether another cluster of the catalogue has it
      */
     record Topic(
-            String name, Standing standing, @Nullable TopicInfo info, Map<Integer, Integer> leaders, boolean shared) {
-
-        boolean tiered() {
-            return info != null && info.tiered();
-        }
-    }
+            String name, Standing standing, @Nullable TopicInfo info, Map<Integer, Integer> leaders, boolean shared) {}
 
     private static final Pattern PARTITION = Pattern.compile(ObjectName.ID + "-([0-9]{1,9})");
 
@@ -224,7 +219,7 @@ final class Topics {
     List<PartitionKey> selected() {
         Set<PartitionKey> keys = new HashSet<>(partitions.keySet());
         topics.forEach((id, topic) -> {
-            if (topic.tiered()) {
+            if (topic.info() != null && topic.info().tiered()) {
                 for (int number : topic.leaders().keySet()) {
                     keys.add(new PartitionKey(sources.clusterId(), id, number));
                 }

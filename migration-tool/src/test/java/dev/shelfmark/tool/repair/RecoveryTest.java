@@ -184,6 +184,10 @@ final class RecoveryTest extends TieredCluster {
         clean("").exits(0);
         clean(" --yes").exits(0);
         assertThat(object(orders, withoutRow, "log")).exists();
+        assertThat(kinds()).as("also while the catalogue is open").contains("NOT_COVERED");
+
+        shell.logStart(TOPIC, 7, 120, 3);
+        assertThat(kinds()).as("the log no longer has that epoch").doesNotContain("NOT_COVERED");
     }
 
     @Test

@@ -88,7 +88,8 @@ final class RepairCommandTest extends TieredCluster {
                 .contains("lacks the newest segment", "old copy", "Nothing was changed");
         assertThat(state(newer)).isEqualTo(COPY_SEGMENT_FINISHED);
 
-        repair(" --yes --retire * --trust-bucket").exits(0);
+        // Its records are now reported as lost.
+        repair(" --yes --retire * --trust-bucket").exits(1);
         assertThat(state(newer)).isEqualTo(DELETE_SEGMENT_FINISHED);
     }
 
