@@ -275,7 +275,7 @@ class MigrateCommandTest extends MigratingCluster {
         assertThat(claim).isInstanceOf(LoadClaim.Granted.class);
         shell.stopped = true;
 
-        assertThat(migrate().exits(1).err()).contains("waiting: the import by bob", "error: stopped");
+        assertThat(migrate().exits(1).err()).contains("waiting: the command of bob", "error: stopped");
         assertUntouched();
     }
 
