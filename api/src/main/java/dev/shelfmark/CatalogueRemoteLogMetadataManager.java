@@ -6,11 +6,11 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.kafka.TopicCall;
 import dev.shelfmark.plugin.BrokerThread;
 import dev.shelfmark.plugin.CataloguePlugin;
-import dev.shelfmark.plugin.EarlyRetention;
 import dev.shelfmark.plugin.FollowerPolls;
+import dev.shelfmark.plugin.RetentionGuard;
 import dev.shelfmark.plugin.bridge.Bridge;
 import dev.shelfmark.plugin.config.RlmmConfig;
-import dev.shelfmark.plugin.writes.Report;
+import dev.shelfmark.plugin.writes.WriteRequest;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManager {
 
     private final FollowerPolls polls = new FollowerPolls();
-    private final EarlyRetention earlyRetention = EarlyRetention.ofThisBroker();
+    private final RetentionGuard earlyRetention = RetentionGuard.ofThisBroker();
     private volatile @Nullable CataloguePlugin plugin;
 
     /** Null unless the broker is in bridge mode. Set before {@link #plugin}, so read it after that. */
@@ -77,7 +77,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
         TopicIdPartition partition = segment.topicIdPartition();
         // A leader asks for the highest offset only once, before its first upload, even if nothing was tiered then.
         earlyRetention.answered(partition);
-        return write(new Report(
+        return write(new WriteRequest(
                 "add", partition, KafkaMapping.event(segment), topic -> topic.addRemoteLogSegmentMetadata(segment)));
     }
 
@@ -85,20 +85,20 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     public CompletableFuture<Void> updateRemoteLogSegmentMetadata(RemoteLogSegmentMetadataUpdate update) {
         MetadataEvent event =
                 KafkaMapping.event(update).because(BrokerThread.current().deletionReason());
-        return write(new Report(
+        return write(new WriteRequest(
                 "update", update.topicIdPartition(), event, topic -> topic.updateRemoteLogSegmentMetadata(update)));
     }
 
     @Override
     public CompletableFuture<Void> putRemotePartitionDeleteMetadata(RemotePartitionDeleteMetadata deletion) {
-        return write(new Report(
+        return write(new WriteRequest(
                 "delete-partition",
                 deletion.topicIdPartition(),
                 KafkaMapping.event(deletion),
                 topic -> topic.putRemotePartitionDeleteMetadata(deletion)));
     }
 
-    private CompletableFuture<Void> write(Report report) {
+    private CompletableFuture<Void> write(WriteRequest report) {
         CataloguePlugin started = plugin();
         return bridge == null ? started.write(report) : bridge.write(report);
     }

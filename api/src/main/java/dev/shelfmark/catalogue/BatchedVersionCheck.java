@@ -1,9 +1,9 @@
 package dev.shelfmark.catalogue;
 
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.VersionReading;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,7 @@ final class BatchedVersionCheck {
      * @throws StoreException if the store cannot be read
      */
     void check(String clusterId, Supplier<Map<PartitionKey, CachedPartition>> due, Duration silence) {
-        if (!(reads.store instanceof VersionReading store)
+        if (!(reads.store instanceof BatchVersionReader store)
                 || staleness.compareTo(LEAST_STALENESS) < 0
                 || !pause.passed()
                 || !lock()) {

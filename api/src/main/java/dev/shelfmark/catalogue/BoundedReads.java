@@ -1,6 +1,6 @@
 package dev.shelfmark.catalogue;
 
-import dev.shelfmark.catalogue.StoreHealth.Patience;
+import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
@@ -24,7 +24,7 @@ public final class BoundedReads {
 
     final CatalogueStore store;
     final SeenVersions versions;
-    final Supplier<Patience> patience;
+    final Supplier<ReadPolicy> patience;
     private final Executor threads;
 
     /**
@@ -34,7 +34,7 @@ public final class BoundedReads {
      * @param threads run the reads. With {@code Runnable::run} the caller waits as long as the store does
      * @param patience returns how long the calling thread may wait
      */
-    public BoundedReads(CatalogueStore store, SeenVersions versions, Executor threads, Supplier<Patience> patience) {
+    public BoundedReads(CatalogueStore store, SeenVersions versions, Executor threads, Supplier<ReadPolicy> patience) {
         this.store = store;
         this.versions = versions;
         this.threads = threads;

@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param followerMaxStaleness the same for other partitions; zero reads the store for every answer
  * @param outageMaxStaleness the same for led partitions while the store cannot be reached
  * @param readTimeout how long a call may wait for another thread that is reading the same partition. Not used by a
- *     catalogue that has a {@link StoreHealth.Patience} for each thread
+ *     catalogue that has a {@link StoreHealth.ReadPolicy} for each thread
  */
 public record CatalogueSettings(
         long maxCachedSegments,

@@ -2,9 +2,10 @@ package dev.shelfmark.catalogue;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.shelfmark.catalogue.StoreHealth.Patience;
+import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.catalogue.index.PartitionIndex;
+import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
@@ -12,7 +13,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.VersionReading;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -66,7 +66,7 @@ public final class SegmentCatalogue {
                         store,
                         new SeenVersions(),
                         Runnable::run,
-                        () -> new Patience(settings.readTimeout(), Duration.ZERO, true)),
+                        () -> new ReadPolicy(settings.readTimeout(), Duration.ZERO, true)),
                 settings,
                 listener,
                 backgroundLoads);
@@ -247,7 +247,7 @@ public final class SegmentCatalogue {
     }
 
     private PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
-        Patience caller = reads.patience.get();
+        ReadPolicy caller = reads.patience.get();
         health.admit(caller);
         try {
             PartitionHead head =
@@ -270,7 +270,7 @@ public final class SegmentCatalogue {
             listener.answeredFromMemory();
             return fresh;
         }
-        Patience caller = reads.patience.get();
+        ReadPolicy caller = reads.patience.get();
         PartitionIndex stale = ledSince != null && caller.cacheInOutage()
                 ? cached.checkedSince(earliestCheck(settings.outageMaxStaleness(), ledSince))
                 : null;
@@ -345,7 +345,7 @@ public final class SegmentCatalogue {
         loaded().filter(other ->
                         led.containsKey(other.getKey()) && !other.getKey().equals(key))
                 .filter(other -> other.getValue().checkedSince(earliestCheck(half, led.get(other.getKey()))) == null)
-                .limit(VersionReading.MAX_PARTITIONS - 1)
+                .limit(BatchVersionReader.MAX_PARTITIONS - 1)
                 .forEach(other -> due.put(other.getKey(), other.getValue()));
         return due;
     }

@@ -46,7 +46,7 @@ public final class StoreHealth {
      *     every read tries the store
      * @param cacheInOutage whether the cache may answer while the store is unreachable
      */
-    public record Patience(Duration silence, Duration retryAfter, boolean cacheInOutage) {}
+    public record ReadPolicy(Duration silence, Duration retryAfter, boolean cacheInOutage) {}
 
     StoreHealth(CatalogueStore store, Executor background) {
         this.store = store;
@@ -58,7 +58,7 @@ public final class StoreHealth {
      *
      * @throws StoreException.Unavailable if the store failed recently and the next try is not due
      */
-    void admit(Patience caller) {
+    void admit(ReadPolicy caller) {
         String known = failure;
         if (known == null || caller.retryAfter().isZero()) {
             return;

@@ -1,6 +1,6 @@
 package dev.shelfmark.plugin;
 
-import dev.shelfmark.catalogue.StoreHealth.Patience;
+import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.DeletionReason;
 import java.time.Duration;
@@ -103,13 +103,13 @@ public enum BrokerThread {
     }
 
     /** Returns how long such a thread may wait for the store. */
-    Patience patience() {
+    ReadPolicy patience() {
         return switch (this) {
-            case TIERING, FOLLOWER -> new Patience(LONG, Duration.ZERO, true);
-            case RETENTION -> new Patience(LONG, RETRY_SELDOM, false);
-            case REMOTE_READER -> new Patience(SHORT, RETRY_SOON, true);
-            case METADATA -> new Patience(METADATA_WAIT, RETRY_SELDOM, true);
-            case OTHER -> new Patience(SHORT, RETRY_SELDOM, true);
+            case TIERING, FOLLOWER -> new ReadPolicy(LONG, Duration.ZERO, true);
+            case RETENTION -> new ReadPolicy(LONG, RETRY_SELDOM, false);
+            case REMOTE_READER -> new ReadPolicy(SHORT, RETRY_SOON, true);
+            case METADATA -> new ReadPolicy(METADATA_WAIT, RETRY_SELDOM, true);
+            case OTHER -> new ReadPolicy(SHORT, RETRY_SELDOM, true);
         };
     }
 }

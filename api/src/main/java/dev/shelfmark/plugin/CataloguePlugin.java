@@ -15,10 +15,10 @@ import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
 import dev.shelfmark.plugin.config.PluginThreads;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
-import dev.shelfmark.plugin.writes.Report;
 import dev.shelfmark.plugin.writes.WriteQueues;
+import dev.shelfmark.plugin.writes.WriteRequest;
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.retry.QuietLog;
+import dev.shelfmark.retry.LogThrottle;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentState;
@@ -76,7 +76,7 @@ public final class CataloguePlugin {
     private final ThreadPoolExecutor readers;
     private final DeletionWrites deletions;
     private final Set<TopicIdPartition> assigned = ConcurrentHashMap.newKeySet();
-    private final QuietLog failures = new QuietLog(Duration.ofMinutes(1));
+    private final LogThrottle failures = new LogThrottle(Duration.ofMinutes(1));
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Opens the store without waiting for it. The caller must {@link #start} the plugin. */
@@ -183,7 +183,7 @@ public final class CataloguePlugin {
     }
 
     /** Writes a report to the catalogue. Throws nothing; the future completes by a deadline. */
-    public CompletableFuture<Void> write(Report report) {
+    public CompletableFuture<Void> write(WriteRequest report) {
         long began = System.nanoTime();
         TopicIdPartition partition = report.partition();
         if (report.event() instanceof MetadataEvent.AddSegment) {

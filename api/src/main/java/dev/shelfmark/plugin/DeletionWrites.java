@@ -2,8 +2,8 @@ package dev.shelfmark.plugin;
 
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
-import dev.shelfmark.plugin.writes.Report;
-import dev.shelfmark.retry.QuietLog;
+import dev.shelfmark.plugin.writes.WriteRequest;
+import dev.shelfmark.retry.LogThrottle;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -23,7 +23,7 @@ public final class DeletionWrites {
     private static final Logger LOG = LoggerFactory.getLogger(DeletionWrites.class);
 
     private final ClusterWatch watch;
-    private final QuietLog topics = new QuietLog(Duration.ofDays(1));
+    private final LogThrottle topics = new LogThrottle(Duration.ofDays(1));
     private volatile long silentAtNanos;
     private volatile boolean silent;
 
@@ -37,7 +37,7 @@ public final class DeletionWrites {
      * @param submit starts the write, given how long it may take
      */
     public CompletableFuture<Void> limited(
-            Report report, Duration usual, Function<Duration, CompletableFuture<Void>> submit) {
+            WriteRequest report, Duration usual, Function<Duration, CompletableFuture<Void>> submit) {
         if (silent && watch.snapshot().seenAtNanos() - silentAtNanos <= 0) {
             return notTried(report, "not tried, as the store did not answer a moment ago");
         }
@@ -54,7 +54,7 @@ public final class DeletionWrites {
     }
 
     /** Fails a report that was not sent, and so says nothing about the store. */
-    CompletableFuture<Void> notTried(Report report, String why) {
+    CompletableFuture<Void> notTried(WriteRequest report, String why) {
         Exception failure = new RemoteStorageException(report + ": " + why);
         if (BrokerThread.current() == BrokerThread.METADATA) {
             givenUp(report.partition(), failure);

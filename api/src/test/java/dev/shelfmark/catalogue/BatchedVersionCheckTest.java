@@ -6,7 +6,7 @@ import static dev.shelfmark.catalogue.Segments.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.shelfmark.catalogue.StoreHealth.Patience;
+import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -125,7 +125,7 @@ class BatchedVersionCheckTest {
 
     @Test
     void a_thread_that_must_not_wait_asks_a_failing_store_once_and_then_for_its_partition_alone() {
-        Patience hurried = new Patience(Duration.ofMillis(500), Duration.ZERO, true);
+        ReadPolicy hurried = new ReadPolicy(Duration.ofMillis(500), Duration.ZERO, true);
         SegmentCatalogue reader = new SegmentCatalogue(
                 new BoundedReads(store, new SeenVersions(), Runnable::run, () -> hurried),
                 PATIENT,

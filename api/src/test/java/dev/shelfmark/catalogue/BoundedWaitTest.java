@@ -8,7 +8,7 @@ import static dev.shelfmark.catalogue.Segments.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.shelfmark.catalogue.StoreHealth.Patience;
+import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
@@ -42,7 +42,7 @@ class BoundedWaitTest {
                         store,
                         new SeenVersions(),
                         threads,
-                        () -> new Patience(Duration.ofMillis(100), retryAfter, true)),
+                        () -> new ReadPolicy(Duration.ofMillis(100), retryAfter, true)),
                 new CatalogueSettings(1_000_000, Duration.ZERO, Duration.ZERO, HOUR, HOUR),
                 CatalogueListener.NONE,
                 Runnable::run);

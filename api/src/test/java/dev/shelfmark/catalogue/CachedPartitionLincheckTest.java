@@ -1,6 +1,6 @@
 package dev.shelfmark.catalogue;
 
-import dev.shelfmark.catalogue.StoreHealth.Patience;
+import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
@@ -35,7 +35,10 @@ public class CachedPartitionLincheckTest {
     private final CachedPartition cached = new CachedPartition(
             KEY,
             new BoundedReads(
-                    store, new SeenVersions(), Runnable::run, () -> new Patience(Duration.ZERO, Duration.ZERO, false)),
+                    store,
+                    new SeenVersions(),
+                    Runnable::run,
+                    () -> new ReadPolicy(Duration.ZERO, Duration.ZERO, false)),
             CatalogueListener.NONE);
 
     private static PartitionHead head(long version) {

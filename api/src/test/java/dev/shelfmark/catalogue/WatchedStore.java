@@ -1,5 +1,6 @@
 package dev.shelfmark.catalogue;
 
+import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
@@ -10,7 +11,6 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
-import dev.shelfmark.store.VersionReading;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -69,7 +69,7 @@ class WatchedStore implements CatalogueStore {
     }
 
     /** One that tells many versions at once. */
-    static final class OfVersions extends WatchedStore implements VersionReading {
+    static final class OfVersions extends WatchedStore implements BatchVersionReader {
         OfVersions(InMemoryCatalogueStore.Database database, Duration retention) {
             super(database, retention);
         }

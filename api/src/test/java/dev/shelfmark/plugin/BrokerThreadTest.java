@@ -2,7 +2,7 @@ package dev.shelfmark.plugin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.catalogue.StoreHealth.Patience;
+import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ class BrokerThreadTest {
     })
     void noThreadWaitsForTheStoreForLonger(BrokerThread thread, long silence, long retryAfter) {
         assertThat(thread.patience())
-                .isEqualTo(new Patience(
+                .isEqualTo(new ReadPolicy(
                         Duration.ofMillis(silence), Duration.ofMillis(retryAfter), thread != BrokerThread.RETENTION));
     }
 

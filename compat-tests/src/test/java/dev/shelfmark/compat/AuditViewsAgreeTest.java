@@ -18,7 +18,7 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.repair.Kind;
+import dev.shelfmark.tool.repair.FindingType;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -229,7 +229,7 @@ final class AuditViewsAgreeTest {
 
     private static String row(Object kind, @Nullable Object... values) {
         // For a damaged row, the command reports what it can parse, and the view the raw values.
-        boolean damaged = kind.toString().equals(Kind.UNREADABLE_ROW.name());
+        boolean damaged = kind.toString().equals(FindingType.UNREADABLE_ROW.name());
         return kind + " "
                 + Stream.of(values)
                         .limit(damaged ? 2 : values.length)

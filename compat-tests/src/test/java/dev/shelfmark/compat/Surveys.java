@@ -5,8 +5,8 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
 import dev.shelfmark.tool.inspect.PartitionFilter;
+import dev.shelfmark.tool.repair.ConsistencyChecker;
 import dev.shelfmark.tool.repair.Finding;
-import dev.shelfmark.tool.repair.Survey;
 import dev.shelfmark.tool.repair.SurveyOptions;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -32,9 +32,10 @@ final class Surveys {
                 false,
                 () -> false);
         ProgressDisplay silent = new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime);
-        Survey.Sources sources = new Survey.Sources(clusterId, PartitionFilter.ALL, listing, administration, null);
+        ConsistencyChecker.Sources sources =
+                new ConsistencyChecker.Sources(clusterId, PartitionFilter.ALL, listing, administration, null);
         List<Finding> findings = new ArrayList<>();
-        new Survey(sources, new SurveyOptions(), context, silent).run(false, findings::addAll);
+        new ConsistencyChecker(sources, new SurveyOptions(), context, silent).run(false, findings::addAll);
         return findings;
     }
 }

@@ -10,6 +10,7 @@ import dev.shelfmark.jdbc.partition.CommitDao;
 import dev.shelfmark.jdbc.partition.PartitionDao;
 import dev.shelfmark.jdbc.partition.PurgeDao;
 import dev.shelfmark.jdbc.schema.StartupChecks;
+import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
@@ -18,7 +19,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
-import dev.shelfmark.store.VersionReading;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -37,7 +37,7 @@ import java.util.function.Consumer;
  * A {@link CatalogueStore} on PostgreSQL. Reads and commits are single statements in autocommit mode; only reading a
  * whole partition opens a transaction, so that the driver can fetch its rows in portions.
  */
-final class JdbcCatalogueStore implements CatalogueStore, VersionReading {
+final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
 
     private static final Duration FOR_EVER = Duration.ofDays(365_000);
 

@@ -1,8 +1,8 @@
 package dev.shelfmark.tool;
 
 import dev.shelfmark.tool.cli.console.EscapingWriter;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.ExitCode;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Set;
@@ -32,18 +32,18 @@ final class Execution {
             int exit = new CommandLine.RunLast().execute(parsed);
             // PrintWriter swallows write errors, such as a full disk.
             if (root.getOut().checkError()) {
-                throw ToolFailure.outputLost();
+                throw CommandException.outputLost();
             }
             return exit;
         } catch (OutOfMemoryError e) {
             return report(root, e, ExitCode.INTERNAL, OUT_OF_MEMORY);
-        } catch (CommandLine.ExecutionException | ToolFailure | StackOverflowError | LinkageError e) {
+        } catch (CommandLine.ExecutionException | CommandException | StackOverflowError | LinkageError e) {
             Throwable failure = e instanceof CommandLine.ExecutionException && e.getCause() != null ? e.getCause() : e;
-            if (piped && failure instanceof ToolFailure known && known.isOutputLost()) {
+            if (piped && failure instanceof CommandException known && known.isOutputLost()) {
                 return BROKEN_PIPE;
             }
             ExitCode exit = ExitCode.of(failure);
-            return exit == ExitCode.INTERNAL && !(failure instanceof ToolFailure)
+            return exit == ExitCode.INTERNAL && !(failure instanceof CommandException)
                     ? report(root, failure, exit, "internal error: " + failure + "; --debug shows where")
                     : report(root, failure, exit, String.valueOf(failure.getMessage()));
         }
@@ -58,7 +58,7 @@ final class Execution {
         for (OptionSpec option : parent.matchedOptions()) {
             if (!option.inherited() && !option.usageHelp()) {
                 String command = parent.subcommand().commandSpec().qualifiedName();
-                throw ToolFailure.usage(
+                throw CommandException.usage(
                         "options come after the command: write '" + command + " ... " + option.longestName() + " ...'");
             }
         }
@@ -80,12 +80,12 @@ final class Execution {
             String name = argument.replaceFirst("=.*", "");
             List<String> options =
                     spec.options().stream().map(OptionSpec::longestName).toList();
-            return "unknown option '" + name + "'" + ToolFailure.didYouMean(name, options, "");
+            return "unknown option '" + name + "'" + CommandException.didYouMean(name, options, "");
         }
         Set<String> commands = spec.subcommands().keySet();
         return commands.isEmpty()
                 ? "unexpected argument '" + argument + "': '" + spec.qualifiedName() + "' takes options only"
-                : "unknown command '" + argument + "'" + ToolFailure.didYouMean(argument, commands, "");
+                : "unknown command '" + argument + "'" + CommandException.didYouMean(argument, commands, "");
     }
 
     private static int report(CommandLine root, Throwable failure, ExitCode exitCode, String message) {

@@ -8,8 +8,8 @@ import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.console.Table;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.FileErrors;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -131,7 +131,7 @@ class FailuresTest {
                     .table(List.of(Column.of("number", number -> number)), new PrintWriter(new FullDisk()));
             assertThatThrownBy(() -> IntStream.range(0, 10_000).forEach(rows::add))
                     .as(format)
-                    .isInstanceOf(ToolFailure.class)
+                    .isInstanceOf(CommandException.class)
                     .hasMessageContaining("written in full");
         }
     }

@@ -8,7 +8,7 @@ import dev.shelfmark.plugin.cluster.ClusterWatch.Acknowledgement;
 import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
-import dev.shelfmark.plugin.writes.Report;
+import dev.shelfmark.plugin.writes.WriteRequest;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
@@ -39,7 +39,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     private final RlmmConfig config;
     private final InFlightWrites permits;
     private final CataloguePlugin catalogue;
-    private final TopicManager topic;
+    private final TopicBasedRlmmDelegate topic;
     private final BridgedWrites writes;
     private final Duration lease;
 
@@ -59,7 +59,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         this.config = config;
         this.lease = config.lease();
         this.permits = new InFlightWrites(lease);
-        this.topic = new TopicManager(config, loader, this::topicOpened);
+        this.topic = new TopicBasedRlmmDelegate(config, loader, this::topicOpened);
         this.catalogue = new CataloguePlugin(config);
         this.writes = new BridgedWrites(config.brokerId(), permits, topic, catalogue);
         LOG.info("Bridge between Kafka's metadata topic and the catalogue of cluster {}", config.clusterId());
@@ -79,7 +79,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         return catalogue;
     }
 
-    public TopicManager topic() {
+    public TopicBasedRlmmDelegate topic() {
         return topic;
     }
 
@@ -127,7 +127,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     }
 
     /** Writes a report to the source of truth. Throws nothing; the future completes by a deadline. */
-    public CompletableFuture<Void> write(Report report) {
+    public CompletableFuture<Void> write(WriteRequest report) {
         Duration wait = config.duration(RlmmConfig.MIGRATION_WRITE_WAIT_MS);
         return BrokerThread.current() == BrokerThread.METADATA
                 ? catalogue.deletions().limited(report, wait, limit -> writes.submit(report, limit))

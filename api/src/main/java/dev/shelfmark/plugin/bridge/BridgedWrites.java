@@ -5,9 +5,9 @@ import dev.shelfmark.plugin.bridge.InFlightWrites.Permit;
 import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
 import dev.shelfmark.plugin.config.PluginThreads;
 import dev.shelfmark.plugin.config.RlmmConfig;
-import dev.shelfmark.plugin.writes.OpenWrites;
-import dev.shelfmark.plugin.writes.OpenWrites.Write;
-import dev.shelfmark.plugin.writes.Report;
+import dev.shelfmark.plugin.writes.PendingWrites;
+import dev.shelfmark.plugin.writes.PendingWrites.Write;
+import dev.shelfmark.plugin.writes.WriteRequest;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
@@ -46,10 +46,10 @@ final class BridgedWrites {
     private static final long RETRY_MS = 200;
 
     private final InFlightWrites permits;
-    private final TopicManager topic;
+    private final TopicBasedRlmmDelegate topic;
     private final CataloguePlugin catalogue;
     private final ScheduledExecutorService thread;
-    private final OpenWrites open;
+    private final PendingWrites open;
 
     /** Reports that are not sent yet. This and the following fields are used by {@link #thread} only. */
     private final Deque<Write> held = new ArrayDeque<>();
@@ -59,13 +59,13 @@ final class BridgedWrites {
 
     private boolean retrying;
 
-    BridgedWrites(int brokerId, InFlightWrites permits, TopicManager topic, CataloguePlugin catalogue) {
+    BridgedWrites(int brokerId, InFlightWrites permits, TopicBasedRlmmDelegate topic, CataloguePlugin catalogue) {
         this.permits = permits;
         this.topic = topic;
         this.catalogue = catalogue;
         this.thread = new PluginThreads(brokerId, "bridge").scheduler();
         // Not on the sending thread, which Kafka's producer may block.
-        this.open = new OpenWrites(new PluginThreads(brokerId, "bridge-deadlines").scheduler(), this::whyOverdue);
+        this.open = new PendingWrites(new PluginThreads(brokerId, "bridge-deadlines").scheduler(), this::whyOverdue);
     }
 
     private record Written(Write write, SourceOfTruth where) {}
@@ -74,7 +74,7 @@ final class BridgedWrites {
      * Queues a report. The future completes when the source of truth has the report, and fails if the report is refused
      * or its deadline passes.
      */
-    CompletableFuture<Void> submit(Report report, Duration limit) {
+    CompletableFuture<Void> submit(WriteRequest report, Duration limit) {
         return open.submit(report, limit, write -> thread.execute(() -> enqueue(write)));
     }
 

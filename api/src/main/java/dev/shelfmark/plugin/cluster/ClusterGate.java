@@ -3,7 +3,7 @@ package dev.shelfmark.plugin.cluster;
 import dev.shelfmark.plugin.cluster.ClusterWatch.Acknowledgement;
 import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
 import dev.shelfmark.plugin.config.RlmmConfig;
-import dev.shelfmark.retry.QuietLog;
+import dev.shelfmark.retry.LogThrottle;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,7 +24,7 @@ public final class ClusterGate implements ClusterWatch.ClusterObserver {
     private final boolean bridge;
     private final Runnable whenChanged;
     private volatile ClusterSnapshot snapshot = ClusterSnapshot.beforeFirstPoll();
-    private final QuietLog failures = new QuietLog(Duration.ofMinutes(10));
+    private final LogThrottle failures = new LogThrottle(Duration.ofMinutes(10));
     private volatile boolean closed;
 
     /**

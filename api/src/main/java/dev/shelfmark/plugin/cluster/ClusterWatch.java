@@ -53,7 +53,7 @@ public final class ClusterWatch implements AutoCloseable {
     /** The process's number and host, and something that no other start has. */
     private final String incarnation = ManagementFactory.getRuntimeMXBean().getName() + "/" + UUID.randomUUID();
 
-    private final SoleProcess process;
+    private final DuplicateBrokerGuard process;
     private final ScheduledExecutorService thread;
     private @Nullable CompletableFuture<ClusterSnapshot> asked;
     private boolean verified;
@@ -78,7 +78,7 @@ public final class ClusterWatch implements AutoCloseable {
         this.clusterId = config.clusterId();
         this.bridge = config.bridge();
         this.poll = config.clusterStatePoll();
-        this.process = new SoleProcess(clusterId, config.brokerId(), incarnation, poll);
+        this.process = new DuplicateBrokerGuard(clusterId, config.brokerId(), incarnation, poll);
         this.guard = new RegressionGuard(clusterId, config.brokerId(), versions, process, config.stateDirectory());
         this.thread = Executors.newSingleThreadScheduledExecutor(new PluginThreads(config.brokerId(), "watch"));
         thread.execute(this::connect);

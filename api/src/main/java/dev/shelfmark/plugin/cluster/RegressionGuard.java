@@ -34,11 +34,11 @@ final class RegressionGuard {
     private final String clusterId;
     private final int brokerId;
     private final CheckpointFile file;
-    private final VersionsKeeper versions;
-    private @Nullable SeenProgress seen;
+    private final PartitionVersionCheckpoint versions;
+    private @Nullable CatalogueCheckpoint seen;
     private boolean fileRead;
     private boolean unwritableTold;
-    private final SoleProcess process;
+    private final DuplicateBrokerGuard process;
     private boolean begun;
     private boolean moved;
     private volatile boolean uncounted;
@@ -49,12 +49,13 @@ final class RegressionGuard {
      * @param directory where the files are kept. If it does not exist, the guard forgets what it has seen when the
      *     broker stops
      */
-    RegressionGuard(String clusterId, int brokerId, SeenVersions versions, SoleProcess process, Path directory) {
+    RegressionGuard(
+            String clusterId, int brokerId, SeenVersions versions, DuplicateBrokerGuard process, Path directory) {
         this.clusterId = clusterId;
         this.brokerId = brokerId;
         this.process = process;
         this.file = new CheckpointFile(directory, "shelfmark-catalogue-checkpoint", clusterId, brokerId);
-        this.versions = new VersionsKeeper(
+        this.versions = new PartitionVersionCheckpoint(
                 versions,
                 clusterId,
                 new CheckpointFile(directory, "shelfmark-partitions-checkpoint", clusterId, brokerId));
@@ -83,13 +84,13 @@ final class RegressionGuard {
         if (!fileRead) {
             try {
                 Optional<List<String>> lines = file.read();
-                seen = lines.isPresent() ? SeenProgress.parse(lines.get()) : null;
+                seen = lines.isPresent() ? CatalogueCheckpoint.parse(lines.get()) : null;
                 fileRead = true;
             } catch (IOException | RuntimeException e) {
                 return Optional.of(unusable(file.path().toString(), e));
             }
         }
-        SeenProgress trusted = trusted();
+        CatalogueCheckpoint trusted = trusted();
         if (cluster == null) {
             return trusted == null
                     ? Optional.empty()
@@ -109,14 +110,14 @@ final class RegressionGuard {
      * Returns what the store is compared with. Null if Kafka's metadata topic was the source of truth, because then the
      * catalogue may be created anew.
      */
-    private @Nullable SeenProgress trusted() {
+    private @Nullable CatalogueCheckpoint trusted() {
         return seen != null && seen.authoritative() ? seen : null;
     }
 
     private Optional<String> check(CatalogueStore store, ClusterRecord cluster, boolean authoritative) {
         CatalogueProgress progress = progress(store);
-        SeenProgress trusted = trusted();
-        SeenProgress last = seen;
+        CatalogueCheckpoint trusted = trusted();
+        CatalogueCheckpoint last = seen;
         if (last != null) {
             Optional<String> contradiction = last.contradicts(progress)
                     .filter(unused -> last.authoritative())
@@ -151,7 +152,8 @@ final class RegressionGuard {
             return notAlone;
         }
         Set<String> earlier = last == null ? Set.of() : last.ids();
-        SeenProgress now = SeenProgress.of(progress, earlier, authoritative, cluster.revision(), store.address());
+        CatalogueCheckpoint now =
+                CatalogueCheckpoint.of(progress, earlier, authoritative, cluster.revision(), store.address());
         try {
             versions.of(now.authoritative() ? now.catalogueId() : "");
             if (versions.exchange(progress) && process.mayWrite()) {
@@ -170,7 +172,7 @@ final class RegressionGuard {
      * the file, the file is a copy: that of a staging cluster, or of disks that were set back. One more is normal after
      * a kill between the two writes.
      */
-    private Optional<String> ranElsewhere(@Nullable SeenProgress trusted, CatalogueProgress progress) {
+    private Optional<String> ranElsewhere(@Nullable CatalogueCheckpoint trusted, CatalogueProgress progress) {
         if (trusted != null && !trusted.catalogueId().equals(progress.catalogueId())) {
             // Accepted in the place of the one that the file is about, whose counters say nothing here.
             return Optional.empty();
@@ -201,7 +203,7 @@ final class RegressionGuard {
      * missing here.
      */
     private Optional<String> elsewhere(CatalogueStore store, CatalogueProgress progress) {
-        SeenProgress before = seen;
+        CatalogueCheckpoint before = seen;
         if (!moved || before == null || !before.catalogueId().equals(progress.catalogueId())) {
             return Optional.empty();
         }
@@ -248,8 +250,8 @@ final class RegressionGuard {
         }
     }
 
-    private void remember(SeenProgress now) {
-        SeenProgress before = seen;
+    private void remember(CatalogueCheckpoint now) {
+        CatalogueCheckpoint before = seen;
         if (before != null && !before.catalogueId().equals(now.catalogueId())) {
             LOG.info(
                     "Cluster {}: the catalogue {} was accepted in the place of {}",
@@ -303,7 +305,7 @@ final class RegressionGuard {
      * @throws StoreException if the counter could not be written; the next call tries again
      */
     void count(CatalogueStore store) {
-        SeenProgress before = seen;
+        CatalogueCheckpoint before = seen;
         if (!uncounted || before == null) {
             return;
         }

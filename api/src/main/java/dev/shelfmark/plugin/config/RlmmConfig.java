@@ -108,7 +108,7 @@ public final class RlmmConfig {
      * @throws ConfigException if a setting is invalid; the message names it and says what is allowed
      */
     public RlmmConfig(Map<String, ?> given, ClassLoader stores) {
-        OneBuild.require(stores);
+        DuplicateJarCheck.require(stores);
         values = new AbstractConfig(configDef(), given, false);
         provider = provider(values.getString(STORE), stores);
         refuseUnknown(given.keySet());

@@ -6,7 +6,7 @@ import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.plugin.config.PluginThreads;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
-import dev.shelfmark.plugin.writes.OpenWrites.Write;
+import dev.shelfmark.plugin.writes.PendingWrites.Write;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
@@ -44,7 +44,7 @@ public final class WriteQueues {
     private final RlmmMetrics metrics;
     private final int maxBatch;
     private final Map<PartitionKey, Deque<Write>> queues = new ConcurrentHashMap<>();
-    private final OpenWrites open;
+    private final PendingWrites open;
     private final ThreadPoolExecutor writers;
     private final ScheduledExecutorService deadlines;
 
@@ -59,11 +59,11 @@ public final class WriteQueues {
         // After the close there is nothing to write: it fails what is left.
         this.writers.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         this.deadlines = new PluginThreads(config.brokerId(), "deadlines").scheduler();
-        this.open = new OpenWrites(deadlines, () -> LIMIT);
+        this.open = new PendingWrites(deadlines, () -> LIMIT);
     }
 
     /** Queues a report. The future completes when it is durable, and fails if it is refused or the limit passes. */
-    public CompletableFuture<Void> submit(PartitionKey key, Report report, Duration limit) {
+    public CompletableFuture<Void> submit(PartitionKey key, WriteRequest report, Duration limit) {
         return open.submit(report, limit, write -> enqueue(key, write));
     }
 

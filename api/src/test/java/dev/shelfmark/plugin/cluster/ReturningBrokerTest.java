@@ -27,7 +27,7 @@ class ReturningBrokerTest {
 
     private final InMemoryCatalogueStore store = new InMemoryCatalogueStore(
             new InMemoryCatalogueStore.Database(Clock.systemUTC()), Retention.NONE, StoreListener.NONE);
-    private final SoleProcess first = new SoleProcess("c", 1, "new-1", Duration.ofHours(1));
+    private final DuplicateBrokerGuard first = new DuplicateBrokerGuard("c", 1, "new-1", Duration.ofHours(1));
 
     ReturningBrokerTest() {
         store.begin("c", "catalogue");
@@ -55,7 +55,7 @@ class ReturningBrokerTest {
     void brokersThatArriveTogetherDoNotAnswerForEachOthersPredecessors() {
         store.putPresence("c", 1, new BrokerProgress.Presence("old-1", ""));
         assertThat(first.check(store, progress())).isEmpty();
-        assertThat(new SoleProcess("c", 2, "new-2", Duration.ofHours(1)).missing(store, progress()))
+        assertThat(new DuplicateBrokerGuard("c", 2, "new-2", Duration.ofHours(1)).missing(store, progress()))
                 .containsExactly(1);
         assertThat(first.check(store, progress())).isEmpty();
     }

@@ -11,7 +11,7 @@ import dev.shelfmark.plugin.bridge.SwitchableProvider;
 import dev.shelfmark.plugin.config.PluginThreads;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
-import dev.shelfmark.plugin.writes.OpenWrites.Write;
+import dev.shelfmark.plugin.writes.PendingWrites.Write;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
@@ -138,8 +138,8 @@ final class WriteQueuesTest {
         }
     }
 
-    static Report report(MetadataEvent event) {
-        return new Report(
+    static WriteRequest report(MetadataEvent event) {
+        return new WriteRequest(
                 "test", new TopicIdPartition(new Uuid(1, 1), 0, "orders"), event, topic -> new CompletableFuture<>());
     }
 
@@ -184,7 +184,7 @@ final class WriteQueuesTest {
     @Test
     void anErrorAtTheDeadlineOfAWriteDoesNotKeepItForEver() {
         AtomicInteger turns = new AtomicInteger();
-        OpenWrites writes = new OpenWrites(timer, () -> {
+        PendingWrites writes = new PendingWrites(timer, () -> {
             if (turns.incrementAndGet() == 1) {
                 throw new OutOfMemoryError("once");
             }
@@ -208,7 +208,7 @@ final class WriteQueuesTest {
     /** The caller's thread sleeps on its way into the queue, and finds there what the closing left. */
     @Test
     void whoComesWhileItIsBeingClosedIsTold() throws Exception {
-        OpenWrites writes = new OpenWrites(timer, () -> "", open);
+        PendingWrites writes = new PendingWrites(timer, () -> "", open);
         CountDownLatch mayCome = new CountDownLatch(1);
         CountDownLatch coming = new CountDownLatch(1);
         open.beforeAdd = () -> {

@@ -6,7 +6,7 @@ import dev.shelfmark.compat.broker.LostCluster.Step;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
-import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.Formats;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -102,7 +102,7 @@ class RestoreTimesBrokerTest {
 
             assertThat(node.logLines("LogLoader")).noneMatch(line -> line.contains("ERROR"));
             assertThat(plan).contains("assumed are replication factor 1");
-            assertThat(finished).contains("were read: " + Human.count(partitions), "no retention was saved");
+            assertThat(finished).contains("were read: " + Formats.count(partitions), "no retention was saved");
             assertThat(cluster.admin().describeUserScramCredentials().users().get())
                     .containsExactly("ada");
         }

@@ -9,7 +9,7 @@ import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.Formats;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -138,8 +138,8 @@ final class AuditAtScaleTest {
         Result check = run("check");
         assertThat(check.err())
                 .contains(
-                        "no anomalies found: " + Human.count(PARTITIONS, "partition"),
-                        Human.count(SEGMENTS, "segment"));
+                        "no anomalies found: " + Formats.count(PARTITIONS, "partition"),
+                        Formats.count(SEGMENTS, "segment"));
         assertThat(check.exit()).isZero();
 
         Result report = run("report", "--file", directory.resolve("report.html").toString());

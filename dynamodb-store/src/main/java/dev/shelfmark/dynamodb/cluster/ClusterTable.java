@@ -1,8 +1,8 @@
 package dev.shelfmark.dynamodb.cluster;
 
 import dev.shelfmark.dynamodb.connection.Call;
+import dev.shelfmark.dynamodb.connection.ConditionFailedException;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
-import dev.shelfmark.dynamodb.connection.Refusal;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.Query;
@@ -69,7 +69,7 @@ public final class ClusterTable {
                 ? Write.put(item).ifAbsent()
                 : Write.put(item).onlyIf("#revision = ?", next.revision() - 1);
         Call call = table.changing("cluster.put", "record of cluster " + next.clusterId());
-        Refusal refusal = call.transaction(put).orElse(null);
+        ConditionFailedException refusal = call.transaction(put).orElse(null);
         return refusal == null || (refusal.mayBeApplied() && refusal.found(0).equals(Optional.of(item)));
     }
 

@@ -153,7 +153,7 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
     }
 
     /** Sends a transaction, the only way in which brokers may write. Returns empty if it was applied. */
-    public Optional<Refusal> transaction(Write... writes) {
+    public Optional<ConditionFailedException> transaction(Write... writes) {
         return transaction(UUID.randomUUID().toString(), List.of(writes));
     }
 
@@ -161,7 +161,7 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
      * If an answer is lost, the transaction is sent again with the same client token. DynamoDB applies it at most once
      * within ten minutes, which is longer than the deadline of any call.
      */
-    public Optional<Refusal> transaction(String token, List<Write> writes) {
+    public Optional<ConditionFailedException> transaction(String token, List<Write> writes) {
         var actions = writes.stream().map(write -> write.action(table.name())).toList();
         var request = TransactWriteItemsRequest.builder()
                 .clientRequestToken(token)
@@ -172,7 +172,7 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
             // A repeat of an applied transaction is billed as a read.
             response.consumedCapacity().forEach(used -> billed(used.readCapacityUnits(), used.writeCapacityUnits()));
             return Optional.empty();
-        } catch (Refusal refusal) {
+        } catch (ConditionFailedException refusal) {
             return Optional.of(refusal);
         }
     }

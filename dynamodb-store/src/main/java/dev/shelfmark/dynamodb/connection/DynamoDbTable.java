@@ -71,7 +71,7 @@ public final class DynamoDbTable implements AutoCloseable {
      * Sends a request until it is answered.
      *
      * @param rows counts the items that were read or written, for the listener
-     * @throws Refusal if it is a transaction, and one of its conditions failed
+     * @throws ConditionFailedException if it is a transaction, and one of its conditions failed
      */
     public <Q, R> R send(
             Call call, SdkBuilder<?, Q> request, BiFunction<DynamoDbClient, Q, R> api, ToLongFunction<R> rows) {
@@ -87,8 +87,9 @@ public final class DynamoDbTable implements AutoCloseable {
                 // The SDK throws the latter two if it is closed during a call.
                 listener.requested(call.operation(), 0, System.nanoTime() - start);
                 if (e instanceof TransactionCanceledException cancelled
-                        && cancelled.cancellationReasons().stream().anyMatch(Refusal::conditionFailed)) {
-                    throw new Refusal(cancelled, mayBeApplied);
+                        && cancelled.cancellationReasons().stream()
+                                .anyMatch(ConditionFailedException::conditionFailed)) {
+                    throw new ConditionFailedException(cancelled, mayBeApplied);
                 }
                 Failure failure = Failure.of(e);
                 if (failure.kind() == Failure.Kind.INTERRUPTED) {

@@ -2,8 +2,8 @@ package dev.shelfmark.dynamodb.load;
 
 import dev.shelfmark.dynamodb.cluster.ClusterTable;
 import dev.shelfmark.dynamodb.connection.Call;
+import dev.shelfmark.dynamodb.connection.ConditionFailedException;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
-import dev.shelfmark.dynamodb.connection.Refusal;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.Query;
@@ -85,7 +85,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
                         System.currentTimeMillis(),
                         token);
         Call call = table.changing("import.claim", "claim to import cluster " + clusterId);
-        Optional<Refusal> refusal = call.transaction(take);
+        Optional<ConditionFailedException> refusal = call.transaction(take);
         if (refusal.isEmpty()) {
             return new LoadClaim.Granted(this);
         }
@@ -185,7 +185,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
             return call.transaction(commitId, actions).map(this::judge).orElse(LoadResult.LOADED);
         }
 
-        private LoadResult judge(Refusal refusal) {
+        private LoadResult judge(ConditionFailedException refusal) {
             for (Map.Entry<Integer, PartitionLoad> action : loads.entrySet()) {
                 PartitionLoad load = action.getValue();
                 if (PartitionWriter.appliedBefore(refusal, action.getKey(), load.key(), load.head(), commitId)) {
@@ -221,7 +221,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
 
     private LoadResult send(String operation, String what, List<Write> actions) {
         Call call = table.changing(operation, what + " to import cluster " + clusterId);
-        Optional<Refusal> refusal = call.transaction(actions.toArray(Write[]::new));
+        Optional<ConditionFailedException> refusal = call.transaction(actions.toArray(Write[]::new));
         return refusal.map(DynamoDbBulkLoader::reason).orElse(LoadResult.LOADED);
     }
 
@@ -232,7 +232,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
     }
 
     /** Besides the {@link #permission}, only heads have conditions. */
-    private static LoadResult reason(Refusal refusal) {
+    private static LoadResult reason(ConditionFailedException refusal) {
         if (refusal.failed(0)) {
             return LoadResult.CLAIM_LOST;
         }

@@ -1,8 +1,8 @@
 package dev.shelfmark.dynamodb.partition;
 
 import dev.shelfmark.dynamodb.connection.Call;
+import dev.shelfmark.dynamodb.connection.ConditionFailedException;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
-import dev.shelfmark.dynamodb.connection.Refusal;
 import dev.shelfmark.dynamodb.items.HeadItem;
 import dev.shelfmark.dynamodb.items.HighestItem;
 import dev.shelfmark.dynamodb.items.HistoryItem;
@@ -49,7 +49,8 @@ public final class PartitionWriter {
         commit.requireAtMost(MAX_SEGMENTS, key);
         String commitId = UUID.randomUUID().toString();
         List<Write> writes = writes(key, commit, Set.of(), commitId, Call.MAX_ACTIONS);
-        Optional<Refusal> refusal = table.changing("commit", "commit to " + key).transaction(commitId, writes);
+        Optional<ConditionFailedException> refusal =
+                table.changing("commit", "commit to " + key).transaction(commitId, writes);
         if (refusal.isEmpty() || appliedBefore(refusal.get(), 0, key, commit.head(), commitId)) {
             return new CommitResult.Committed();
         }
@@ -75,7 +76,7 @@ public final class PartitionWriter {
      * @param action the action that was to put the head {@code next}
      */
     public static boolean appliedBefore(
-            Refusal refusal, int action, PartitionKey key, PartitionHead next, String commitId) {
+            ConditionFailedException refusal, int action, PartitionKey key, PartitionHead next, String commitId) {
         HeadItem found = refusal.found(action).map(HeadItem::parse).orElse(HeadItem.NEW);
         boolean ours = found.lastCommit().equals(commitId);
         if (!ours && refusal.mayBeApplied() && found.version() >= next.version()) {
@@ -84,7 +85,7 @@ public final class PartitionWriter {
         return ours;
     }
 
-    private static StoreException movedOn(PartitionKey key, Refusal refusal) {
+    private static StoreException movedOn(PartitionKey key, ConditionFailedException refusal) {
         return new StoreException.OutcomeUnknown(
                 "commit to " + key + ": an earlier attempt got no answer, and the partition has moved on;"
                         + " read it to see whether this commit is part of it",

@@ -5,7 +5,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.SQLExceptionOverride;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.retry.QuietLog;
+import dev.shelfmark.retry.LogThrottle;
 import dev.shelfmark.store.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -35,9 +35,9 @@ final class ConnectionPool implements AutoCloseable {
     private final PostgresDataSource source;
     private final Duration wait;
     private final JdbcStoreConfig config;
-    private final QuietLog losses = new QuietLog(Duration.ofMinutes(10));
+    private final LogThrottle losses = new LogThrottle(Duration.ofMinutes(10));
     private final HikariDataSource pool;
-    private volatile @Nullable ConnectFailure lastFailure;
+    private volatile @Nullable ConnectionFailedException lastFailure;
 
     ConnectionPool(PostgresDataSource source, JdbcStoreConfig config, String applicationName) {
         this.source = source;
@@ -80,7 +80,7 @@ final class ConnectionPool implements AutoCloseable {
                 Connection made = source.getConnection();
                 lastFailure = null;
                 return QuietConnections.watched(made, () -> lost("the server closed it while it was idle"));
-            } catch (ConnectFailure e) {
+            } catch (ConnectionFailedException e) {
                 lastFailure = e;
                 return QuietConnections.failed(e, config.duration(JdbcStoreConfig.SOCKET_TIMEOUT));
             }
@@ -97,23 +97,23 @@ final class ConnectionPool implements AutoCloseable {
      * Borrows a connection, within {@link JdbcStoreConfig#POOL_WAIT} in all. Tries again while another attempt fits into
      * that, and throws a permanent failure at once.
      */
-    Connection borrow() throws ConnectFailure {
+    Connection borrow() throws ConnectionFailedException {
         ensureOpen();
         Deadline deadline = Deadline.in(wait);
         for (int attempts = 1; ; attempts++) {
             Duration pause = BACKOFF.limit(attempts);
-            ConnectFailure failure;
+            ConnectionFailedException failure;
             try {
                 Connection connection = pool.getConnection();
-                if (!connection.isWrapperFor(ConnectFailure.class)) {
+                if (!connection.isWrapperFor(ConnectionFailedException.class)) {
                     return connection;
                 }
-                failure = connection.unwrap(ConnectFailure.class);
+                failure = connection.unwrap(ConnectionFailedException.class);
                 pool.evictConnection(connection);
             } catch (SQLTransientConnectionException e) {
                 failure = Objects.requireNonNullElse(lastFailure, timedOut(e));
             } catch (SQLException e) {
-                throw new ConnectFailure(e);
+                throw new ConnectionFailedException(e);
             }
             boolean late =
                     deadline.nanosLeft() - pause.toNanos() < attempt(wait).toNanos();
@@ -135,7 +135,7 @@ final class ConnectionPool implements AutoCloseable {
         return attempt.compareTo(SHORTEST_ATTEMPT) < 0 ? SHORTEST_ATTEMPT : attempt;
     }
 
-    private ConnectFailure timedOut(SQLTransientConnectionException timeout) {
+    private ConnectionFailedException timedOut(SQLTransientConnectionException timeout) {
         boolean busy = pool.getHikariPoolMXBean().getActiveConnections() >= pool.getMaximumPoolSize();
         return source.failure(
                 busy

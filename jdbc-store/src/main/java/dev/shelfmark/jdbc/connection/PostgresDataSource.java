@@ -102,10 +102,10 @@ public final class PostgresDataSource extends PGSimpleDataSource {
     /**
      * Opens a connection, with a login requested for it.
      *
-     * @throws ConnectFailure with a message that names the address, the role, the cause and the next step
+     * @throws ConnectionFailedException with a message that names the address, the role, the cause and the next step
      */
     @Override
-    public Connection getConnection() throws ConnectFailure {
+    public Connection getConnection() throws ConnectionFailedException {
         Login login = login();
         String user = login.user() == null ? defaultUser : login.user();
         Properties mine = new Properties();
@@ -115,11 +115,12 @@ public final class PostgresDataSource extends PGSimpleDataSource {
         try {
             return connected(mine);
         } catch (SQLException e) {
-            throw new ConnectFailure(url, user, ConnectAdvice.of(e, login.password(), readOnce), e.getSQLState(), e);
+            throw new ConnectionFailedException(
+                    url, user, ConnectAdvice.of(e, login.password(), readOnce), e.getSQLState(), e);
         }
     }
 
-    private Login login() throws ConnectFailure {
+    private Login login() throws ConnectionFailedException {
         try {
             return credentials.login(url.firstServer(defaultUser));
         } catch (InterruptedException e) {
@@ -142,8 +143,8 @@ public final class PostgresDataSource extends PGSimpleDataSource {
     }
 
     /** Returns a failure to connect that does not come from the driver. */
-    ConnectFailure failure(String why, Throwable cause) {
-        return new ConnectFailure(url, defaultUser, why, "08001", cause);
+    ConnectionFailedException failure(String why, Throwable cause) {
+        return new ConnectionFailedException(url, defaultUser, why, "08001", cause);
     }
 
     /** Names the server, the database and the role, for messages. */

@@ -40,9 +40,9 @@ final class QuietConnections {
      *
      * @param networkTimeout that of real connections: the pool reads it from its first connection and applies it to all
      */
-    static Connection failed(ConnectFailure failure, Duration networkTimeout) {
+    static Connection failed(ConnectionFailedException failure, Duration networkTimeout) {
         return proxy((proxy, method, arguments) -> switch (method.getName()) {
-            case "isWrapperFor" -> arguments[0] == ConnectFailure.class;
+            case "isWrapperFor" -> arguments[0] == ConnectionFailedException.class;
             case "unwrap" -> failure;
             case "getNetworkTimeout" -> Math.toIntExact(networkTimeout.toMillis());
             case "getTransactionIsolation" -> Connection.TRANSACTION_READ_COMMITTED;

@@ -54,7 +54,7 @@ public final class SqlErrors {
 
     /** Whether it is a serialization failure or a deadlock, after which the request can be repeated safely. */
     static boolean repeatable(SQLException failure) {
-        return CONFLICTS.contains(state(failure)) && !(failure instanceof ConnectFailure);
+        return CONFLICTS.contains(state(failure)) && !(failure instanceof ConnectionFailedException);
     }
 
     /** Whether the server ended a statement because it took, or waited, too long. */
@@ -69,7 +69,7 @@ public final class SqlErrors {
      * @param limit the setting that limits how long a statement may run, for messages
      */
     static StoreException translate(Request request, Throwable failure, String database, String limit) {
-        ConnectFailure unconnected = Causes.first(failure, ConnectFailure.class);
+        ConnectionFailedException unconnected = Causes.first(failure, ConnectionFailedException.class);
         if (unconnected != null) {
             return unconnected.translate();
         }

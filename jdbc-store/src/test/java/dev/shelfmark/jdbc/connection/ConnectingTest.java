@@ -391,7 +391,7 @@ final class ConnectingTest {
             Throwable refusal = catchThrowable(() -> StatementPooling.refuseUnlessSafe(connection));
             assertThat(SqlErrors.translate(
                             Request.read("verify", ""),
-                            new ConnectFailure((SQLException) refusal),
+                            new ConnectionFailedException((SQLException) refusal),
                             "here",
                             JdbcStoreConfig.STATEMENT_TIMEOUT))
                     .isInstanceOf(StoreException.Unavailable.class)

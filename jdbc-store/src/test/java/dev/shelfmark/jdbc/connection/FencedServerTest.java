@@ -9,6 +9,7 @@ import dev.shelfmark.jdbc.JdbcStoreProvider;
 import dev.shelfmark.jdbc.fixture.Fixtures;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
+import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionKey;
@@ -17,7 +18,6 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
-import dev.shelfmark.store.VersionReading;
 import dev.shelfmark.store.admin.CatalogueListing;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -132,7 +132,7 @@ final class FencedServerTest {
                 old.settings("auditor", JdbcStoreConfig.URL, url()), Duration.ZERO, StoreListener.NONE);
         try (CatalogueStore store = store();
                 CatalogueListing listing = new JdbcStoreProvider().open(context).listing()) {
-            VersionReading versions = (VersionReading) store;
+            BatchVersionReader versions = (BatchVersionReader) store;
             assertThat(versions.versions(key.clusterId(), List.of(key))).isEqualTo(Map.of(key, 1L));
             assertThat(listing.segments(key, CatalogueListing.Kept.LIVE, null, 10)
                             .items())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.jdbc.fixture.Fixtures;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
+import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.CustomMetadata;
@@ -17,7 +18,6 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
-import dev.shelfmark.store.VersionReading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,9 +71,9 @@ final class RoundTripTest {
         store.commit(second, new PartitionCommit(0, Fixtures.head(7), List.of(), List.of()));
         store.commit(elsewhere, new PartitionCommit(0, Fixtures.head(9), List.of(), List.of()));
 
-        assertThat(((VersionReading) store).versions(first.clusterId(), List.of(second, unheard, first)))
+        assertThat(((BatchVersionReader) store).versions(first.clusterId(), List.of(second, unheard, first)))
                 .containsExactlyInAnyOrderEntriesOf(Map.of(first, 1L, second, 7L));
-        assertThat(((VersionReading) store).versions(first.clusterId(), List.of()))
+        assertThat(((BatchVersionReader) store).versions(first.clusterId(), List.of()))
                 .isEmpty();
     }
 

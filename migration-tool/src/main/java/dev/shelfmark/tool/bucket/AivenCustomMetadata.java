@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.bucket;
 
 import dev.shelfmark.store.CustomMetadata;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
@@ -48,7 +48,7 @@ public enum AivenCustomMetadata {
                     .map(AivenCustomMetadata::valueOf)
                     .collect(Collectors.toSet());
         } catch (IllegalArgumentException e) {
-            throw ToolFailure.usage(
+            throw CommandException.usage(
                     "--aiven-custom-metadata '" + names + "': give none, or some of " + List.of(values()), e);
         }
     }

@@ -5,8 +5,8 @@ import com.google.common.collect.PeekingIterator;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.FileErrors;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Collection;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The segments that a RemoteStorageManager keeps below one prefix of a bucket or directory. Segments in deeper folders,
  * such as a backup's or another cluster's, are not among them. Thread-safe. If the storage fails, methods throw
- * {@link ToolFailure}.
+ * {@link CommandException}.
  */
 public final class Bucket implements AutoCloseable {
 
@@ -143,7 +143,7 @@ public final class Bucket implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new UnreadableSegmentException(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
-            throw ToolFailure.storage(
+            throw CommandException.storage(
                     "can't read segment " + segment.name() + " in " + this + ": " + FileErrors.reason(e), e);
         }
     }
@@ -207,7 +207,7 @@ public final class Bucket implements AutoCloseable {
     /** Deletes an object if it exists. Refuses any key that {@link #name} does not accept. */
     public void delete(String key) {
         if (name(key).isEmpty()) {
-            throw ToolFailure.refused("not deleting " + key + ": it is not an object of a segment in " + this);
+            throw CommandException.refused("not deleting " + key + ": it is not an object of a segment in " + this);
         }
         storage.delete(key);
     }

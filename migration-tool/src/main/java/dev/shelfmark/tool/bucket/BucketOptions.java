@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.bucket;
 
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Set;
@@ -70,7 +70,7 @@ public final class BucketOptions {
     /** Whether the options name a bucket. Fails if they only describe one, so that none is skipped in silence. */
     public boolean given() {
         if (bucket == null && (inventory != null || endpoint != null || !prefix.isEmpty())) {
-            throw ToolFailure.usage("--prefix, --s3-endpoint and --inventory need --bucket");
+            throw CommandException.usage("--prefix, --s3-endpoint and --inventory need --bucket");
         }
         return bucket != null;
     }
@@ -82,22 +82,22 @@ public final class BucketOptions {
     /** Opens the bucket; fails if the options name none. */
     public Bucket open() {
         if (bucket == null) {
-            throw ToolFailure.usage("--bucket is missing: give s3://NAME, or the path of a directory");
+            throw CommandException.usage("--bucket is missing: give s3://NAME, or the path of a directory");
         }
         SegmentLayout chosen = SegmentLayout.named(layout);
         if (customMetadata != null && !(chosen instanceof AivenLayout)) {
-            throw ToolFailure.usage("--aiven-custom-metadata is for --layout aiven");
+            throw CommandException.usage("--aiven-custom-metadata is for --layout aiven");
         }
         Set<AivenCustomMetadata> fields = customMetadata == null ? null : AivenCustomMetadata.parse(customMetadata);
         String[] parts = bucket.startsWith(S3) ? bucket.substring(S3.length()).split("/", 2) : new String[] {bucket};
         boolean directory = bucket.startsWith("/") || bucket.startsWith(".");
         if (!directory && !parts[0].matches("[\\w.-]+")) {
-            throw ToolFailure.usage(
+            throw CommandException.usage(
                     "--bucket '" + bucket + "' is neither s3://NAME nor a path that begins with / or ./");
         }
         String path = parts.length == 2 ? parts[1] : "";
         if (!path.isEmpty() && !prefix.isEmpty()) {
-            throw ToolFailure.usage("give the prefix either in --bucket or as --prefix");
+            throw CommandException.usage("give the prefix either in --bucket or as --prefix");
         }
         Inventory listing = inventory == null ? null : new Inventory(inventory, workDirectory);
         ObjectStorage storage =

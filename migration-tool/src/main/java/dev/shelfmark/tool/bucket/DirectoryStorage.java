@@ -2,8 +2,8 @@ package dev.shelfmark.tool.bucket;
 
 import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.FileErrors;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ public final class DirectoryStorage implements ObjectStorage {
     public DirectoryStorage(Path root) {
         this.root = root.toAbsolutePath().normalize();
         if (!Files.isDirectory(root)) {
-            throw ToolFailure.usage("--bucket: there is no directory " + root);
+            throw CommandException.usage("--bucket: there is no directory " + root);
         }
     }
 
@@ -90,12 +90,12 @@ public final class DirectoryStorage implements ObjectStorage {
     /** A share that is no longer mounted must not pass for an empty one. */
     private void requireRoot(IOException cause) {
         if (!Files.isDirectory(root)) {
-            throw ToolFailure.storage("the directory " + root + " is gone; is it mounted?", cause);
+            throw CommandException.storage("the directory " + root + " is gone; is it mounted?", cause);
         }
     }
 
-    private static ToolFailure failure(String action, Path file, IOException e) {
-        return ToolFailure.storage("can't " + action + " " + file + ": " + FileErrors.reason(e), e);
+    private static CommandException failure(String action, Path file, IOException e) {
+        return CommandException.storage("can't " + action + " " + file + ": " + FileErrors.reason(e), e);
     }
 
     private String key(Path file) {
@@ -106,7 +106,7 @@ public final class DirectoryStorage implements ObjectStorage {
     private Path path(String key) {
         Path file = root.resolve(key).normalize();
         if (!file.startsWith(root)) {
-            throw ToolFailure.usage("the key " + key + " leads out of " + root);
+            throw CommandException.usage("the key " + key + " leads out of " + root);
         }
         return file;
     }

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.bucket;
 
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.FileErrors;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -51,7 +51,7 @@ public record Inventory(Path file, Path workDirectory) {
                 partitions.accept(objects.get(partition).stream().sorted(Comparator.comparing(StoredObject::key)));
             }
         } catch (IOException e) {
-            throw ToolFailure.usage("can't read the inventory " + file + ": " + FileErrors.reason(e), e);
+            throw CommandException.usage("can't read the inventory " + file + ": " + FileErrors.reason(e), e);
         }
     }
 
@@ -64,7 +64,7 @@ public record Inventory(Path file, Path workDirectory) {
             String key = URLDecoder.decode(fields.group(1), StandardCharsets.UTF_8);
             return new StoredObject(key, Long.parseLong(fields.group(2)), Instant.parse(fields.group(3)));
         } catch (IllegalArgumentException | DateTimeParseException e) {
-            throw ToolFailure.usage(
+            throw CommandException.usage(
                     "line " + number + " of " + file + " is not \"BUCKET\",\"KEY\",\"SIZE\",\"LAST MODIFIED\":"
                             + " give an S3 inventory of the current versions with these fields",
                     e);

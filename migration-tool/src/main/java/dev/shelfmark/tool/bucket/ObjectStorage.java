@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.bucket;
 
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * A bucket or a directory. Thread-safe. Each request ends within about a minute, including retries. Failures are thrown
- * as {@link ToolFailure}.
+ * as {@link CommandException}.
  */
 public interface ObjectStorage extends AutoCloseable {
 

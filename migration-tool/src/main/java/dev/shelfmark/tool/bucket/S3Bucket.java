@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.bucket;
 
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -54,7 +54,7 @@ public final class S3Bucket implements ObjectStorage {
     public S3Bucket(String bucket, @Nullable String region, @Nullable URI endpoint) {
         this.bucket = bucket;
         if (endpoint != null && (endpoint.getHost() == null || !WEB.contains(String.valueOf(endpoint.getScheme())))) {
-            throw ToolFailure.usage("--s3-endpoint '" + endpoint
+            throw CommandException.usage("--s3-endpoint '" + endpoint
                     + "' is not a URL such as https://s3.example.com or http://localhost:9000");
         }
         try {
@@ -71,7 +71,7 @@ public final class S3Bucket implements ObjectStorage {
             this.client = builder.build();
         } catch (SdkException e) {
             String hint = region == null ? "; does the environment say in which region it is? Give --s3-region" : "";
-            throw ToolFailure.usage("no client for bucket " + bucket + ": " + e.getMessage() + hint, e);
+            throw CommandException.usage("no client for bucket " + bucket + ": " + e.getMessage() + hint, e);
         }
     }
 
@@ -92,7 +92,7 @@ public final class S3Bucket implements ObjectStorage {
     private @Nullable ListObjectsV2Response pageAfter(String below, ListObjectsV2Response page) {
         String next = page.nextContinuationToken();
         if (next == null && Boolean.TRUE.equals(page.isTruncated())) {
-            throw ToolFailure.storage(
+            throw CommandException.storage(
                     "the listing of bucket " + bucket
                             + " is cut short: the storage says that there is more, but not where",
                     new IllegalStateException("truncated, without a continuation token"));
@@ -135,12 +135,12 @@ public final class S3Bucket implements ObjectStorage {
         }
     }
 
-    private ToolFailure failure(String action, SdkException e) {
+    private CommandException failure(String action, SdkException e) {
         boolean denied = e instanceof S3Exception answer && answer.statusCode() == HttpURLConnection.HTTP_FORBIDDEN;
         String hint = denied
                 ? "; the login needs s3:ListBucket, to read objects s3:GetObject, and to delete them s3:DeleteObject"
                 : "; check --bucket, --s3-region and --s3-endpoint, and that the storage can be reached";
-        return ToolFailure.storage("can't " + action + " in bucket " + bucket + ": " + e.getMessage() + hint, e);
+        return CommandException.storage("can't " + action + " in bucket " + bucket + ": " + e.getMessage() + hint, e);
     }
 
     @Override

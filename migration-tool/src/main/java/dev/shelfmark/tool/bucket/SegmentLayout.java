@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.bucket;
 
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,7 @@ public interface SegmentLayout {
     static SegmentLayout named(String name) {
         SegmentLayout layout = all().get(name);
         if (layout == null) {
-            throw ToolFailure.usage("--layout: there is no layout '" + name + "'; there are " + all().keySet());
+            throw CommandException.usage("--layout: there is no layout '" + name + "'; there are " + all().keySet());
         }
         return layout;
     }

@@ -2,8 +2,8 @@ package dev.shelfmark.tool.bucket;
 
 import com.fasterxml.jackson.databind.JavaType;
 import dev.shelfmark.tool.cli.console.Json;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.FileErrors;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -78,9 +78,9 @@ public final class SpillFile<K, T> implements AutoCloseable {
         return records;
     }
 
-    private ToolFailure failed(String what, IOException cause) {
+    private CommandException failed(String what, IOException cause) {
         String why = FileErrors.reason(cause) + "; choose another --work-directory";
-        return ToolFailure.usage("can't " + what + " temporary files in " + directory + ": " + why, cause);
+        return CommandException.usage("can't " + what + " temporary files in " + directory + ": " + why, cause);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.cli;
 
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.KafkaConnection;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ public final class BrokerOptions {
     public Optional<KafkaConnection> connection() {
         if (bootstrapServer == null) {
             if (commandConfig != null) {
-                throw ToolFailure.usage("--command-config needs --bootstrap-server HOST:PORT, too");
+                throw CommandException.usage("--command-config needs --bootstrap-server HOST:PORT, too");
             }
             return Optional.empty();
         }
@@ -46,7 +46,7 @@ public final class BrokerOptions {
         if (brokers != null && clusterId != null) {
             try {
                 if (!brokers.clusterId().equals(clusterId)) {
-                    throw ToolFailure.refused("the brokers at " + bootstrapServer + " form the cluster "
+                    throw CommandException.refused("the brokers at " + bootstrapServer + " form the cluster "
                             + brokers.clusterId() + ", not " + clusterId + "; check both");
                 }
             } catch (RuntimeException e) {
@@ -59,6 +59,6 @@ public final class BrokerOptions {
 
     /** The connection, for commands that need brokers. */
     public KafkaConnection required() {
-        return connection().orElseThrow(() -> ToolFailure.usage("--bootstrap-server HOST:PORT is missing"));
+        return connection().orElseThrow(() -> CommandException.usage("--bootstrap-server HOST:PORT is missing"));
     }
 }

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.cli;
 
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.FileErrors;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ public final class ConfigFile {
             Map<String, Object> prefixed = all.originalsWithPrefix(prefix);
             return prefixed.isEmpty() ? all.originals() : prefixed;
         } catch (RuntimeException e) {
-            throw ToolFailure.usage("the placeholders in " + path + " can't be resolved: " + e.getMessage(), e);
+            throw CommandException.usage("the placeholders in " + path + " can't be resolved: " + e.getMessage(), e);
         }
     }
 
@@ -41,12 +41,12 @@ public final class ConfigFile {
         try (InputStream in = Files.newInputStream(path)) {
             properties.load(in);
         } catch (NoSuchFileException e) {
-            throw ToolFailure.usage("there is no file " + path, e);
+            throw CommandException.usage("there is no file " + path, e);
         } catch (IOException e) {
-            throw ToolFailure.usage("the file " + path + " can't be read: " + FileErrors.reason(e), e);
+            throw CommandException.usage("the file " + path + " can't be read: " + FileErrors.reason(e), e);
         } catch (IllegalArgumentException e) {
             // The message for a malformed escape quotes nothing from the file.
-            throw ToolFailure.usage("the file " + path + " can't be read as properties: " + e.getMessage(), e);
+            throw CommandException.usage("the file " + path + " can't be read as properties: " + e.getMessage(), e);
         }
         return properties;
     }

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.cli;
 
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.FileErrors;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -28,19 +28,19 @@ public record ResultFile(String option, Path file) {
 
     public ResultFile {
         if (Files.isDirectory(file)) {
-            throw ToolFailure.usage(option + ": " + file + " is a directory; name a file in it");
+            throw CommandException.usage(option + ": " + file + " is a directory; name a file in it");
         }
         // Results are moved into place, which would replace the link or the device itself.
         if (Files.isSymbolicLink(file) || (Files.exists(file) && !Files.isRegularFile(file))) {
-            throw ToolFailure.usage(option + ": " + file + " is a link, a device or a pipe; name a regular file");
+            throw CommandException.usage(option + ": " + file + " is a link, a device or a pipe; name a regular file");
         }
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null || !Files.isDirectory(directory)) {
-            throw ToolFailure.usage(option + ": can't write " + file + ": there is no directory " + directory);
+            throw CommandException.usage(option + ": can't write " + file + ": there is no directory " + directory);
         }
         Path written = Files.exists(file) && Files.isWritable(directory) ? file : directory;
         if (!Files.isWritable(written)) {
-            throw ToolFailure.usage(option + ": can't write " + file + ": access to " + written + " is denied");
+            throw CommandException.usage(option + ": can't write " + file + ": access to " + written + " is denied");
         }
     }
 
@@ -75,7 +75,7 @@ public record ResultFile(String option, Path file) {
                 Files.deleteIfExists(next);
             }
         } catch (IOException e) {
-            throw ToolFailure.usage(option + ": can't write " + file + ": " + FileErrors.reason(e), e);
+            throw CommandException.usage(option + ": can't write " + file + ": " + FileErrors.reason(e), e);
         }
     }
 }

@@ -13,13 +13,13 @@ import picocli.CommandLine.Spec;
 public abstract class ToolCommand implements Callable<Integer> {
 
     @Mixin
-    private final TargetOptions targetOptions = new TargetOptions();
+    private final StoreOptions targetOptions = new StoreOptions();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     private int exitCode;
-    private @Nullable Target target;
+    private @Nullable StoreHandle target;
     private @Nullable ProgressDisplay progress;
 
     /** Does the work. The store is closed afterwards. */
@@ -48,7 +48,7 @@ public abstract class ToolCommand implements Callable<Integer> {
     }
 
     /** Returns the store that the options name, without connecting. */
-    protected final Target target() {
+    protected final StoreHandle target() {
         if (target == null) {
             target = targetOptions.target(context(), err());
         }

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.cli;
 
 import dev.shelfmark.store.StoreProvider;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.Brokers;
 import java.time.Clock;
 import java.time.Instant;
@@ -53,7 +53,7 @@ public record ToolContext(
     /** Fails once the command was asked to stop. */
     public void requireRunning() {
         if (stopped.getAsBoolean()) {
-            throw ToolFailure.refused("stopped before the end");
+            throw CommandException.refused("stopped before the end");
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.cli;
 
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ExecutionException;
@@ -68,7 +68,7 @@ public final class Workers implements AutoCloseable {
                 throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
             }
         }
-        throw ToolFailure.refused("stopped; run the same command again to go on");
+        throw CommandException.refused("stopped; run the same command again to go on");
     }
 
     /** Interrupts the tasks that still run after a failure, and waits for them, so that they change nothing later. */

@@ -8,7 +8,7 @@ import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -50,13 +50,13 @@ public final class ClusterRecords {
      * Returns the failure for an unregistered cluster. Its message lists up to ten registered clusters and the next
      * step.
      */
-    public static ToolFailure notRegistered(String clusterId, List<ClusterRecord> registered) {
+    public static CommandException notRegistered(String clusterId, List<ClusterRecord> registered) {
         String known = registered.stream()
                 .map(ClusterRecord::clusterId)
                 .sorted()
                 .limit(10)
                 .collect(Collectors.joining(", "));
-        return ToolFailure.refused("cluster " + clusterId + " is not registered; "
+        return CommandException.refused("cluster " + clusterId + " is not registered; "
                 + (known.isEmpty() ? NO_CLUSTER : "the catalogue has " + known + ". " + HOW_TO_REGISTER));
     }
 
@@ -72,7 +72,7 @@ public final class ClusterRecords {
     /** Writes the record that follows one that was read, and fails if somebody else was faster. */
     public ClusterRecord move(ClusterRecord from, ClusterState to, String note) {
         return put(from.clusterId(), to, from.revision() + 1, note)
-                .orElseThrow(() -> ToolFailure.refused(
+                .orElseThrow(() -> CommandException.refused(
                         "someone else changed cluster " + from.clusterId() + " meanwhile, so it was not set to "
                                 + StateMeaning.name(to) + "; check 'shelfmark state' and decide again"));
     }
@@ -81,14 +81,14 @@ public final class ClusterRecords {
      * Registers a cluster unless the store has a record of it, in whatever state.
      *
      * @return whether this call registered it
-     * @throws ToolFailure if someone else registered it at the same time, or as {@link #put}
+     * @throws CommandException if someone else registered it at the same time, or as {@link #put}
      */
     public boolean registerIfUnknown(String clusterId, ClusterState state, String note) {
         if (find(clusterId).isPresent()) {
             return false;
         }
         if (put(clusterId, state, 1, note).isEmpty()) {
-            throw ToolFailure.refused("someone else registered cluster " + clusterId
+            throw CommandException.refused("someone else registered cluster " + clusterId
                     + " meanwhile; check 'shelfmark state' and run this again");
         }
         return true;
@@ -99,7 +99,7 @@ public final class ClusterRecords {
      *
      * @param revision one more than that of the record that was read, or 1 for a new cluster
      * @return the record as written, or empty if somebody else was faster
-     * @throws ToolFailure if the outcome is still unknown after several attempts
+     * @throws CommandException if the outcome is still unknown after several attempts
      */
     public Optional<ClusterRecord> put(String clusterId, ClusterState state, long revision, String note) {
         // Stores keep milliseconds, and the record must equal itself when it is read back.
@@ -115,11 +115,11 @@ public final class ClusterRecords {
                 if (attempt == ATTEMPTS) {
                     String what =
                             "whether cluster " + clusterId + " is " + StateMeaning.name(state) + " now is not known: ";
-                    throw ToolFailure.store(what + e.getMessage() + "; check 'shelfmark state'", e);
+                    throw CommandException.store(what + e.getMessage() + "; check 'shelfmark state'", e);
                 }
             }
             if (!Backoff.sleep(PAUSE)) {
-                throw ToolFailure.refused("interrupted");
+                throw CommandException.refused("interrupted");
             }
         }
     }
@@ -140,7 +140,7 @@ public final class ClusterRecords {
         LoadClaim claim = first;
         while (claim instanceof LoadClaim.Held held) {
             if (!held.equals(first) || deadline.passed() || !Backoff.sleep(PAUSE)) {
-                throw ToolFailure.refused("another import or repair of cluster " + clusterId + " is running, by "
+                throw CommandException.refused("another import or repair of cluster " + clusterId + " is running, by "
                         + held.holder() + ": let it finish, or stop it and run this again");
             }
             proceed.run();

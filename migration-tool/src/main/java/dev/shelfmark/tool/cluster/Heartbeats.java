@@ -2,8 +2,8 @@ package dev.shelfmark.tool.cluster;
 
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.tool.cli.console.Human;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.console.Formats;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.Brokers;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,9 +48,9 @@ public final class Heartbeats {
     public static void requireSilence(BrokerHeartbeat last, Duration silence, Instant now) {
         Instant end = last.at().plus(silence);
         if (end.isAfter(now)) {
-            throw ToolFailure.refused("broker " + last.brokerId() + " of cluster " + last.clusterId()
-                    + " may still run: it wrote a heartbeat at " + Human.time(last.at())
-                    + ". If it has stopped for good, try again after " + Human.time(end)
+            throw CommandException.refused("broker " + last.brokerId() + " of cluster " + last.clusterId()
+                    + " may still run: it wrote a heartbeat at " + Formats.time(last.at())
+                    + ". If it has stopped for good, try again after " + Formats.time(end)
                     + ", or see docs/lifecycle.md");
         }
     }

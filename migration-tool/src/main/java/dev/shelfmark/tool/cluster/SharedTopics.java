@@ -3,7 +3,7 @@ package dev.shelfmark.tool.cluster;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +31,7 @@ public final class SharedTopics {
             }
             topics(listing, other.clusterId()).forEach((id, name) -> {
                 if (own.containsKey(id) || ofBrokers.contains(KafkaMapping.uuid(id))) {
-                    throw ToolFailure.refused(
+                    throw CommandException.refused(
                             "cluster " + other.clusterId() + " has the topic " + name + " of cluster " + clusterId
                                     + " too, and each would delete the other's objects. Stop the one that was replaced, and remove"
                                     + " it with 'shelfmark state delete'. Nothing was changed");

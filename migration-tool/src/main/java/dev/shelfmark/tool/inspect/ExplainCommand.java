@@ -13,14 +13,14 @@ import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.Column.Form;
-import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.cli.console.OutputOption;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.Heartbeats;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.inspect.PartitionFacts.RetentionPass;
-import dev.shelfmark.tool.inspect.TopicStory.Statement;
-import dev.shelfmark.tool.inspect.TopicStory.Subject;
+import dev.shelfmark.tool.inspect.TopicExplanation.Statement;
+import dev.shelfmark.tool.inspect.TopicExplanation.Subject;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.PartitionLog;
 import dev.shelfmark.tool.kafka.TopicInfo;
@@ -131,7 +131,7 @@ public final class ExplainCommand extends ToolCommand {
         Instant now = context().now();
         TopicInfo info =
                 logs.values().stream().map(PartitionLog::topic).findAny().orElse(null);
-        TopicStory story = new TopicStory(info, now, patience);
+        TopicExplanation story = new TopicExplanation(info, now, patience);
         PartitionKey first = keys.get(0);
         boolean deleted = brokers != null && info == null;
         story.say(
@@ -165,7 +165,7 @@ public final class ExplainCommand extends ToolCommand {
             long saved = preview.stream().mapToLong(RetentionPass::bytes).sum();
             story.say(
                     Subject.PREVIEW,
-                    "That retention would delete " + Human.bytes(saved)
+                    "That retention would delete " + Formats.bytes(saved)
                             + " from the remote storage now. Nothing was changed.",
                     "Set it with kafka-configs.sh. The local retention must not be greater.");
         }
@@ -206,13 +206,14 @@ public final class ExplainCommand extends ToolCommand {
             }
         }
         if (ids.size() > 1) {
-            throw ToolFailure.usage("several topics match '" + topic + "'; give one of: " + String.join(", ", ids));
+            throw CommandException.usage(
+                    "several topics match '" + topic + "'; give one of: " + String.join(", ", ids));
         } else if (ids.isEmpty()) {
             String hint =
                     brokers == null ? "; add --bootstrap-server to learn why" : ", and the brokers have no such topic";
-            throw ToolFailure.refused("nothing of topic '" + topic + "' was ever uploaded"
+            throw CommandException.refused("nothing of topic '" + topic + "' was ever uploaded"
                     + hint
-                    + ToolFailure.didYouMean(topic, names, ""));
+                    + CommandException.didYouMean(topic, names, ""));
         }
         topic = found.get(0).topicName();
         return found.stream().map(PartitionSummary::key).toList();
@@ -220,7 +221,7 @@ public final class ExplainCommand extends ToolCommand {
 
     /** Tells which leaders do not use the catalogue, and returns a test for the logs of the others. */
     private Predicate<@Nullable PartitionLog> catalogue(
-            String clusterId, Collection<PartitionLog> logs, TopicStory story) {
+            String clusterId, Collection<PartitionLog> logs, TopicExplanation story) {
         ClusterState state =
                 target().clusters().find(clusterId).map(ClusterRecord::state).orElse(null);
         if (state != ClusterState.READY) {
@@ -239,7 +240,7 @@ public final class ExplainCommand extends ToolCommand {
                 .forEach(log -> closed.put(log.leader(), "has not reported to it yet"));
         for (BrokerHeartbeat beat : target().administration().heartbeats(clusterId)) {
             if (beat.at().isBefore(context().now().minus(Heartbeats.SILENT))) {
-                closed.replace(beat.brokerId(), "has not reported to it since " + Human.time(beat.at()));
+                closed.replace(beat.brokerId(), "has not reported to it since " + Formats.time(beat.at()));
             } else if (!beat.waitingFor().isEmpty()) {
                 closed.replace(beat.brokerId(), "waits for " + beat.waitingFor());
             } else {
@@ -264,6 +265,6 @@ public final class ExplainCommand extends ToolCommand {
     }
 
     private void print(String label, String text) {
-        Human.wrap(out(), "%-11s".formatted(label), 11, " ", text);
+        Formats.wrap(out(), "%-11s".formatted(label), 11, " ", text);
     }
 }

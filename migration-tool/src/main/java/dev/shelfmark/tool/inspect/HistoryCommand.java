@@ -18,7 +18,7 @@ import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.Column.Form;
 import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.console.Table;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.Actor;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.TopicInfo;
@@ -118,7 +118,7 @@ public final class HistoryCommand extends InspectCommand {
     @Override
     protected void run(CatalogueListing listing) {
         if (broker != null && !broker.matches("[0-9]+|repair")) {
-            throw ToolFailure.usage("--broker must be a broker's id, or 'repair'");
+            throw CommandException.usage("--broker must be a broker's id, or 'repair'");
         }
         try (Brokers cluster = brokers.connect(context(), null);
                 Table<Row> rows = output.table(COLUMNS, out())) {

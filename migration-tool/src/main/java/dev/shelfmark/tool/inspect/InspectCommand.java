@@ -6,8 +6,8 @@ import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.console.Human;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.console.Formats;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,10 +58,10 @@ public abstract class InspectCommand extends ToolCommand {
     @Override
     protected final void run() {
         if (!(rowsPerSecond > 0)) {
-            throw ToolFailure.usage("--rows-per-second must be above 0");
+            throw CommandException.usage("--rows-per-second must be above 0");
         }
         if (partitions.stream().anyMatch(number -> number < 0)) {
-            throw ToolFailure.usage("--partition must be 0 or more");
+            throw CommandException.usage("--partition must be 0 or more");
         }
         CatalogueListing listing = target().listing();
         listing.verify();
@@ -81,7 +81,7 @@ public abstract class InspectCommand extends ToolCommand {
     /**
      * Returns the selected partitions by topic and number.
      *
-     * @throws ToolFailure if there are partitions, but none matches
+     * @throws CommandException if there are partitions, but none matches
      */
     protected final List<PartitionSummary> partitions(CatalogueListing listing) {
         List<PartitionSummary> selected = new ArrayList<>();
@@ -98,8 +98,9 @@ public abstract class InspectCommand extends ToolCommand {
         if (selected.isEmpty() && !names.isEmpty()) {
             String hint = topic == null || names.contains(topic)
                     ? "; 'shelfmark topics --by-partition' lists them"
-                    : ToolFailure.didYouMean(topic, names, "; 'shelfmark explain' tells why a topic is not tiered");
-            throw ToolFailure.refused("no partition in the catalogue matches " + filter + hint);
+                    : CommandException.didYouMean(
+                            topic, names, "; 'shelfmark explain' tells why a topic is not tiered");
+            throw CommandException.refused("no partition in the catalogue matches " + filter + hint);
         }
         selected.sort(Comparator.comparing(PartitionSummary::topicName)
                 .thenComparing(partition ->
@@ -115,7 +116,7 @@ public abstract class InspectCommand extends ToolCommand {
         return readable.beforeEachPage(() -> {
             context().requireRunning();
             requests++;
-            progress().soFar(() -> "read " + Human.count(requests) + " pages, now of " + place);
+            progress().soFar(() -> "read " + Formats.count(requests) + " pages, now of " + place);
         });
     }
 

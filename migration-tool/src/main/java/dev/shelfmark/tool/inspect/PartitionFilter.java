@@ -4,7 +4,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ public record PartitionFilter(
     /**
      * The ids of the clusters to include: the one that the filter names, or all registered clusters.
      *
-     * @throws ToolFailure if no cluster is registered, or not the one that the filter names
+     * @throws CommandException if no cluster is registered, or not the one that the filter names
      */
     public List<String> clusters(CatalogueListing listing) {
         List<ClusterRecord> registered = listing.clusters();
@@ -43,7 +43,7 @@ public record PartitionFilter(
             throw ClusterRecords.notRegistered(cluster, registered);
         } else if (ids.isEmpty()) {
             // Most likely the configuration names the wrong database, so "nothing found" would mislead.
-            throw ToolFailure.refused(ClusterRecords.NO_CLUSTER);
+            throw CommandException.refused(ClusterRecords.NO_CLUSTER);
         }
         return cluster == null ? ids : List.of(cluster);
     }

@@ -15,7 +15,7 @@ import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.Column.Form;
 import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.console.Table;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.inspect.OffsetLookup.Candidate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -90,11 +90,11 @@ public final class SegmentsCommand extends InspectCommand {
     protected void run(CatalogueListing listing) {
         boolean lookup = offset != null || timestamp != null;
         if ((offset != null && offset < 0) || (epoch != null && epoch < 0)) {
-            throw ToolFailure.usage("--offset and --epoch must be 0 or more");
+            throw CommandException.usage("--offset and --epoch must be 0 or more");
         } else if (epoch != null && (offset == null || timestamp != null)) {
-            throw ToolFailure.usage("--epoch needs --offset, and excludes --timestamp");
+            throw CommandException.usage("--epoch needs --offset, and excludes --timestamp");
         } else if (lookup && segments.given()) {
-            throw ToolFailure.usage("--offset and --timestamp exclude --state, --since, --until and --older-than");
+            throw CommandException.usage("--offset and --timestamp exclude --state, --since, --until and --older-than");
         }
         boolean answered = false;
         try (Table<Row> rows = output.table(columns(), out())) {
@@ -116,7 +116,7 @@ public final class SegmentsCommand extends InspectCommand {
             rows.complete();
         }
         if (lookup && !answered) {
-            throw ToolFailure.refused("no segment answers; 'shelfmark explain' tells what is tiered");
+            throw CommandException.refused("no segment answers; 'shelfmark explain' tells what is tiered");
         }
     }
 

@@ -15,7 +15,7 @@ import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.Column.Form;
 import dev.shelfmark.tool.cli.console.OutputOption;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.TopicStatus;
 import java.math.BigDecimal;
@@ -120,9 +120,9 @@ public final class TopicsCommand extends InspectCommand {
     @Override
     protected void run(CatalogueListing listing) {
         if (price != null && !(price >= 0 && Double.isFinite(price))) {
-            throw ToolFailure.usage("--price must be 0 or more");
+            throw CommandException.usage("--price must be 0 or more");
         } else if (bucket.given() && aivenRemoteSize) {
-            throw ToolFailure.usage("--bucket and --aiven-remote-size exclude each other");
+            throw CommandException.usage("--bucket and --aiven-remote-size exclude each other");
         }
         List<Row> rows = read(listing);
         if (bucket.given()) {
@@ -166,7 +166,7 @@ public final class TopicsCommand extends InspectCommand {
                 sizes.merge(group(segment.name().topicId(), segment.name().partition()), segment.size(), Long::sum);
             });
             if (sizes.isEmpty()) {
-                throw ToolFailure.usage(opened + " has no segment; correct --bucket, --prefix or --layout");
+                throw CommandException.usage(opened + " has no segment; correct --bucket, --prefix or --layout");
             }
         }
         rows.forEach(row -> row.storedBytes = sizes.getOrDefault(group(row.key.topicId(), row.key.partition()), 0L));

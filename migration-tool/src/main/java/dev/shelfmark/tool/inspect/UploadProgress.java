@@ -3,7 +3,7 @@ package dev.shelfmark.tool.inspect;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.PartitionLog;
 import java.time.Duration;
@@ -97,7 +97,7 @@ public final class UploadProgress {
         } else if (log.topic().copyLagMs() == 0
                 && waitingBytes() > 2 * log.topic().segmentBytes()) {
             // Twice the size, because one segment may have closed a moment ago.
-            return notStarted(log, null, Human.bytes(waitingBytes()) + " wait from offset " + nextOffset);
+            return notStarted(log, null, Formats.bytes(waitingBytes()) + " wait from offset " + nextOffset);
         }
         long closedMs = brokers == null ? -1 : closedByTimeMs(log, brokers);
         return closedMs < 0 || closedMs > dueMs - log.topic().copyLagMs()
@@ -115,7 +115,7 @@ public final class UploadProgress {
         boolean running = last.state() == SegmentState.COPY_SEGMENT_STARTED;
         if (last.eventTimestampMs() > dueMs) {
             long failures = running ? attempts - 1 : attempts;
-            String detail = upload + " has failed " + Human.count(failures) + " times, last on broker " + broker;
+            String detail = upload + " has failed " + Formats.count(failures) + " times, last on broker " + broker;
             String advice =
                     "Search the log of broker " + broker + " for 'Error occurred while copying' and 'Copy failed'.";
             // One unfinished attempt is what a restart or a leader change leaves.

@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.kafka;
 
 import dev.shelfmark.retry.Causes;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.FileErrors;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -27,9 +27,9 @@ final class BrokerErrors {
     private BrokerErrors() {}
 
     /** Translates the failure of a request. */
-    static ToolFailure translate(KafkaConnection connection, String action, Throwable failure) {
+    static CommandException translate(KafkaConnection connection, String action, Throwable failure) {
         Throwable cause = cause(failure);
-        return ToolFailure.kafka(describe(connection, action, cause), cause);
+        return CommandException.kafka(describe(connection, action, cause), cause);
     }
 
     private static String describe(KafkaConnection connection, String action, Throwable cause) {
@@ -83,17 +83,17 @@ final class BrokerErrors {
     /**
      * Translates the failure to create a client. No broker was contacted yet, so the cause is mostly a wrong setting.
      */
-    static ToolFailure untried(KafkaConnection connection, Throwable failure) {
+    static CommandException untried(KafkaConnection connection, Throwable failure) {
         Throwable cause = cause(failure);
         String message = String.valueOf(cause.getMessage());
         if (cause instanceof ConfigException && message.startsWith("No resolvable bootstrap urls")) {
             // Kafka's client calls this a configuration error, but the cause may be the name service.
-            return ToolFailure.kafka(
+            return CommandException.kafka(
                     "no host of --bootstrap-server " + connection.bootstrapServers()
                             + " has an address; check the names, and whether this machine can resolve names",
                     cause);
         } else if (cause instanceof LoginException) {
-            return ToolFailure.kafka(
+            return CommandException.kafka(
                     "no login for the brokers at " + connection.bootstrapServers() + ": " + cause.getMessage()
                             + "; check the sasl. settings in the file of --command-config and what they name",
                     cause);
@@ -102,11 +102,11 @@ final class BrokerErrors {
                 + " (--command-config) are wrong: ";
         if (cause instanceof IllegalArgumentException && message.endsWith(" in JAAS config")) {
             // The message quotes sasl.jaas.config, which may contain a password. Neither it nor its trace is shown.
-            return ToolFailure.usage(
+            return CommandException.usage(
                     settings + "sasl.jaas.config must be the name of a login module, 'required', pairs of"
                             + " key=\"value\", and a semicolon");
         }
-        return ToolFailure.usage(settings + reason(failure, cause), cause);
+        return CommandException.usage(settings + reason(failure, cause), cause);
     }
 
     /** Kafka wraps the reason in an exception that says which file could not be loaded. */

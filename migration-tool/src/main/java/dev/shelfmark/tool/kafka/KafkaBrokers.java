@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.kafka;
 
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.TopicStatus.Presence;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -79,7 +79,8 @@ public final class KafkaBrokers implements Brokers {
             for (TopicPartition partition : partitions) {
                 LogRange range = ranges.get(partition);
                 if (range == null) {
-                    throw ToolFailure.kafka("the brokers returned no offsets for " + partition + "; try again", null);
+                    throw CommandException.kafka(
+                            "the brokers returned no offsets for " + partition + "; try again", null);
                 }
                 offsets.add(new MetadataTopic.Offsets(partition.partition(), range.start(), range.end()));
             }
@@ -137,7 +138,7 @@ public final class KafkaBrokers implements Brokers {
                             .collect(Collectors.toMap(led -> led.getKey().partition(), Map.Entry::getValue)))
                     .map(leaders -> new TopicStatus(Presence.PRESENT, leaders))
                     .orElse(TopicStatus.of(Presence.GONE));
-        } catch (ToolFailure e) {
+        } catch (CommandException e) {
             if (e.getCause() instanceof TopicAuthorizationException || e.getCause() instanceof InvalidTopicException) {
                 return TopicStatus.of(Presence.HIDDEN);
             }

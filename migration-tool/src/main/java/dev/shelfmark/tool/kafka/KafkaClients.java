@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.kafka;
 
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,7 +36,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kafka's own clients, with bounded waits. A request that fails throws a {@link ToolFailure} of one line, with Kafka's
+ * Kafka's own clients, with bounded waits. A request that fails throws a {@link CommandException} of one line, with Kafka's
  * exception as its cause.
  */
 public final class KafkaClients implements AutoCloseable {
@@ -98,7 +98,7 @@ public final class KafkaClients implements AutoCloseable {
             throw BrokerErrors.translate(connection, action, new org.apache.kafka.common.errors.TimeoutException(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw ToolFailure.kafka("interrupted while it tried to " + action, e);
+            throw CommandException.kafka("interrupted while it tried to " + action, e);
         }
     }
 
@@ -106,7 +106,7 @@ public final class KafkaClients implements AutoCloseable {
     public <T> Optional<T> getUnless(Class<? extends ApiException> expected, String action, Future<T> answer) {
         try {
             return Optional.ofNullable(get(action, answer));
-        } catch (ToolFailure e) {
+        } catch (CommandException e) {
             if (expected.isInstance(e.getCause())) {
                 return Optional.empty();
             }
@@ -194,7 +194,7 @@ public final class KafkaClients implements AutoCloseable {
             try {
                 ifExists("list the offsets of " + partition, answers.partitionResult(partition))
                         .ifPresent(offset -> offsets.put(partition, offset));
-            } catch (ToolFailure e) {
+            } catch (CommandException e) {
                 if (!describe(List.of(partition.topic())).isEmpty()) {
                     throw e;
                 }

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.kafka;
 
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class MetadataReader implements AutoCloseable {
      * Reads a partition up to an end offset. It goes by the position, because the last offsets may have no records.
      *
      * @param step receives the records that arrived, possibly none, and the next offset to read, at most the end
-     * @throws ToolFailure if the brokers fail, or send nothing for too long
+     * @throws CommandException if the brokers fail, or send nothing for too long
      */
     public void read(int partition, long from, long end, ObjLongConsumer<List<MetadataRecord>> step) {
         TopicPartition assigned = new TopicPartition(MetadataTopic.NAME, partition);
@@ -55,7 +55,7 @@ public final class MetadataReader implements AutoCloseable {
             }
             waited = position > before ? 0 : waited + System.nanoTime() - began;
             if (waited > stall.toNanos()) {
-                throw ToolFailure.kafka(
+                throw CommandException.kafka(
                         "the brokers sent nothing for " + stall.toSeconds() + " s, although partition " + partition
                                 + " of " + MetadataTopic.NAME + " has records from offset " + position
                                 + " on; check that partition's leader, then run the same command again",

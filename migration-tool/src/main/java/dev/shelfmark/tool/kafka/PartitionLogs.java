@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.kafka;
 
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -121,7 +121,7 @@ final class PartitionLogs {
     private <T> Optional<T> answer(String action, KafkaFuture<T> future) {
         try {
             return Optional.of(kafka.get(action, future));
-        } catch (ToolFailure e) {
+        } catch (CommandException e) {
             if (failed.add(action)) {
                 notices.accept("warning: " + e.getMessage());
             }

@@ -7,7 +7,7 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat.Mode;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -142,7 +142,7 @@ final class BrokerAcknowledgements {
      * Waits until every active broker has acknowledged the record, and until the leases of all others must be over, so
      * that none of them can act on an earlier revision.
      *
-     * @throws ToolFailure if the deadline passes; the message names the missing brokers and the reasons
+     * @throws CommandException if the deadline passes; the message names the missing brokers and the reasons
      */
     void await(ClusterRecord record, Deadline deadline) {
         await(record, deadline, Question.ACKNOWLEDGED);
@@ -194,7 +194,7 @@ final class BrokerAcknowledgements {
             }
             List<String> missing = found.stream().map(Missing::line).toList();
             if (question == Question.OF_THOSE_THAT_SERVE && found.stream().noneMatch(Missing::mayCome)) {
-                throw ToolFailure.refused(String.join("; ", missing));
+                throw CommandException.refused(String.join("; ", missing));
             }
             List<String> names =
                     missing.stream().map(line -> line.replaceAll("\\d+ s$", "")).toList();
@@ -203,12 +203,12 @@ final class BrokerAcknowledgements {
                 told = names;
             }
             if (run.stopped()) {
-                throw ToolFailure.refused("stopped while waiting: " + String.join("; ", missing));
+                throw CommandException.refused("stopped while waiting: " + String.join("; ", missing));
             }
             if (deadline.passed()) {
                 String passed = "the deadline passed: " + String.join("; ", missing);
                 Exception unasked = found.get(0).unasked();
-                throw unasked == null ? ToolFailure.refused(passed) : ToolFailure.as(unasked, passed);
+                throw unasked == null ? CommandException.refused(passed) : CommandException.as(unasked, passed);
             }
             Deadline.in(Migration.POLL).await(run::stopped);
         }
@@ -284,7 +284,7 @@ final class BrokerAcknowledgements {
             return missing;
         } catch (StoreException.Unavailable | StoreException.OutcomeUnknown e) {
             return List.of(new Missing("the store does not answer: " + e.getMessage(), true, e));
-        } catch (ToolFailure e) {
+        } catch (CommandException e) {
             if (e.getCause() instanceof RetriableException) {
                 return List.of(new Missing(String.valueOf(e.getMessage()), true, e));
             }

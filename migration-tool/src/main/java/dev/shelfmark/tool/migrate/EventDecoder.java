@@ -2,7 +2,7 @@ package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.MetadataRecord;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import java.util.Optional;
@@ -32,7 +32,7 @@ final class EventDecoder {
      * Decodes a record; empty if it reports no change.
      *
      * @param ignored receives the reason if the record can be read, but names no partition
-     * @throws ToolFailure if the record cannot be read; the message names it
+     * @throws CommandException if the record cannot be read; the message names it
      */
     Optional<Decoded> decode(MetadataRecord record, Consumer<SkippedEvents.Reason> ignored) {
         byte[] value = record.value();
@@ -50,7 +50,7 @@ final class EventDecoder {
             if (skip.test(record)) {
                 return Optional.empty();
             }
-            throw ToolFailure.kafka(
+            throw CommandException.kafka(
                     "the record at partition " + record.partition() + ", offset " + record.offset() + " of "
                             + MetadataTopic.NAME + " can't be read (" + e.getMessage()
                             + "). If a newer Kafka wrote it, use a newer Shelfmark; if something else did, add --skip-record "

@@ -5,7 +5,7 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.ResultFile;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.Brokers;
 import java.nio.file.Path;
 import java.util.Set;
@@ -50,7 +50,7 @@ public final class MigrateCommand extends ToolCommand {
     @Override
     protected void run() {
         if (!garbage.stream().allMatch(record -> record.matches("\\d+:\\d+"))) {
-            throw ToolFailure.usage("--skip-record takes PARTITION:OFFSET, such as 7:1042");
+            throw CommandException.usage("--skip-record takes PARTITION:OFFSET, such as 7:1042");
         }
         if (skippedEvents != null) {
             new ResultFile("--skipped-events", skippedEvents);
@@ -62,11 +62,11 @@ public final class MigrateCommand extends ToolCommand {
             Migration run = new Migration(kafka, store, administration, options, progress(), context());
             Path standard = Path.of("shelfmark-skipped-" + run.clusterId.replaceAll("[^A-Za-z0-9_-]", "_") + ".jsonl");
             SkippedEvents skipped = new SkippedEvents(skippedEvents != null ? skippedEvents : standard);
-            migrate(run, new ToCatalogue(run, skipped, garbage));
+            migrate(run, new Cutover(run, skipped, garbage));
         }
     }
 
-    private void migrate(Migration run, ToCatalogue work) {
+    private void migrate(Migration run, Cutover work) {
         begin(run, work);
         ClusterState state = run.record().state();
         if (importOnly) {
@@ -77,7 +77,7 @@ public final class MigrateCommand extends ToolCommand {
             progress().line("next     'shelfmark topics' shows what was imported; 'shelfmark migrate' continues");
             return;
         }
-        Handover handover = new Handover(run, Handover.Route.TO_THE_CATALOGUE);
+        Switchover handover = new Switchover(run, Switchover.Route.TO_THE_CATALOGUE);
         switch (state) {
             case IMPORTING -> {
                 // Restarting the brokers takes long, so what was checked before it is checked again.
@@ -106,7 +106,7 @@ public final class MigrateCommand extends ToolCommand {
     }
 
     /** Makes the cluster importing if its migration has not begun. */
-    private void begin(Migration run, ToCatalogue work) {
+    private void begin(Migration run, Cutover work) {
         if (run.administration.schema().current() == 0) {
             run.administration.migrate().forEach(step -> progress().line("done: " + step));
         }
@@ -119,7 +119,7 @@ public final class MigrateCommand extends ToolCommand {
             work.requireUnfenced();
             run.move(ClusterState.IMPORTING, "shelfmark migrate");
         } else if (run.record().registeredAsNew()) {
-            throw ToolFailure.refused("cluster " + run.clusterId
+            throw CommandException.refused("cluster " + run.clusterId
                     + " was registered as new and uses the catalogue, so nothing can be imported."
                     + " If it had tiered before, " + Migration.RECOVERY);
         }

@@ -12,7 +12,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.cluster.Refusals;
@@ -75,14 +75,14 @@ final class Migration {
     void requireUsableStore() {
         SchemaStatus schema = administration.schema();
         if (!schema.pending().isEmpty()) {
-            throw ToolFailure.store(
+            throw CommandException.store(
                     "the store's schema is not up to date (pending: " + String.join(", ", schema.pending())
                             + "); run 'shelfmark upgrade-schema' first",
                     null);
         }
         List<String> refusals = Refusals.ofCatalogue(administration, clusterId);
         if (!refusals.isEmpty()) {
-            throw ToolFailure.refused(refusals.get(0) + ". " + RECOVERY);
+            throw CommandException.refused(refusals.get(0) + ". " + RECOVERY);
         }
     }
 
@@ -111,14 +111,14 @@ final class Migration {
         }
     }
 
-    private ToolFailure movedMeanwhile() {
-        return ToolFailure.refused("someone else changed the cluster's record meanwhile: "
+    private CommandException movedMeanwhile() {
+        return CommandException.refused("someone else changed the cluster's record meanwhile: "
                 + describe(records.get(clusterId)) + "; 'shelfmark state' shows the next step");
     }
 
     /** The failure for a state from which this command cannot begin. */
-    ToolFailure wrongState() {
-        return ToolFailure.refused(describe(record()) + "; 'shelfmark state' shows the next step");
+    CommandException wrongState() {
+        return CommandException.refused(describe(record()) + "; 'shelfmark state' shows the next step");
     }
 
     static String describe(ClusterRecord record) {
@@ -152,7 +152,7 @@ final class Migration {
     /** Fails if the command was asked to stop, or writes have waited for too long. */
     void proceed() {
         if (stopped() || (deadline != null && deadline.passed())) {
-            throw ToolFailure.refused(
+            throw CommandException.refused(
                     stopped()
                             ? "stopped; run the same command again to continue"
                             : "the deadline of " + options.deadlineSeconds + " s passed; give a longer --deadline");
@@ -175,17 +175,17 @@ final class Migration {
     /** Describes the metadata topic. Fails if it does not keep all records, because the fence must stay too. */
     MetadataTopic topic() {
         MetadataTopic topic = kafka.metadataTopic()
-                .orElseThrow(() -> ToolFailure.refused("the cluster has no topic " + MetadataTopic.NAME
+                .orElseThrow(() -> CommandException.refused("the cluster has no topic " + MetadataTopic.NAME
                         + ": there is nothing to import; 'shelfmark init' registers a new cluster"));
         TopicInfo settings = topic.settings();
         if (settings.cleanupPolicy().contains("compact")) {
-            throw ToolFailure.refused(
+            throw CommandException.refused(
                     "the topic " + MetadataTopic.NAME + " is compacted (cleanup.policy=" + settings.cleanupPolicy()
                             + "). If somebody set the policy by hand, set it to delete; if this Kafka did, the topic has a"
                             + " format (remote.log.metadata.version 1 or 2) that needs a newer Shelfmark");
         }
         if (settings.retentionMs() >= 0 || settings.retentionBytes() >= 0) {
-            throw ToolFailure.refused(
+            throw CommandException.refused(
                     "the topic " + MetadataTopic.NAME + " deletes old records (retention.ms=" + settings.retentionMs()
                             + ", retention.bytes=" + settings.retentionBytes() + "); set both to -1 first");
         }
@@ -199,7 +199,7 @@ final class Migration {
         }
         Integer partitions = options.createTopic;
         if (partitions == null) {
-            throw ToolFailure.refused(
+            throw CommandException.refused(
                     "the cluster has no topic " + MetadataTopic.NAME
                             + "; --create-topic PARTITIONS creates it. Give the brokers'"
                             + " remote.log.metadata.topic.num.partitions (50 unless you set it): with another number they stop");
@@ -240,7 +240,7 @@ final class Migration {
                 gaps.stream().mapToLong(gap -> gap.end() - gap.start() + 1).sum();
         String missing = "no segment is known for " + offsets + " tiered offsets: " + Coverage.describe(gaps);
         if (offsets > options.acceptedMissing) {
-            throw ToolFailure.refused(missing + ". Restart no broker yet: " + RECOVERY
+            throw CommandException.refused(missing + ". Restart no broker yet: " + RECOVERY
                     + ". To continue without them, add --accept-missing-offsets " + offsets);
         }
         progress.line("warning  " + missing + " (accepted)");

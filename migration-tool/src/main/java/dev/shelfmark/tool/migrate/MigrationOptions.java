@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.tool.cli.BrokerOptions;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
@@ -54,16 +54,16 @@ final class MigrationOptions {
 
     void validate() {
         if (deadlineSeconds < 1) {
-            throw ToolFailure.usage("--deadline must be 1 second at least");
+            throw CommandException.usage("--deadline must be 1 second at least");
         }
         if (waitMinutes < 0) {
-            throw ToolFailure.usage("--wait must be 0 or more");
+            throw CommandException.usage("--wait must be 0 or more");
         }
         if (absent.stream().anyMatch(id -> id < 0)) {
-            throw ToolFailure.usage("--absent names brokers, whose ids are 0 or more");
+            throw CommandException.usage("--absent names brokers, whose ids are 0 or more");
         }
         if (createTopic != null && createTopic < 1) {
-            throw ToolFailure.usage("--create-topic must be 1 or more");
+            throw CommandException.usage("--create-topic must be 1 or more");
         }
     }
 

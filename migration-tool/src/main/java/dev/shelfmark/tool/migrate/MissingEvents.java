@@ -5,7 +5,7 @@ import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -59,7 +59,7 @@ final class MissingEvents {
      * Returns the missing events, in order. Call it once.
      *
      * @param records all records that the catalogue has of the partition, including deleted segments
-     * @throws ToolFailure if the topic has something that the catalogue lacks
+     * @throws CommandException if the topic has something that the catalogue lacks
      */
     List<RemoteLogMetadata> find(PartitionHead head, Collection<SegmentRecord> records) {
         boolean over = head.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;
@@ -147,8 +147,8 @@ final class MissingEvents {
         }
     }
 
-    private ToolFailure ahead(String what) {
-        return ToolFailure.refused("the topic has something for " + partition + " that the catalogue lacks: " + what
-                + ". Someone else writes to the topic; run this again");
+    private CommandException ahead(String what) {
+        return CommandException.refused("the topic has something for " + partition + " that the catalogue lacks: "
+                + what + ". Someone else writes to the topic; run this again");
     }
 }

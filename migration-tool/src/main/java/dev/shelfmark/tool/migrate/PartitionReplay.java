@@ -14,7 +14,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.PartitionLoad;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.MetadataRecord;
 import dev.shelfmark.tool.migrate.SkippedEvents.Reason;
 import java.util.ArrayList;
@@ -103,7 +103,7 @@ final class PartitionReplay {
         PartitionHead first = read.apply(ids.subList(0, Math.min(most, ids.size())));
         for (int from = most; first.version() > 0 && from < ids.size(); from += most) {
             if (read.apply(ids.subList(from, Math.min(ids.size(), from + most))).version() != first.version()) {
-                throw ToolFailure.refused("partition " + key + " is being changed by someone else during the "
+                throw CommandException.refused("partition " + key + " is being changed by someone else during the "
                         + "import; find out who writes to this catalogue, then run the same command again");
             }
         }

@@ -4,7 +4,7 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import picocli.CommandLine.Command;
@@ -49,7 +49,7 @@ public final class RollbackCommand extends ToolCommand {
 
     private void rollBack(Migration run) {
         if (run.registeredByMistake()) {
-            throw ToolFailure.refused("cluster " + run.clusterId
+            throw CommandException.refused("cluster " + run.clusterId
                     + " was never imported: its empty catalogue would replace the history in " + MetadataTopic.NAME
                     + "; run 'shelfmark migrate'");
         }
@@ -61,9 +61,9 @@ public final class RollbackCommand extends ToolCommand {
             // Brokers are restarted next. One that got Kafka's manager too early would find nothing tiered.
             Fence.put(run);
         }
-        Handover handover = new Handover(run, Handover.Route.TO_THE_TOPIC);
+        Switchover handover = new Switchover(run, Switchover.Route.TO_THE_TOPIC);
         handover.awaitBridgeMode();
-        ToTopic work = ToTopic.prepare(run);
+        Rollback work = Rollback.prepare(run);
         handover.awaitBridgeMode();
         handover.move(work);
         handover.confirm();
@@ -80,7 +80,7 @@ public final class RollbackCommand extends ToolCommand {
     private void confirmTopic(Migration run) {
         String state = Migration.describe(run.record());
         if (Fence.count(run) > 0) {
-            throw ToolFailure.refused(
+            throw CommandException.refused(
                     state + ", but its topic is fenced: this database is an older copy. " + Migration.RECOVERY);
         }
         if (run.record().state() == ClusterState.IMPORTING) {

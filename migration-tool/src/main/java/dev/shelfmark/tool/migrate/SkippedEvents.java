@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.tool.cli.console.Json;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.FileErrors;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.MetadataRecord;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -83,7 +83,7 @@ final class SkippedEvents {
             Files.write(file, unwritten, StandardOpenOption.APPEND);
             unwritten.clear();
         } catch (IOException e) {
-            throw ToolFailure.usage(
+            throw CommandException.usage(
                     "the skipped events can't be written to " + file + " (" + FileErrors.reason(e)
                             + "); choose another place with --skipped-events and run the same command again",
                     e);

@@ -7,7 +7,7 @@ import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.PartitionLoad;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.MetadataReader;
 import dev.shelfmark.tool.kafka.MetadataRecord;
 import dev.shelfmark.tool.kafka.MetadataTopic;
@@ -95,7 +95,7 @@ final class TopicImport {
             try (MetadataReader reader = run.kafka.reader()) {
                 attempt(reader);
                 return;
-            } catch (StoreException | ToolFailure e) {
+            } catch (StoreException | CommandException e) {
                 if (!Migration.passing(e) || ++failures > ATTEMPTS_WITHOUT_PROGRESS) {
                     throw e;
                 }
@@ -217,13 +217,13 @@ final class TopicImport {
         switch (result) {
             case LOADED -> {}
             case NOT_IMPORTING ->
-                throw ToolFailure.refused(
+                throw CommandException.refused(
                         "someone else changed the cluster's state during the import; 'shelfmark state' shows the next step");
             case CLAIM_LOST ->
-                throw ToolFailure.refused("another import of this cluster took over, because this one was"
+                throw CommandException.refused("another import of this cluster took over, because this one was"
                         + " silent for too long; let that one finish, or stop it and run this again");
             case VERSION_CONFLICT ->
-                throw ToolFailure.refused("a partition was changed by someone else during the import; find out "
+                throw CommandException.refused("a partition was changed by someone else during the import; find out "
                         + "who writes to this catalogue, then run the same command again");
         }
     }

@@ -9,7 +9,7 @@ import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.PartitionSummary;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.MetadataReader;
 import dev.shelfmark.tool.kafka.MetadataRecord;
 import dev.shelfmark.tool.kafka.MetadataTopic;
@@ -146,11 +146,11 @@ final class Verification {
     /**
      * Says what was compared.
      *
-     * @throws ToolFailure with the next step, if there was an unexpected difference
+     * @throws CommandException with the next step, if there was an unexpected difference
      */
     String result(String nextStep) {
         if (!different.isEmpty()) {
-            throw ToolFailure.refused(
+            throw CommandException.refused(
                     "the catalogue differs from Kafka's cache in " + different.size() + " partitions, for example "
                             + different.values().iterator().next() + ". " + nextStep);
         }

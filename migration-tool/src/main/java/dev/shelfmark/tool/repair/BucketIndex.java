@@ -175,7 +175,7 @@ final class BucketIndex implements AutoCloseable {
     }
 
     /** Adds to the evidence what the objects say, wherever the rules need that. */
-    void describe(Evidence evidence) {
+    void describe(PartitionSnapshot evidence) {
         Map<UUID, Segment> segments = Objects.requireNonNull(evidence.objects());
         Predicate<Segment> mayComeBack =
                 segment -> SegmentRules.mayComeBack(evidence.rows().byId().get(segment.id()));
@@ -213,7 +213,7 @@ final class BucketIndex implements AutoCloseable {
     }
 
     /** Reads one segment whose row has no custom metadata, to see whether it should have some. */
-    private boolean lacksCustomMetadata(Evidence evidence) {
+    private boolean lacksCustomMetadata(PartitionSnapshot evidence) {
         return bucket.customMetadataWarning().isEmpty()
                 && evidence.rows().in(COPY_SEGMENT_FINISHED).stream()
                         .filter(row -> row.customMetadata() == null)
@@ -224,7 +224,7 @@ final class BucketIndex implements AutoCloseable {
     }
 
     /** Looks again for the objects of rows that seem lost. They may be newer than the listing, or below a former prefix. */
-    void lookForLost(Evidence evidence) {
+    void lookForLost(PartitionSnapshot evidence) {
         Map<UUID, Segment> segments = Objects.requireNonNull(evidence.objects());
         for (SegmentRecord row : evidence.lost()) {
             requests.start(() -> find(evidence.key(), evidence.topic().name(), row), found -> {

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.bucket.Bucket;
-import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.Formats;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -35,7 +35,7 @@ public final class CheckCommand extends SurveyCommand {
             paramLabel = "KIND",
             split = ",",
             description = "Show only findings of these kinds: ${COMPLETION-CANDIDATES}.")
-    private Set<Kind> only = EnumSet.noneOf(Kind.class);
+    private Set<FindingType> only = EnumSet.noneOf(FindingType.class);
 
     @Option(
             names = "--metrics",
@@ -53,11 +53,11 @@ public final class CheckCommand extends SurveyCommand {
     }
 
     @Override
-    boolean run(List<Survey> surveys, @Nullable Bucket bucket) {
-        List<Survey.Run> runs = new ArrayList<>();
+    boolean run(List<ConsistencyChecker> surveys, @Nullable Bucket bucket) {
+        List<ConsistencyChecker.Run> runs = new ArrayList<>();
         FindingsTable table = table();
         try (table) {
-            for (Survey survey : surveys) {
+            for (ConsistencyChecker survey : surveys) {
                 requireRightBucket(survey, bucket, survey.state() == ClusterState.RESTORING);
                 runs.add(survey.check(findings -> show(findings, table)));
             }
@@ -72,8 +72,8 @@ public final class CheckCommand extends SurveyCommand {
         boolean well = table.counts().isEmpty();
         long partitions = runs.stream().mapToLong(run -> run.partitions).sum();
         long segments = runs.stream().mapToLong(run -> run.segments).sum();
-        err().println((well ? "no anomalies found: " : "checked ") + Human.count(partitions, "partition") + ", "
-                + Human.count(segments, "segment"));
+        err().println((well ? "no anomalies found: " : "checked ") + Formats.count(partitions, "partition") + ", "
+                + Formats.count(segments, "segment"));
         return well;
     }
 

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.tool.cli.ResultFile;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -20,11 +20,11 @@ final class CheckMetrics {
     /**
      * Creates metrics that go to a file.
      *
-     * @throws ToolFailure if the collector would ignore a file of this name, or if the file cannot be written
+     * @throws CommandException if the collector would ignore a file of this name, or if the file cannot be written
      */
     CheckMetrics(Path file) {
         if (!file.toString().endsWith(SUFFIX)) {
-            throw ToolFailure.usage("--metrics: the name of " + file + " must end in " + SUFFIX
+            throw CommandException.usage("--metrics: the name of " + file + " must end in " + SUFFIX
                     + ", or node exporter would ignore the file");
         }
         this.file = new ResultFile("--metrics", file);

@@ -3,9 +3,9 @@ package dev.shelfmark.tool.repair;
 import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.cli.ResultFile;
 import dev.shelfmark.tool.cli.Workers;
-import dev.shelfmark.tool.cli.console.Human;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
-import dev.shelfmark.tool.repair.Kind.Remedy;
+import dev.shelfmark.tool.cli.console.Formats;
+import dev.shelfmark.tool.cli.failure.CommandException;
+import dev.shelfmark.tool.repair.FindingType.Remedy;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -42,7 +42,8 @@ import picocli.CommandLine.Option;
 public final class CleanCommand extends SurveyCommand {
 
     private static final Set<Remedy> OF_OBJECTS = Set.of(Remedy.CLEAN, Remedy.CLEAN_IF_NAMED);
-    private static final Set<Kind> UNTRUSTED = Set.of(Kind.FOREIGN_BROKER, Kind.CLOSED_BROKER, Kind.UNREADABLE_ROW);
+    private static final Set<FindingType> UNTRUSTED =
+            Set.of(FindingType.FOREIGN_BROKER, FindingType.CLOSED_BROKER, FindingType.UNREADABLE_ROW);
 
     @Option(
             names = "--plan",
@@ -62,7 +63,7 @@ public final class CleanCommand extends SurveyCommand {
             description =
                     "Also plan objects that may be the last copy of their records: OUTSIDE_LOG, UNREADABLE_SEGMENT,"
                             + " OBJECT_OF_UNKNOWN_TOPIC.")
-    private Set<Kind> include = EnumSet.noneOf(Kind.class);
+    private Set<FindingType> include = EnumSet.noneOf(FindingType.class);
 
     private Predicate<Finding> wanted =
             finding -> finding.kind().remedy() == Remedy.CLEAN || include.contains(finding.kind());
@@ -73,12 +74,12 @@ public final class CleanCommand extends SurveyCommand {
     @Override
     void validate() {
         if (!bucketOptions.given() || brokerOptions.connection().isEmpty()) {
-            throw ToolFailure.usage(
+            throw CommandException.usage(
                     "give --bucket and --bootstrap-server: only the brokers know what their logs still need");
         }
-        for (Kind kind : include) {
+        for (FindingType kind : include) {
             if (kind.remedy() != Remedy.CLEAN_IF_NAMED) {
-                throw ToolFailure.usage("--include does not take " + kind + "; see 'shelfmark clean --help'");
+                throw CommandException.usage("--include does not take " + kind + "; see 'shelfmark clean --help'");
             }
         }
         if (yes) {
@@ -90,10 +91,10 @@ public final class CleanCommand extends SurveyCommand {
     }
 
     @Override
-    boolean run(List<Survey> surveys, @Nullable Bucket bucket) {
-        Survey survey = single(surveys);
+    boolean run(List<ConsistencyChecker> surveys, @Nullable Bucket bucket) {
+        ConsistencyChecker survey = single(surveys);
         try (Workers pool = new Workers(requests, requests, context().stopped())) {
-            Cleaner cleaner = new Cleaner(survey.sources(), Objects.requireNonNull(bucket), pool);
+            ObjectDeleter cleaner = new ObjectDeleter(survey.sources(), Objects.requireNonNull(bucket), pool);
             survey.ofCluster().forEach(this::requireTrust);
             cleaner.readyClusters();
             // Also those of other clusters: it must be known which topics they have.
@@ -111,17 +112,17 @@ public final class CleanCommand extends SurveyCommand {
             try {
                 return forEachPartition(survey, FindingsTable.DELETED, cleaner::delete).sawAllGaps && changed == 0;
             } finally {
-                String left = changed > 0 ? "; " + Human.count(changed, "segment") + " had changed: plan again" : "";
+                String left = changed > 0 ? "; " + Formats.count(changed, "segment") + " had changed: plan again" : "";
                 progress().line("deleted " + total() + left);
             }
         }
     }
 
     /** @param work gets a partition's findings whose objects are to go, and passes on each that it has dealt with */
-    private Survey.Run forEachPartition(
-            Survey survey, String result, BiConsumer<List<Finding>, Consumer<Finding>> work) {
+    private ConsistencyChecker.Run forEachPartition(
+            ConsistencyChecker survey, String result, BiConsumer<List<Finding>, Consumer<Finding>> work) {
         try (FindingsTable table = table()) {
-            Survey.Run run = survey.run(false, all -> {
+            ConsistencyChecker.Run run = survey.run(false, all -> {
                 all.forEach(this::requireTrust);
                 List<Finding> findings = all.stream()
                         .filter(finding -> OF_OBJECTS.contains(finding.kind().remedy()))
@@ -144,13 +145,14 @@ public final class CleanCommand extends SurveyCommand {
     }
 
     private String total() {
-        return Human.count(sizes.getCount(), "object") + " of " + Human.bytes(sizes.getSum());
+        return Formats.count(sizes.getCount(), "object") + " of " + Formats.bytes(sizes.getSum());
     }
 
-    private static void requireAllGaps(Survey.Run run) {
+    private static void requireAllGaps(ConsistencyChecker.Run run) {
         if (!run.sawAllGaps) {
-            throw ToolFailure.refused(String.join("; ", run.doubts()) + ". Objects may be the last copy of records that"
-                    + " brokers miss, so nothing is deleted; run this again when every partition has a leader");
+            throw CommandException.refused(
+                    String.join("; ", run.doubts()) + ". Objects may be the last copy of records that"
+                            + " brokers miss, so nothing is deleted; run this again when every partition has a leader");
         }
     }
 

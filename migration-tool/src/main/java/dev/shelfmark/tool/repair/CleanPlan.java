@@ -6,8 +6,8 @@ import com.google.common.hash.Hashing;
 import dev.shelfmark.tool.bucket.StoredObject;
 import dev.shelfmark.tool.bucket.StoredSegment;
 import dev.shelfmark.tool.cli.console.Json;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.FileErrors;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +24,7 @@ import java.util.stream.LongStream;
 record CleanPlan(OutputStream out) {
 
     /** A line. It names the reason, so that an object is deleted only for the one that the operator has seen. */
-    record Item(Kind kind, String cluster, String topic, List<StoredObject> objects) {
+    record Item(FindingType kind, String cluster, String topic, List<StoredObject> objects) {
 
         static Item of(Finding finding) {
             Finding.Place place = finding.place();
@@ -55,7 +55,7 @@ record CleanPlan(OutputStream out) {
                 planned.accept(finding);
             }
         } catch (IOException e) {
-            throw ToolFailure.usage("can't write the plan: " + FileErrors.reason(e), e);
+            throw CommandException.usage("can't write the plan: " + FileErrors.reason(e), e);
         }
     }
 
@@ -70,9 +70,9 @@ record CleanPlan(OutputStream out) {
                 lines.add(items.nextValue().fingerprint());
             }
         } catch (JsonProcessingException e) {
-            throw ToolFailure.usage("--plan: " + saved + " is not what 'shelfmark clean' writes", e);
+            throw CommandException.usage("--plan: " + saved + " is not what 'shelfmark clean' writes", e);
         } catch (IOException e) {
-            throw ToolFailure.usage(
+            throw CommandException.usage(
                     "can't read the plan: " + FileErrors.reason(e) + "; run the command without --yes first", e);
         }
         long[] approved = lines.build().sorted().toArray();

@@ -6,7 +6,7 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.cluster.Heartbeats;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.kafka.Brokers;
@@ -25,53 +25,57 @@ final class ClusterRules {
 
     private ClusterRules() {}
 
-    static List<Finding> judge(Survey.Sources sources, Topics topics, Instant now) {
+    static List<Finding> judge(ConsistencyChecker.Sources sources, Topics topics, Instant now) {
         StoreAdministration store = sources.administration();
         String id = sources.clusterId();
         Finding.Place place = new Finding.Place(id, "", "", null);
         List<Finding> findings = new ArrayList<>();
-        BiConsumer<Kind, String> found = (kind, detail) -> findings.add(Finding.of(kind, place, detail));
+        BiConsumer<FindingType, String> found = (kind, detail) -> findings.add(Finding.of(kind, place, detail));
 
         ClusterRecord cluster = store.cluster(id).orElse(null);
         if (cluster == null) {
-            found.accept(Kind.CLOSED, "the cluster is not registered");
+            found.accept(FindingType.CLOSED, "the cluster is not registered");
         } else {
-            Refusals.of(store, cluster).forEach(why -> found.accept(Kind.REFUSED_BY_BROKER, why));
+            Refusals.of(store, cluster).forEach(why -> found.accept(FindingType.REFUSED_BY_BROKER, why));
             if (cluster.state() == ClusterState.RESTORING) {
                 String detail = "set to restoring by " + cluster.changedBy() + ": " + cluster.note();
-                findings.add(Finding.of(Kind.CLOSED, place, detail).since(cluster.changedAt()));
+                findings.add(Finding.of(FindingType.CLOSED, place, detail).since(cluster.changedAt()));
             }
         }
         boolean inUse = cluster != null && cluster.state() == ClusterState.READY && findings.isEmpty();
         boolean migrated =
                 topics.all().values().stream().map(Topics.Topic::name).anyMatch(MetadataTopic.NAME::equals);
 
-        Refusals.ofProcesses(store, id, now).forEach(why -> found.accept(Kind.CLOSED_BROKER, why));
+        Refusals.ofProcesses(store, id, now).forEach(why -> found.accept(FindingType.CLOSED_BROKER, why));
         Brokers brokers = sources.brokers();
         if (brokers != null) {
             for (int broker : Heartbeats.foreign(store, brokers, now)) {
-                found.accept(Kind.FOREIGN_BROKER, "broker " + broker + " is not registered with this Kafka cluster");
+                found.accept(
+                        FindingType.FOREIGN_BROKER, "broker " + broker + " is not registered with this Kafka cluster");
             }
         }
         if (brokers != null && inUse && migrated) {
             Instant since = now.minus(Heartbeats.SILENT);
             Predicate<BrokerHeartbeat> recent = beat -> beat.at().isAfter(since);
             for (int broker : Heartbeats.lacking(brokers.registeredBrokers(), store.heartbeats(id), recent)) {
-                found.accept(Kind.SILENT_BROKER, "broker " + broker + " has no heartbeat since " + Human.time(since));
+                found.accept(
+                        FindingType.SILENT_BROKER,
+                        "broker " + broker + " has no heartbeat since " + Formats.time(since));
             }
         }
         topics.all().forEach((topicId, topic) -> cleanupPolicy(sources, topicId, topic.info(), findings));
         return findings;
     }
 
-    private static void cleanupPolicy(Survey.Sources sources, UUID id, @Nullable TopicInfo topic, List<Finding> into) {
+    private static void cleanupPolicy(
+            ConsistencyChecker.Sources sources, UUID id, @Nullable TopicInfo topic, List<Finding> into) {
         if (topic != null
                 && topic.tiered()
                 && topic.cleanupPolicy().isEmpty()
                 && (topic.retentionMs() >= 0 || topic.retentionBytes() >= 0)
                 && sources.filter().passes(new PartitionKey(sources.clusterId(), id, 0), topic.name())) {
             into.add(Finding.of(
-                    Kind.EMPTY_CLEANUP_POLICY,
+                    FindingType.EMPTY_CLEANUP_POLICY,
                     new Finding.Place(sources.clusterId(), topic.name(), TextualId.of(id), null),
                     "retention.ms is " + topic.retentionMs() + ", retention.bytes " + topic.retentionBytes()));
         }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param action what mends it; null if the evidence permits nothing
  */
 public record Finding(
-        Kind kind,
+        FindingType kind,
         Place place,
         @Nullable String segmentId,
         @Nullable Long startOffset,
@@ -70,11 +70,11 @@ public record Finding(
 
     record DeleteObjects(StoredSegment objects) implements Action {}
 
-    static Finding of(Kind kind, Place place, String detail) {
+    static Finding of(FindingType kind, Place place, String detail) {
         return new Finding(kind, place, null, null, null, null, null, detail, null);
     }
 
-    static Finding of(Kind kind, Place place, SegmentRecord row, String detail) {
+    static Finding of(FindingType kind, Place place, SegmentRecord row, String detail) {
         return of(kind, place, detail)
                 .segment(TextualId.of(row.segmentId()))
                 .offsets(row.startOffset(), row.endOffset(), null)
@@ -103,7 +103,7 @@ public record Finding(
     }
 
     boolean needsRecovery() {
-        return kind.remedy() == Kind.Remedy.RECOVER;
+        return kind.remedy() == FindingType.Remedy.RECOVER;
     }
 
     /** A key that is equal for the same finding in another read of the partition. */

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.Column.Form;
-import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
 import dev.shelfmark.tool.cli.console.Table;
@@ -59,8 +59,8 @@ final class FindingsTable implements AutoCloseable {
     private final boolean text;
     private final boolean each;
     private final ProgressDisplay messages;
-    private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
-    private final Set<Kind> unmended = EnumSet.noneOf(Kind.class);
+    private final Map<FindingType, Long> counts = new EnumMap<>(FindingType.class);
+    private final Set<FindingType> unmended = EnumSet.noneOf(FindingType.class);
     private final Set<String> doubts = new TreeSet<>();
     private final List<String> resets = new ArrayList<>();
 
@@ -104,7 +104,7 @@ final class FindingsTable implements AutoCloseable {
     }
 
     private static boolean isGap(Finding finding) {
-        return finding.kind() == Kind.GAP || finding.kind() == Kind.NOT_COVERED;
+        return finding.kind() == FindingType.GAP || finding.kind() == FindingType.NOT_COVERED;
     }
 
     private static String command(Finding finding) {
@@ -120,12 +120,12 @@ final class FindingsTable implements AutoCloseable {
     }
 
     /** The number of findings so far, by kind. */
-    Map<Kind, Long> counts() {
+    Map<FindingType, Long> counts() {
         return counts;
     }
 
     /** Says that every finding of these runs was added. */
-    void complete(List<Survey.Run> runs) {
+    void complete(List<ConsistencyChecker.Run> runs) {
         runs.forEach(run -> doubts.addAll(run.doubts()));
         if (!text || rows.rows() > 0) {
             rows.complete();
@@ -136,7 +136,7 @@ final class FindingsTable implements AutoCloseable {
     public void close() {
         rows.close();
         counts.forEach((kind, count) -> {
-            messages.line(Human.count(count) + " x " + kind + ": " + kind.meaning());
+            messages.line(Formats.count(count) + " x " + kind + ": " + kind.meaning());
             if (unmended.contains(kind)) {
                 messages.line("    " + (kind.command().isEmpty() ? "" : kind.command() + ": ") + kind.advice());
             }

@@ -9,7 +9,7 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Heartbeats;
 import dev.shelfmark.tool.cluster.Refusals;
@@ -67,8 +67,8 @@ final class Recovery implements AutoCloseable {
         Future<?> unused = renewals.scheduleWithFixedDelay(this::renew, ms, ms, TimeUnit.MILLISECONDS);
     }
 
-    private ToolFailure overtaken() {
-        return ToolFailure.refused("someone else changed the state of cluster " + cluster.clusterId()
+    private CommandException overtaken() {
+        return CommandException.refused("someone else changed the state of cluster " + cluster.clusterId()
                 + ", or took over its repair; check 'shelfmark state', and run this again");
     }
 

@@ -4,16 +4,16 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.cli.Workers;
-import dev.shelfmark.tool.cli.console.Human;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.console.Formats;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.SharedTopics;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.inspect.PartitionFilter;
 import dev.shelfmark.tool.kafka.Brokers;
-import dev.shelfmark.tool.repair.Kind.Remedy;
-import dev.shelfmark.tool.repair.Kind.Severity;
+import dev.shelfmark.tool.repair.FindingType.Remedy;
+import dev.shelfmark.tool.repair.FindingType.Severity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -100,31 +100,31 @@ public final class RepairCommand extends SurveyCommand {
     private long mended;
     private long failed;
     private final Set<String> toRetire = new TreeSet<>();
-    private final Set<Kind> losses = EnumSet.noneOf(Kind.class);
+    private final Set<FindingType> losses = EnumSet.noneOf(FindingType.class);
     private @Nullable Finding reasonToRecover;
 
     @Override
     void validate() {
         if (rewrite && !bucketOptions.given()) {
-            throw ToolFailure.usage("--rewrite needs --bucket");
+            throw CommandException.usage("--rewrite needs --bucket");
         }
         compare |= rewrite;
         options.allTopicsAreOurs = unknownTopics;
         if (unknownTopics && brokerOptions.connection().isPresent()) {
-            throw ToolFailure.usage("the brokers know their topics: leave out --unknown-topics");
+            throw CommandException.usage("the brokers know their topics: leave out --unknown-topics");
         }
     }
 
     @Override
-    boolean run(List<Survey> surveys, @Nullable Bucket bucket) {
-        Survey survey = single(surveys);
+    boolean run(List<ConsistencyChecker> surveys, @Nullable Bucket bucket) {
+        ConsistencyChecker survey = single(surveys);
         clusterId = survey.sources().clusterId();
         List<Finding> ofCluster = survey.ofCluster();
         requireRepairable(survey, ofCluster);
         note(ofCluster, true);
         boolean inUse = reasonToRecover == null;
         // Looks at everything first: a catalogue that has lost something must not be changed while brokers use it.
-        Survey.Run preview = inUse ? survey.run(false, findings -> note(findings, true)) : null;
+        ConsistencyChecker.Run preview = inUse ? survey.run(false, findings -> note(findings, true)) : null;
         Finding reason = reasonToRecover;
         requireRightBucket(survey, bucket, reason != null);
         if (reason == null) {
@@ -148,16 +148,17 @@ public final class RepairCommand extends SurveyCommand {
         if (yes) {
             recover(survey, bucket, inUse);
         } else {
-            Survey.Run run = mend(survey, bucket, true, () -> {});
+            ConsistencyChecker.Run run = mend(survey, bucket, true, () -> {});
             err().println("with --yes the catalogue is closed meanwhile: brokers neither upload nor read tiered data");
             requireComplete(run, inUse);
         }
         return true;
     }
 
-    private void requireRepairable(Survey survey, List<Finding> ofCluster) {
+    private void requireRepairable(ConsistencyChecker survey, List<Finding> ofCluster) {
         if (loseHistoryOf != null && !loseHistoryOf.equals(clusterId)) {
-            throw ToolFailure.usage("--yes-lose-history-of: the cluster is " + clusterId + ", not " + loseHistoryOf);
+            throw CommandException.usage(
+                    "--yes-lose-history-of: the cluster is " + clusterId + ", not " + loseHistoryOf);
         }
         // The state of a catalogue that brokers refuse may be that of a backup.
         if (survey.state() != ClusterState.RESTORING
@@ -166,27 +167,27 @@ public final class RepairCommand extends SurveyCommand {
             requireReady(survey);
         }
         for (Finding finding : ofCluster) {
-            if (finding.kind() == Kind.FOREIGN_BROKER) {
+            if (finding.kind() == FindingType.FOREIGN_BROKER) {
                 throw refusal(finding, finding.kind().advice() + " Nothing was changed");
             }
         }
     }
 
-    private void requireReady(Survey survey) {
+    private void requireReady(ConsistencyChecker survey) {
         ClusterState state = survey.state();
         if (state != ClusterState.READY) {
-            throw ToolFailure.refused("cluster " + clusterId + " is " + StateMeaning.name(state)
+            throw CommandException.refused("cluster " + clusterId + " is " + StateMeaning.name(state)
                     + ", so its rows are not changed; 'shelfmark state' names the next step");
         }
     }
 
     /** Brokers use the catalogue, and one partition must not cost them all the others without a warning. */
-    private void requireThatItWouldOpen(Survey.Run preview, Brokers brokers, Finding reason) {
+    private void requireThatItWouldOpen(ConsistencyChecker.Run preview, Brokers brokers, Finding reason) {
         if (narrowed()
                 && Coverage.gaps(brokers, target().store()).stream()
                         .map(Coverage.Gap::partition)
                         .anyMatch(other -> !filter().passes(KafkaMapping.key(clusterId, other), other.topic()))) {
-            losses.add(Kind.GAP);
+            losses.add(FindingType.GAP);
         }
         String why = obstacle(preview);
         if (why != null) {
@@ -198,7 +199,7 @@ public final class RepairCommand extends SurveyCommand {
     }
 
     /** Closes the catalogue, mends it, proves that it covers the logs, and opens it. */
-    private void recover(Survey survey, @Nullable Bucket bucket, boolean wasInUse) {
+    private void recover(ConsistencyChecker survey, @Nullable Bucket bucket, boolean wasInUse) {
         Brokers brokers = survey.sources().brokers();
         try (Recovery recovery = new Recovery(
                 target().administration(),
@@ -217,7 +218,7 @@ public final class RepairCommand extends SurveyCommand {
                 err().println("warning: not every broker has shown that it uses this database. If one refuses the"
                         + " catalogue later, run this again");
             }
-            Mender mender = new Mender(target().store(), recovery::check);
+            RepairExecutor mender = new RepairExecutor(target().store(), recovery::check);
             if (rewrite && removeWrongRows(survey, mender)) {
                 // The store changes nothing else in a partition as long as it cannot read it.
                 removeWrongRows(survey, mender);
@@ -244,11 +245,11 @@ public final class RepairCommand extends SurveyCommand {
     }
 
     /** The next pass brings them back from their objects, or reports what is left. Returns whether any was unreadable. */
-    private boolean removeWrongRows(Survey survey, Mender mender) {
+    private boolean removeWrongRows(ConsistencyChecker survey, RepairExecutor mender) {
         long before = mended;
         survey.run(true, findings -> {
             List<Finding> wrong = findings.stream().filter(this::rewrites).toList();
-            if (!wrong.isEmpty() && wrong.get(0).kind() == Kind.UNREADABLE_ROW) {
+            if (!wrong.isEmpty() && wrong.get(0).kind() == FindingType.UNREADABLE_ROW) {
                 // One action covers the partition.
                 mender.mend(wrong.subList(0, 1));
                 mended++;
@@ -262,7 +263,7 @@ public final class RepairCommand extends SurveyCommand {
         return mended > before;
     }
 
-    private void requireComplete(Survey.Run run, boolean wasInUse) {
+    private void requireComplete(ConsistencyChecker.Run run, boolean wasInUse) {
         // What has closed the catalogue before may concern any topic.
         String why = narrowed() && !wasInUse
                 ? "only " + filter() + " was looked at; run this again for all topics"
@@ -273,7 +274,7 @@ public final class RepairCommand extends SurveyCommand {
     }
 
     /** Says why the catalogue must not open after a pass; null if it may. */
-    private @Nullable String obstacle(Survey.Run run) {
+    private @Nullable String obstacle(ConsistencyChecker.Run run) {
         String doubts = String.join("; ", run.doubts());
         String accept = ". To give up what is missing for good, add --yes-lose-history-of " + clusterId;
         if (losses.stream().anyMatch(kind -> kind.remedy() == Remedy.RETIRE)) {
@@ -291,17 +292,18 @@ public final class RepairCommand extends SurveyCommand {
         return failed > 0 ? "not all changes applied; run this again" + accept : null;
     }
 
-    private ToolFailure staysClosed(String why) {
-        return ToolFailure.refused("the catalogue " + (yes ? "stays" : "would stay") + " closed: " + why);
+    private CommandException staysClosed(String why) {
+        return CommandException.refused("the catalogue " + (yes ? "stays" : "would stay") + " closed: " + why);
     }
 
     /** @param permission throws if rows may no longer be changed */
-    private Survey.Run mend(Survey survey, @Nullable Bucket bucket, boolean closed, Runnable permission) {
+    private ConsistencyChecker.Run mend(
+            ConsistencyChecker survey, @Nullable Bucket bucket, boolean closed, Runnable permission) {
         toRetire.clear();
         losses.clear();
-        Mender mender = new Mender(target().store(), permission);
+        RepairExecutor mender = new RepairExecutor(target().store(), permission);
         FindingsTable table = table();
-        Survey.Run run;
+        ConsistencyChecker.Run run;
         try (table;
                 Workers writers = new Workers(WRITERS, WRITERS, context().stopped())) {
             run = survey.run(closed, findings -> {
@@ -320,16 +322,16 @@ public final class RepairCommand extends SurveyCommand {
             writers.finish();
             table.complete(List.of(run));
         }
-        if (bucket != null && table.counts().containsKey(Kind.MISSING_ROW)) {
+        if (bucket != null && table.counts().containsKey(FindingType.MISSING_ROW)) {
             bucket.customMetadataWarning().ifPresent(warning -> err().println("warning: " + warning));
         }
         if (!toRetire.isEmpty()) {
             err().println("to give up the rows that need it, add --retire " + String.join(",", toRetire));
         }
         err().println((yes ? "mended " : "would mend ")
-                + Human.count(mended)
+                + Formats.count(mended)
                 + (failed > 0
-                        ? "; " + Human.count(failed) + " had changed meanwhile, or exceed the store's limits"
+                        ? "; " + Formats.count(failed) + " had changed meanwhile, or exceed the store's limits"
                         : "")
                 + (yes ? "" : "; nothing was changed without --yes"));
         return run;
@@ -338,7 +340,7 @@ public final class RepairCommand extends SurveyCommand {
     /** Decides which of a partition's findings are mended. */
     private Predicate<Finding> chosen(List<Finding> findings, boolean closed) {
         // The store changes nothing in a partition that it cannot read.
-        boolean readable = findings.stream().noneMatch(finding -> finding.kind() == Kind.UNREADABLE_ROW);
+        boolean readable = findings.stream().noneMatch(finding -> finding.kind() == FindingType.UNREADABLE_ROW);
         return finding -> finding.action() != null
                 && switch (finding.kind().remedy()) {
                     case REPAIR -> readable;
@@ -360,11 +362,11 @@ public final class RepairCommand extends SurveyCommand {
     /** @param preview whether unreadable rows are yet to be written anew, so that their gaps mean nothing */
     private void note(List<Finding> findings, boolean preview) {
         for (Finding finding : findings) {
-            Kind kind = finding.kind();
+            FindingType kind = finding.kind();
             if (reasonToRecover == null && (finding.needsRecovery() || rewrites(finding))) {
                 reasonToRecover = finding;
             }
-            if (preview && kind == Kind.UNREADABLE_ROW && rewrites(finding)) {
+            if (preview && kind == FindingType.UNREADABLE_ROW && rewrites(finding)) {
                 return;
             }
             if (needsNaming(finding)) {

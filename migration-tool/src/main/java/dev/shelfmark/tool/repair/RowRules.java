@@ -9,7 +9,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentRecord.EpochRange;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.inspect.UploadProgress;
 import dev.shelfmark.tool.kafka.Brokers;
@@ -33,12 +33,12 @@ final class RowRules {
 
     private RowRules() {}
 
-    static List<Finding> judge(Evidence evidence) {
+    static List<Finding> judge(PartitionSnapshot evidence) {
         Rows rows = evidence.rows();
         Finding.Place place = evidence.place();
         List<Finding> findings = new ArrayList<>();
         rows.unreadable()
-                .forEach((id, why) -> findings.add(Finding.of(Kind.UNREADABLE_ROW, place, why)
+                .forEach((id, why) -> findings.add(Finding.of(FindingType.UNREADABLE_ROW, place, why)
                         .segment(id.isEmpty() ? null : id)
                         .mendedBy(new Finding.DiscardUnreadable())));
         if (findings.isEmpty()) {
@@ -46,7 +46,8 @@ final class RowRules {
         }
         for (SegmentRecord row : rows.live()) {
             // It needs no action: the row also contradicts its objects.
-            wrongEpochs(row).ifPresent(why -> findings.add(Finding.of(Kind.EPOCHS_OUTSIDE_SEGMENT, place, row, why)));
+            wrongEpochs(row)
+                    .ifPresent(why -> findings.add(Finding.of(FindingType.EPOCHS_OUTSIDE_SEGMENT, place, row, why)));
         }
         purgeBacklog(evidence, findings);
         return findings;
@@ -82,14 +83,14 @@ final class RowRules {
                     Math.max(head.maxOffsetSpan(), widest),
                     head.deletion(),
                     raised);
-            findings.add(Finding.of(Kind.HEAD_MISMATCH, place, mismatch)
+            findings.add(Finding.of(FindingType.HEAD_MISMATCH, place, mismatch)
                     .mendedBy(new Finding.PutHead(head.version(), counted)));
         }
         if (rows.torn() == null && head.version() > 0) {
             raised.forEach((epoch, end) -> {
                 Long kept = head.highestOffsets().get(epoch);
                 String detail = (kept == null ? "none" : kept) + " is kept, but a segment holds " + end;
-                findings.add(Finding.of(Kind.HIGHEST_OFFSET_TOO_LOW, place, detail)
+                findings.add(Finding.of(FindingType.HIGHEST_OFFSET_TOO_LOW, place, detail)
                         .offsets(kept, end, epoch)
                         .mendedBy(new Finding.RaiseHighestOffset(epoch, end)));
             });
@@ -125,22 +126,22 @@ final class RowRules {
         return Optional.empty();
     }
 
-    private static void purgeBacklog(Evidence evidence, List<Finding> findings) {
+    private static void purgeBacklog(PartitionSnapshot evidence, List<Finding> findings) {
         long dueMs = evidence.now().minus(evidence.options().purgeAfter).toEpochMilli();
         LongSummaryStatistics due = evidence.rows().in(DELETE_SEGMENT_FINISHED).stream()
                 .mapToLong(SegmentRecord::eventTimestampMs)
                 .filter(deletedMs -> deletedMs < dueMs)
                 .summaryStatistics();
         if (due.getCount() > 0) {
-            String detail = "not purged: " + Human.count(due.getCount(), "record") + " of deleted segments";
-            findings.add(
-                    Finding.of(Kind.PURGE_BACKLOG, evidence.place(), detail).since(Instant.ofEpochMilli(due.getMin())));
+            String detail = "not purged: " + Formats.count(due.getCount(), "record") + " of deleted segments";
+            findings.add(Finding.of(FindingType.PURGE_BACKLOG, evidence.place(), detail)
+                    .since(Instant.ofEpochMilli(due.getMin())));
         }
     }
 
     /** Puts one finding for stalled uploads in the place of those for the unfinished rows that they have left. */
     static void addStall(
-            Evidence evidence, @Nullable PartitionLog log, @Nullable Brokers brokers, List<Finding> findings) {
+            PartitionSnapshot evidence, @Nullable PartitionLog log, @Nullable Brokers brokers, List<Finding> findings) {
         if (!evidence.topic().standing().exists() || findings.stream().anyMatch(Finding::needsRecovery)) {
             return;
         }
@@ -151,12 +152,12 @@ final class RowRules {
                     .filter(uploads::awaited)
                     .map(row -> TextualId.of(row.segmentId()))
                     .collect(Collectors.toSet());
-            String left = attempts.size() > 1 ? "; " + Human.count(attempts.size()) + " attempts are unfinished" : "";
+            String left = attempts.size() > 1 ? "; " + Formats.count(attempts.size()) + " attempts are unfinished" : "";
             findings.removeIf(
-                    finding -> finding.kind() == Kind.DANGLING_COPY && attempts.contains(finding.segmentId()));
-            findings.add(
-                    Finding.of(Kind.STALLED_UPLOAD, evidence.place(), stall.detail() + left + ". " + stall.advice())
-                            .since(stall.since()));
+                    finding -> finding.kind() == FindingType.DANGLING_COPY && attempts.contains(finding.segmentId()));
+            findings.add(Finding.of(
+                            FindingType.STALLED_UPLOAD, evidence.place(), stall.detail() + left + ". " + stall.advice())
+                    .since(stall.since()));
         });
     }
 
@@ -166,7 +167,7 @@ final class RowRules {
      *
      * @param readable the segments that can be read once the partition is mended, by start offset
      */
-    static List<Finding> gaps(Evidence evidence, List<SegmentRecord> readable) {
+    static List<Finding> gaps(PartitionSnapshot evidence, List<SegmentRecord> readable) {
         List<SegmentRecord> inFlight = evidence.rows().all().stream()
                 .filter(row -> row.state() != COPY_SEGMENT_FINISHED && evidence.inFlight(row))
                 .toList();
@@ -180,7 +181,7 @@ final class RowRules {
                         (range.epoch() == segment.leaderEpochs().epoch(0) ? segment.startOffset() : range.start()) - 1;
                 if (start <= end
                         && inFlight.stream().noneMatch(row -> row.startOffset() <= end && start <= row.endOffset())) {
-                    gaps.add(gap(Kind.GAP, evidence, start, end, range.epoch()));
+                    gaps.add(gap(FindingType.GAP, evidence, start, end, range.epoch()));
                 }
                 ends.merge(range.epoch(), range.end(), Math::max);
             }
@@ -189,8 +190,12 @@ final class RowRules {
             Set<Long> named = gaps.stream().map(Finding::startOffset).collect(Collectors.toSet());
             Coverage.gaps(evidence.partition(), evidence.log().start(), evidence.localStart(), readable).stream()
                     .filter(gap -> !named.contains(gap.start()))
-                    .forEach(gap -> gaps.add(
-                            gap(gap.atAnEnd() ? Kind.NOT_COVERED : Kind.GAP, evidence, gap.start(), gap.end(), null)));
+                    .forEach(gap -> gaps.add(gap(
+                            gap.atAnEnd() ? FindingType.NOT_COVERED : FindingType.GAP,
+                            evidence,
+                            gap.start(),
+                            gap.end(),
+                            null)));
         }
         return gaps;
     }
@@ -207,7 +212,7 @@ final class RowRules {
                 .orElse(Long.MAX_VALUE);
     }
 
-    static Finding gap(Kind kind, Evidence evidence, long start, long end, @Nullable Integer epoch) {
+    static Finding gap(FindingType kind, PartitionSnapshot evidence, long start, long end, @Nullable Integer epoch) {
         return Finding.of(kind, evidence.place(), "no readable segment holds offsets " + start + " to " + end)
                 .offsets(start, end, epoch);
     }

@@ -38,9 +38,9 @@ final class SegmentRules {
             .thenComparingLong(SegmentRecord::endOffset)
             .thenComparing(SegmentRecord::segmentId);
 
-    private final Evidence evidence;
+    private final PartitionSnapshot evidence;
     private final Rows rows;
-    private final Topics.Standing standing;
+    private final Topics.TopicExistence standing;
     private final Finding.Place place;
     private final List<Finding> findings = new ArrayList<>();
 
@@ -50,26 +50,26 @@ final class SegmentRules {
     private final RecordCover cover = new RecordCover();
     private boolean mayHaveGaps;
 
-    private SegmentRules(Evidence evidence) {
+    private SegmentRules(PartitionSnapshot evidence) {
         this.evidence = evidence;
         this.rows = evidence.rows();
         this.standing = evidence.topic().standing();
         this.place = evidence.place();
     }
 
-    static List<Finding> judge(Evidence evidence) {
+    static List<Finding> judge(PartitionSnapshot evidence) {
         return new SegmentRules(evidence).judge();
     }
 
     private List<Finding> judge() {
         List<BucketIndex.Segment> objects = ownObjects();
-        if (standing == Topics.Standing.DELETED) {
+        if (standing == Topics.TopicExistence.DELETED) {
             for (SegmentRecord row : rows.live()) {
-                found(Kind.UNKNOWN_TOPIC, row, "the cluster has no topic of this id", evidence.retire(row));
+                found(FindingType.UNKNOWN_TOPIC, row, "the cluster has no topic of this id", evidence.retire(row));
             }
         } else {
             rows.in(COPY_SEGMENT_FINISHED).forEach(this::finished);
-            if (standing != Topics.Standing.UNKNOWN) {
+            if (standing != Topics.TopicExistence.UNKNOWN) {
                 bringBack(objects);
             }
             List<SegmentRecord> byOffset = new ArrayList<>(readable.values());
@@ -77,9 +77,12 @@ final class SegmentRules {
             mayHaveGaps = findings.addAll(RowRules.gaps(evidence, byOffset)) || evidence.localStart() < 0;
             lostEnd();
             if (!evidence.closed()) {
-                dangling(Kind.DANGLING_COPY, COPY_SEGMENT_STARTED, Set.of(COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED));
                 dangling(
-                        Kind.DANGLING_DELETE,
+                        FindingType.DANGLING_COPY,
+                        COPY_SEGMENT_STARTED,
+                        Set.of(COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED));
+                dangling(
+                        FindingType.DANGLING_DELETE,
                         DELETE_SEGMENT_STARTED,
                         Set.of(DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED));
             }
@@ -93,7 +96,7 @@ final class SegmentRules {
         Map<UUID, BucketIndex.Segment> objects = evidence.objects();
         if (objects == null
                 || evidence.topic().shared()
-                || standing == Topics.Standing.UNCERTAIN
+                || standing == Topics.TopicExistence.UNCERTAIN
                 || evidence.leaderless()
                 || !rows.unreadable().isEmpty()) {
             return List.of();
@@ -108,12 +111,16 @@ final class SegmentRules {
             // If objects may be left, brokers delete them.
             boolean gone = evidence.objects() != null && objects == null;
             SegmentState to = gone ? DELETE_SEGMENT_FINISHED : DELETE_SEGMENT_STARTED;
-            found(Kind.EXPIRED_ROW, row, "the log starts at " + evidence.log().start(), evidence.move(row, to));
+            found(
+                    FindingType.EXPIRED_ROW,
+                    row,
+                    "the log starts at " + evidence.log().start(),
+                    evidence.move(row, to));
         } else if (evidence.lost(row) && !evidence.inFlight(row)) {
             String detail = objects == null ? "none of its objects is there" : objects.problem();
-            found(Kind.ROW_WITHOUT_OBJECT, row, detail, evidence.retire(row));
+            found(FindingType.ROW_WITHOUT_OBJECT, row, detail, evidence.retire(row));
         } else if (outside != null && !evidence.inFlight(row)) {
-            found(Kind.ROW_OUTSIDE_LOG, row, outside, evidence.retire(row));
+            found(FindingType.ROW_OUTSIDE_LOG, row, outside, evidence.retire(row));
         } else {
             readable.put(row.segmentId(), row);
             if (!evidence.lacksObjects(row)
@@ -130,12 +137,12 @@ final class SegmentRules {
         SegmentRecord described = objects.row(evidence.now()).orElse(null);
         if (described == null) {
             if (!objects.problem().isEmpty()) {
-                found(Kind.CONTRADICTION, row, objects.problem(), null);
+                found(FindingType.CONTRADICTION, row, objects.problem(), null);
             }
         } else if (agree(row, described) && row.customMetadata() == null && described.customMetadata() != null) {
             SegmentRecord filled =
                     row.toBuilder().customMetadata(described.customMetadata()).build();
-            found(Kind.MISSING_CUSTOM_METADATA, row, "the row has none", new Finding.PutRow(row, filled));
+            found(FindingType.MISSING_CUSTOM_METADATA, row, "the row has none", new Finding.PutRow(row, filled));
         }
     }
 
@@ -165,7 +172,7 @@ final class SegmentRules {
         }
         if (!differences.isEmpty()) {
             found(
-                    Kind.CONTRADICTION,
+                    FindingType.CONTRADICTION,
                     row,
                     String.join("; ", differences),
                     new Finding.PutRow(row, evidence.retire(described).after()));
@@ -237,14 +244,14 @@ final class SegmentRules {
                 String detail = row == null
                         ? "it has no row"
                         : row.state().live() ? "its row is unfinished" : "its row was retired";
-                found(Kind.MISSING_ROW, back, detail, new Finding.PutRow(row, back));
+                found(FindingType.MISSING_ROW, back, detail, new Finding.PutRow(row, back));
             }
         }
     }
 
     /** Without brokers, a catalogue in use shows how far retention has come. A closed one may lack its first rows. */
     private long firstOffsetWorthAdding() {
-        if (evidence.closed() || standing == Topics.Standing.PRESENT) {
+        if (evidence.closed() || standing == Topics.TopicExistence.PRESENT) {
             return 0;
         }
         List<SegmentRecord> finished = rows.in(COPY_SEGMENT_FINISHED);
@@ -265,7 +272,7 @@ final class SegmentRules {
         boolean ofThisLog =
                 rows.head().highestOffsets().ceilingKey(evidence.log().leaderEpoch()) != null;
         if (evidence.tiered() && ofThisLog && evidence.localStart() <= start && start <= highestOffset()) {
-            mayHaveGaps = findings.add(RowRules.gap(Kind.NOT_COVERED, evidence, start, highestOffset(), null));
+            mayHaveGaps = findings.add(RowRules.gap(FindingType.NOT_COVERED, evidence, start, highestOffset(), null));
         }
     }
 
@@ -294,7 +301,7 @@ final class SegmentRules {
      *
      * @param later the states of rows which show that a broker has gone on
      */
-    private void dangling(Kind kind, SegmentState state, Set<SegmentState> later) {
+    private void dangling(FindingType kind, SegmentState state, Set<SegmentState> later) {
         Map<Integer, Long> lastByBroker = rows.all().stream()
                 .filter(row -> later.contains(row.state()))
                 .collect(Collectors.toMap(SegmentRecord::brokerId, SegmentRecord::version, Math::max));
@@ -326,37 +333,37 @@ final class SegmentRules {
         // Version 0.1.0 put rows without a size in the place of unreadable ones. Their offsets mean nothing.
         SegmentRecord segment = described == null && row != null && row.sizeInBytes() > 0 ? row : described;
         String outside = described == null ? null : outsideLog(described);
-        if (standing == Topics.Standing.UNKNOWN) {
-            deletable(Kind.OBJECT_OF_UNKNOWN_TOPIC, objects, "its topic is not known to be this cluster's");
-        } else if (standing == Topics.Standing.DELETED && row == null) {
+        if (standing == Topics.TopicExistence.UNKNOWN) {
+            deletable(FindingType.OBJECT_OF_UNKNOWN_TOPIC, objects, "its topic is not known to be this cluster's");
+        } else if (standing == Topics.TopicExistence.DELETED && row == null) {
             deletable(
-                    Kind.OBJECT_OF_UNKNOWN_TOPIC,
+                    FindingType.OBJECT_OF_UNKNOWN_TOPIC,
                     objects,
                     "its topic is deleted here, but a copy of the cluster may have uploaded it");
-        } else if (standing == Topics.Standing.DELETED) {
-            deletable(Kind.ORPHAN, objects, "its topic is deleted");
+        } else if (standing == Topics.TopicExistence.DELETED) {
+            deletable(FindingType.ORPHAN, objects, "its topic is deleted");
         } else if (!mayComeBack(row)) {
-            deletable(Kind.ORPHAN, objects, "a broker has reported its deletion");
+            deletable(FindingType.ORPHAN, objects, "a broker has reported its deletion");
         } else if (segment != null && evidence.belowLogStart(segment)) {
             deletable(
-                    Kind.ORPHAN,
+                    FindingType.ORPHAN,
                     objects,
                     "it ends below the log start " + evidence.log().start());
         } else if (outside != null) {
-            deletable(Kind.OUTSIDE_LOG, objects, outside);
+            deletable(FindingType.OUTSIDE_LOG, objects, outside);
         } else if (segment != null && covered(segment)) {
-            deletable(Kind.ORPHAN, objects, "other segments have all its records");
+            deletable(FindingType.ORPHAN, objects, "other segments have all its records");
         } else if (!objects.complete() && !mayHaveGaps && (row == null || row.finishedVersion() == 0)) {
-            deletable(Kind.ORPHAN, objects, "an upload or deletion did not end; " + objects.problem());
+            deletable(FindingType.ORPHAN, objects, "an upload or deletion did not end; " + objects.problem());
         } else if (described == null) {
-            deletable(Kind.UNREADABLE_SEGMENT, objects, objects.problem());
+            deletable(FindingType.UNREADABLE_SEGMENT, objects, objects.problem());
         }
     }
 
     /** Young objects are never deleted. They are reported only where records are at stake. */
-    private void deletable(Kind kind, BucketIndex.Segment objects, String why) {
+    private void deletable(FindingType kind, BucketIndex.Segment objects, String why) {
         boolean young = evidence.young(objects.stored().writtenMs());
-        if (!young || kind != Kind.ORPHAN) {
+        if (!young || kind != FindingType.ORPHAN) {
             String detail = why + (young ? "; younger than --age" : "") + ": " + objects.firstKey();
             findings.add(Finding.of(kind, place, detail)
                     .segment(TextualId.of(objects.id()))
@@ -365,7 +372,7 @@ final class SegmentRules {
         }
     }
 
-    private void found(Kind kind, SegmentRecord row, String detail, Finding.@Nullable Action action) {
+    private void found(FindingType kind, SegmentRecord row, String detail, Finding.@Nullable Action action) {
         findings.add(Finding.of(kind, place, row, detail).mendedBy(action));
     }
 }

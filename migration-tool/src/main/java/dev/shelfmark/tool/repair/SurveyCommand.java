@@ -7,8 +7,8 @@ import dev.shelfmark.tool.bucket.S3Bucket;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.Workers;
 import dev.shelfmark.tool.cli.console.OutputOption;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.ExitCode;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.inspect.InspectCommand;
 import dev.shelfmark.tool.kafka.Brokers;
 import java.util.List;
@@ -64,27 +64,28 @@ abstract class SurveyCommand extends InspectCommand {
      *
      * @param surveys one for each selected cluster; exactly one if there is a bucket
      */
-    abstract boolean run(List<Survey> surveys, @Nullable Bucket bucket);
+    abstract boolean run(List<ConsistencyChecker> surveys, @Nullable Bucket bucket);
 
     @Override
     protected final void run(CatalogueListing listing) {
         if (requests < 1 || requests > S3Bucket.MOST_CONNECTIONS) {
-            throw ToolFailure.usage("--requests must be from 1 to " + S3Bucket.MOST_CONNECTIONS);
+            throw CommandException.usage("--requests must be from 1 to " + S3Bucket.MOST_CONNECTIONS);
         }
         output.require(FindingsTable.COLUMNS);
         validate();
 
         try (Brokers brokers = brokerOptions.connect(context(), filter().cluster())) {
-            List<Survey> surveys = clusters(listing, brokers).stream()
-                    .map(id -> new Survey.Sources(id, filter(), listing, target().administration(), brokers))
-                    .map(sources -> new Survey(sources, options, context(), progress()))
+            List<ConsistencyChecker> surveys = clusters(listing, brokers).stream()
+                    .map(id ->
+                            new ConsistencyChecker.Sources(id, filter(), listing, target().administration(), brokers))
+                    .map(sources -> new ConsistencyChecker(sources, options, context(), progress()))
                     .toList();
             if (narrowed()
                     && surveys.stream()
                             .allMatch(survey -> survey.topics().selected().isEmpty())) {
                 // The walk fails with the topics that there are, if there are any.
                 partitions(listing);
-                throw ToolFailure.refused("no partition matches " + filter());
+                throw CommandException.refused("no partition matches " + filter());
             }
             boolean well = bucketOptions.given() ? runWithBucket(single(surveys)) : run(surveys, null);
             exitWith((well ? ExitCode.OK : ExitCode.REFUSED).code());
@@ -97,7 +98,7 @@ abstract class SurveyCommand extends InspectCommand {
         return id != null && (brokers != null || options.allTopicsAreOurs) ? List.of(id) : filter().clusters(listing);
     }
 
-    private boolean runWithBucket(Survey survey) {
+    private boolean runWithBucket(ConsistencyChecker survey) {
         try (Bucket bucket = bucketOptions.open();
                 Workers pool = new Workers(requests, READ_AHEAD, context().stopped());
                 BucketIndex index = new BucketIndex(
@@ -112,18 +113,18 @@ abstract class SurveyCommand extends InspectCommand {
         return filter().topic() != null || !filter().partitions().isEmpty();
     }
 
-    static Survey single(List<Survey> surveys) {
+    static ConsistencyChecker single(List<ConsistencyChecker> surveys) {
         if (surveys.size() > 1) {
-            throw ToolFailure.usage(
+            throw CommandException.usage(
                     "the catalogue has several clusters: choose one with --bootstrap-server or --cluster");
         }
         return surveys.get(0);
     }
 
-    final void requireRightBucket(Survey survey, @Nullable Bucket bucket, boolean closed) {
+    final void requireRightBucket(ConsistencyChecker survey, @Nullable Bucket bucket, boolean closed) {
         if (bucket != null && !trustBucket) {
             survey.suspicion(closed).ifPresent(why -> {
-                throw ToolFailure.refused(
+                throw CommandException.refused(
                         bucket + " " + why + ": is it another bucket, another prefix or an old copy? In a sample, "
                                 + bucket.hint() + ". If it is the right one, add --trust-bucket. Nothing was changed");
             });
@@ -131,10 +132,10 @@ abstract class SurveyCommand extends InspectCommand {
     }
 
     /** The refusal to go on because of a finding. */
-    static ToolFailure refusal(Finding finding, String consequence) {
+    static CommandException refusal(Finding finding, String consequence) {
         Finding.Place place = finding.place();
         String where = place.partition() == null ? "" : " in " + place.topic() + "-" + place.partition();
-        return ToolFailure.refused(finding.kind() + where + ": " + finding.detail() + ". " + consequence);
+        return CommandException.refused(finding.kind() + where + ": " + finding.detail() + ". " + consequence);
     }
 
     final FindingsTable table() {

@@ -9,7 +9,7 @@ import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.tool.bucket.ObjectName;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.Actor;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.LogRange;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class Topics {
 
     /** Whether a topic exists and is this cluster's. */
-    enum Standing {
+    enum TopicExistence {
         /** The brokers have it. */
         PRESENT,
         /** No broker was asked; the catalogue has it, or the operator vouches for it. */
@@ -65,11 +65,15 @@ final class Topics {
      * @param shared whether another cluster of the catalogue has it
      */
     record Topic(
-            String name, Standing standing, @Nullable TopicInfo info, Map<Integer, Integer> leaders, boolean shared) {}
+            String name,
+            TopicExistence standing,
+            @Nullable TopicInfo info,
+            Map<Integer, Integer> leaders,
+            boolean shared) {}
 
     private static final Pattern PARTITION = Pattern.compile(ObjectName.ID + "-([0-9]{1,9})");
 
-    private final Survey.Sources sources;
+    private final ConsistencyChecker.Sources sources;
     private final @Nullable Brokers brokers;
     private final boolean vouched;
     private final Map<UUID, Topic> topics = new HashMap<>();
@@ -79,7 +83,7 @@ final class Topics {
     private final List<Finding> unreadable = new ArrayList<>();
 
     /** Reads the catalogue's partitions, and asks the brokers afterwards: a new topic must not pass for a deleted one. */
-    Topics(Survey.Sources sources, SurveyOptions options, Instant now) {
+    Topics(ConsistencyChecker.Sources sources, SurveyOptions options, Instant now) {
         this.vouched = options.allTopicsAreOurs;
         this.sources = sources;
         this.brokers = sources.brokers();
@@ -94,7 +98,7 @@ final class Topics {
                 }
             }
         }
-        partitions.forEach((key, partition) -> put(key.topicId(), partition.topicName(), Standing.ASSUMED));
+        partitions.forEach((key, partition) -> put(key.topicId(), partition.topicName(), TopicExistence.ASSUMED));
         if (brokers != null) {
             ask(brokers);
             partitions.keySet().forEach(key -> doubtDeletion(key, now.minus(options.age)));
@@ -106,7 +110,7 @@ final class Topics {
         Finding.Place place = id.matches()
                 ? new Finding.Place(clusterId, id.group(1), id.group(1), Integer.valueOf(id.group(2)))
                 : new Finding.Place(clusterId, row.id(), "", null);
-        unreadable.add(Finding.of(Kind.UNREADABLE_ROW, place, "cluster " + clusterId + ": " + row.reason()));
+        unreadable.add(Finding.of(FindingType.UNREADABLE_ROW, place, "cluster " + clusterId + ": " + row.reason()));
     }
 
     /** The partitions of all clusters whose heads are missing or cannot be read. */
@@ -114,7 +118,7 @@ final class Topics {
         return unreadable;
     }
 
-    private Topic put(UUID id, String name, Standing standing) {
+    private Topic put(UUID id, String name, TopicExistence standing) {
         Topic topic = new Topic(name, standing, null, Map.of(), ofOthers.contains(id));
         topics.put(id, topic);
         return topic;
@@ -123,7 +127,7 @@ final class Topics {
     private void ask(Brokers cluster) {
         Map<Uuid, TopicInfo> listed = cluster.topics();
         if (listed.isEmpty() && !topics.isEmpty()) {
-            throw ToolFailure.kafka(
+            throw CommandException.kafka(
                     "the brokers show this login no topic: it needs the right to describe every topic", null);
         }
         Map<Uuid, String> names = new HashMap<>();
@@ -137,9 +141,14 @@ final class Topics {
                     topics.put(
                             id,
                             new Topic(
-                                    name, Standing.PRESENT, listed.get(uuid), status.leaders(), ofOthers.contains(id)));
-                case GONE -> put(id, name, Standing.DELETED);
-                case HIDDEN -> hidden.add(put(id, name, Standing.UNCERTAIN).name());
+                                    name,
+                                    TopicExistence.PRESENT,
+                                    listed.get(uuid),
+                                    status.leaders(),
+                                    ofOthers.contains(id)));
+                case GONE -> put(id, name, TopicExistence.DELETED);
+                case HIDDEN ->
+                    hidden.add(put(id, name, TopicExistence.UNCERTAIN).name());
             }
         });
     }
@@ -147,13 +156,13 @@ final class Topics {
     /** A recent change in any partition means that the deletion is in progress, or that a twin cluster has the topic. */
     private void doubtDeletion(PartitionKey key, Instant lately) {
         Topic topic = Objects.requireNonNull(topics.get(key.topicId()));
-        if (topic.standing() != Standing.DELETED) {
+        if (topic.standing() != TopicExistence.DELETED) {
             return;
         }
         for (Kept kept : Kept.values()) {
             for (SegmentRecord row : sources.listing().segments(key, kept).onUnreadable(reportedLater -> {})) {
                 if (!Actor.isRepair(row.brokerId()) && row.eventTimestampMs() >= lately.toEpochMilli()) {
-                    put(key.topicId(), topic.name(), Standing.UNCERTAIN);
+                    put(key.topicId(), topic.name(), TopicExistence.UNCERTAIN);
                     return;
                 }
             }
@@ -169,7 +178,7 @@ final class Topics {
             return topics.get(id);
         }
         String name = nameInBucket.get().orElse(null);
-        Standing standing = vouched ? Standing.ASSUMED : Standing.UNKNOWN;
+        TopicExistence standing = vouched ? TopicExistence.ASSUMED : TopicExistence.UNKNOWN;
         if (name == null) {
             // Not kept: another of its partitions may have the name.
             return new Topic(TextualId.of(id), standing, null, Map.of(), ofOthers.contains(id));
@@ -180,7 +189,7 @@ final class Topics {
                 : brokers.topicStatuses(Map.of(uuid, name)).get(uuid);
         if (status != null && status.presence() != Presence.GONE) {
             hidden.add(name);
-            standing = Standing.UNCERTAIN;
+            standing = TopicExistence.UNCERTAIN;
         }
         return put(id, name, standing);
     }

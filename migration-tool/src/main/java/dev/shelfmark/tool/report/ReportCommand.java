@@ -8,7 +8,7 @@ import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ResultFile;
 import dev.shelfmark.tool.inspect.InspectCommand;
 import dev.shelfmark.tool.kafka.Brokers;
-import dev.shelfmark.tool.repair.Survey;
+import dev.shelfmark.tool.repair.ConsistencyChecker;
 import dev.shelfmark.tool.repair.SurveyOptions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -62,8 +62,8 @@ public final class ReportCommand extends InspectCommand {
         try (Brokers brokers = brokerOptions.connect(context(), null)) {
             for (String cluster : filter().clusters(listing)) {
                 Brokers own = brokers != null && brokers.clusterId().equals(cluster) ? brokers : null;
-                Survey survey = new Survey(
-                        new Survey.Sources(cluster, filter(), listing, administration, own),
+                ConsistencyChecker survey = new ConsistencyChecker(
+                        new ConsistencyChecker.Sources(cluster, filter(), listing, administration, own),
                         options,
                         context(),
                         progress());

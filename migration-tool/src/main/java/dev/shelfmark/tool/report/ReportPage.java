@@ -6,12 +6,12 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.cli.console.Json;
 import dev.shelfmark.tool.inspect.PartitionFilter;
 import dev.shelfmark.tool.inspect.SegmentTotals;
 import dev.shelfmark.tool.repair.Finding;
-import dev.shelfmark.tool.repair.Kind;
+import dev.shelfmark.tool.repair.FindingType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -45,7 +45,7 @@ final class ReportPage {
     private final SegmentTotals totals;
     private final Map<List<String>, Topic> topics = new LinkedHashMap<>();
     private final TreeMap<LocalDate, Long> bytesByDay = new TreeMap<>();
-    private final Map<Kind, Anomalies> anomalies = new TreeMap<>(Comparator.comparing(Kind::name));
+    private final Map<FindingType, Anomalies> anomalies = new TreeMap<>(Comparator.comparing(FindingType::name));
     private final Map<PartitionKey, Long> anomaliesByPartition = new HashMap<>();
     private final List<String> partitions = new ArrayList<>();
 
@@ -57,7 +57,7 @@ final class ReportPage {
         this.now = now;
         this.totals = new SegmentTotals(now);
         for (int i = 0; i < DAYS; i++) {
-            bytesByDay.put(Human.day(now).minusDays(i), 0L);
+            bytesByDay.put(Formats.day(now).minusDays(i), 0L);
         }
     }
 
@@ -94,7 +94,7 @@ final class ReportPage {
             map.add(segment);
             List.of(own, topic.totals(), totals).forEach(sum -> sum.add(segment));
             if (segment.state() == SegmentState.COPY_SEGMENT_FINISHED) {
-                LocalDate day = Human.day(Instant.ofEpochMilli(segment.eventTimestampMs()));
+                LocalDate day = Formats.day(Instant.ofEpochMilli(segment.eventTimestampMs()));
                 bytesByDay.computeIfPresent(day, (unused, bytes) -> bytes + segment.sizeInBytes());
             }
         }
@@ -121,7 +121,7 @@ final class ReportPage {
         Map<String, String> parts = Map.of(
                 "style", resource("report.css"),
                 "script", resource("report.js"),
-                "when", Human.time(now),
+                "when", Formats.time(now),
                 "scope", text(filter.equals(PartitionFilter.ALL) ? "Every cluster" : "Only " + filter),
                 "version", text("Shelfmark " + ToolContext.version()),
                 "totals", totals(),
@@ -141,14 +141,14 @@ final class ReportPage {
     }
 
     private String totals() {
-        return figure("stored", Human.bytes(totals.bytes()))
-                + figure("segments", Human.count(totals.segments()))
-                + figure("partitions", Human.count(partitions.size()))
-                + figure("topics", Human.count(topics.size()))
-                + figure("uploaded within 24 hours", Human.bytes(totals.grownBytes()))
-                + figure("uploads under way", Human.count(totals.in(SegmentState.COPY_SEGMENT_STARTED)))
-                + figure("deletions under way", Human.count(totals.in(SegmentState.DELETE_SEGMENT_STARTED)))
-                + figure("anomalies", Human.count(anomalyCount()));
+        return figure("stored", Formats.bytes(totals.bytes()))
+                + figure("segments", Formats.count(totals.segments()))
+                + figure("partitions", Formats.count(partitions.size()))
+                + figure("topics", Formats.count(topics.size()))
+                + figure("uploaded within 24 hours", Formats.bytes(totals.grownBytes()))
+                + figure("uploads under way", Formats.count(totals.in(SegmentState.COPY_SEGMENT_STARTED)))
+                + figure("deletions under way", Formats.count(totals.in(SegmentState.DELETE_SEGMENT_STARTED)))
+                + figure("anomalies", Formats.count(anomalyCount()));
     }
 
     private static String figure(String what, String value) {
@@ -163,8 +163,8 @@ final class ReportPage {
         bytesByDay.forEach((day, bytes) -> {
             long height = percent(bytes, highest);
             bars.append("<rect x=\"%s\" y=\"%s\" width=\"8\" height=\"%s\"><title>%s: %s</title></rect>"
-                    .formatted(10 * bytesByDay.headMap(day).size(), 100 - height, height, day, Human.bytes(bytes)));
-            rows.append(row(day.toString(), Human.bytes(bytes)));
+                    .formatted(10 * bytesByDay.headMap(day).size(), 100 - height, height, day, Formats.bytes(bytes)));
+            rows.append(row(day.toString(), Formats.bytes(bytes)));
         });
         return """
                 <svg class="growth" viewBox="0 0 %s 100" preserveAspectRatio="none" role="img"
@@ -175,7 +175,7 @@ final class ReportPage {
                         10 * DAYS,
                         bars,
                         bytesByDay.firstKey(),
-                        Human.bytes(highest),
+                        Formats.bytes(highest),
                         bytesByDay.lastKey(),
                         table("Bytes by day", "day", "uploaded", rows));
     }
@@ -195,12 +195,12 @@ final class ReportPage {
                             text(topic.name()),
                             topic.id(),
                             percent(sum.bytes(), biggest.get(0).totals().bytes()),
-                            Human.bytes(sum.bytes()),
-                            Human.count(topic.partitions().sum()),
-                            Human.count(sum.segments()),
-                            Human.bytes(sum.grownBytes()),
-                            sum.oldest() == null ? "" : Human.time(sum.oldest()),
-                            sum.newest() == null ? "" : Human.time(sum.newest())));
+                            Formats.bytes(sum.bytes()),
+                            Formats.count(topic.partitions().sum()),
+                            Formats.count(sum.segments()),
+                            Formats.bytes(sum.grownBytes()),
+                            sum.oldest() == null ? "" : Formats.time(sum.oldest()),
+                            sum.newest() == null ? "" : Formats.time(sum.newest())));
         }
         return rows + (topics.size() > TOPICS ? row("and " + (topics.size() - TOPICS) + " smaller ones", "") : "");
     }
@@ -215,7 +215,7 @@ final class ReportPage {
             String rows = table(kind.name(), "partition", "detail", found.rows() + more);
             html.append(
                     "<details open><summary><b>%s</b> <span class=\"count\">%s</span></summary><p>%s</p>%s</details>\n"
-                            .formatted(kind, Human.count(count), explanation, rows));
+                            .formatted(kind, Formats.count(count), explanation, rows));
         });
         return anomalies.isEmpty() ? "<p class=\"well\">No anomalies found.</p>" : html.toString();
     }

@@ -3,7 +3,7 @@ package dev.shelfmark.tool.restore;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ResultFile;
 import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.KafkaClients;
 import dev.shelfmark.tool.kafka.KafkaConnection;
 import dev.shelfmark.tool.kafka.LogRange;
@@ -92,13 +92,13 @@ public final class BackupCommand implements Runnable {
         }
         Backup saved = JsonFile.read(file, Backup.class, "backup");
         if (!saved.clusterId().equals(next.clusterId())) {
-            throw ToolFailure.refused(
+            throw CommandException.refused(
                     file + " is the backup of cluster " + saved.clusterId() + ", but the brokers form cluster "
                             + next.clusterId() + "; move the file away, or name another one");
         }
         Set<String> ids = saved.topics().stream().map(Backup.Topic::id).collect(Collectors.toSet());
         if (!ids.isEmpty() && next.topics().stream().noneMatch(topic -> ids.contains(topic.id()))) {
-            throw ToolFailure.refused("the brokers show none of the topics in " + file
+            throw CommandException.refused("the brokers show none of the topics in " + file
                     + ". If their disks were lost, a restore needs that file; move it away, or name another one");
         }
     }
@@ -110,7 +110,7 @@ public final class BackupCommand implements Runnable {
         for (List<String> batch : KafkaClients.batches(names, KafkaClients.PER_REQUEST)) {
             List<TopicDescription> described = kafka.describe(batch);
             if (described.size() < batch.size()) {
-                throw ToolFailure.kafka("topics are being created or deleted; try again", null);
+                throw CommandException.kafka("topics are being created or deleted; try again", null);
             }
             Function<String, TopicInfo> settings = kafka.settings(batch);
             // Partitions without a leader are not asked: a cluster in trouble needs its backup most.
@@ -123,7 +123,7 @@ public final class BackupCommand implements Runnable {
 
     private static Backup.Topic topic(TopicDescription topic, TopicInfo info, Map<TopicPartition, LogRange> ranges) {
         if (info.config().entries().isEmpty()) {
-            throw ToolFailure.kafka("the topic " + topic.name() + " is being created or deleted; try again", null);
+            throw CommandException.kafka("the topic " + topic.name() + " is being created or deleted; try again", null);
         }
         List<Backup.Log> logs = KafkaClients.partitions(topic).stream()
                 .map(ranges::get)

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.shelfmark.tool.cli.ResultFile;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.FileErrors;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,21 +27,21 @@ final class JsonFile {
      * Reads a file.
      *
      * @param writer the command that writes such files, for messages
-     * @throws ToolFailure if the file cannot be read, is damaged, or has another format
+     * @throws CommandException if the file cannot be read, is damaged, or has another format
      */
     static <T> T read(Path file, Class<T> type, String writer) {
         try {
             JsonNode content = MAPPER.readTree(Files.readAllBytes(file));
             if (content.path("version").asInt() != VERSION) {
-                throw ToolFailure.usage(file + " is not a file of 'shelfmark " + writer + "' in format " + VERSION
+                throw CommandException.usage(file + " is not a file of 'shelfmark " + writer + "' in format " + VERSION
                         + "; name another file, or use the version of Shelfmark that wrote it");
             }
             return MAPPER.treeToValue(content, type);
         } catch (JacksonException e) {
-            throw ToolFailure.usage(
+            throw CommandException.usage(
                     file + " is damaged, or 'shelfmark " + writer + "' did not write it; name another file", e);
         } catch (IOException e) {
-            throw ToolFailure.usage("cannot read " + file + ": " + FileErrors.reason(e), e);
+            throw CommandException.usage("cannot read " + file + ": " + FileErrors.reason(e), e);
         }
     }
 

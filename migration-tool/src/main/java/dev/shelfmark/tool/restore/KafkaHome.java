@@ -2,8 +2,8 @@ package dev.shelfmark.tool.restore;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.ExitCode;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -29,7 +29,7 @@ final class KafkaHome {
     /**
      * Checks the installation.
      *
-     * @throws ToolFailure if there is none, or it has another version
+     * @throws CommandException if there is none, or it has another version
      */
     KafkaHome(Path home) {
         libs = home.resolve("libs");
@@ -42,15 +42,15 @@ final class KafkaHome {
         if (versions.size() != 1 || !versions.get(0).startsWith(SUPPORTED + ".")) {
             String found =
                     versions.isEmpty() ? "no libs/kafka-metadata-*.jar" : "Kafka " + String.join(" and ", versions);
-            throw ToolFailure.usage("--kafka-home: " + home + " has " + found + "; the new cluster must begin on Kafka "
-                    + SUPPORTED + ", whatever the lost one ran");
+            throw CommandException.usage("--kafka-home: " + home + " has " + found
+                    + "; the new cluster must begin on Kafka " + SUPPORTED + ", whatever the lost one ran");
         }
     }
 
     /**
      * Runs {@link NodeWriter}.
      *
-     * @throws ToolFailure if it fails, takes too long, or the command is stopped
+     * @throws CommandException if it fails, takes too long, or the command is stopped
      */
     void write(NodeWriter.Job job, BooleanSupplier stopped) throws IOException {
         // Not read, because a plugin may log its secrets.
@@ -62,7 +62,7 @@ final class KafkaHome {
             send(job, process);
             Deadline.in(LIMIT).await(() -> !process.isAlive() || stopped.getAsBoolean());
             if (process.isAlive()) {
-                throw ToolFailure.refused(
+                throw CommandException.refused(
                         stopped.getAsBoolean()
                                 ? "stopped"
                                 : "the directories were not written within an hour; check the way to the remote storage");
@@ -77,8 +77,8 @@ final class KafkaHome {
                     : "Java ended with exit code " + process.exitValue() + " on the jars in " + libs
                             + "; check that installation";
             throw process.exitValue() == ExitCode.STORAGE.code()
-                    ? ToolFailure.storage(reason, new IOException(reason))
-                    : ToolFailure.usage(reason);
+                    ? CommandException.storage(reason, new IOException(reason))
+                    : CommandException.usage(reason);
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.tool.cli.ConfigFile;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ record Node(String file, Map<String, String> settings) {
     /**
      * Reads the files of all nodes.
      *
-     * @throws ToolFailure if the nodes do not form a cluster that can serve tiered records
+     * @throws CommandException if the nodes do not form a cluster that can serve tiered records
      */
     static List<Node> read(List<Path> files) {
         Map<Integer, Node> nodes = new TreeMap<>();
@@ -36,7 +36,7 @@ record Node(String file, Map<String, String> settings) {
                 .map(node -> node.get("node.id"))
                 .collect(Collectors.toSet());
         if (controllers.isEmpty() || nodes.values().stream().noneMatch(Node::broker)) {
-            throw ToolFailure.usage("--nodes needs the server.properties of every controller and every broker");
+            throw CommandException.usage("--nodes needs the server.properties of every controller and every broker");
         }
         for (Node node : nodes.values()) {
             for (String voter : node.list("controller.quorum.voters")) {
@@ -77,7 +77,7 @@ record Node(String file, Map<String, String> settings) {
 
     private void require(boolean condition, String otherwise) {
         if (!condition) {
-            throw ToolFailure.usage(file + ": " + otherwise);
+            throw CommandException.usage(file + ": " + otherwise);
         }
     }
 

@@ -2,9 +2,9 @@ package dev.shelfmark.tool.restore;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.shelfmark.tool.cli.Workers;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.ExitCode;
 import dev.shelfmark.tool.cli.failure.FileErrors;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -80,7 +80,7 @@ final class NodeWriter {
         ExitCode exit = ExitCode.OK;
         try {
             new NodeWriter(job).write();
-        } catch (ToolFailure e) {
+        } catch (CommandException e) {
             Files.writeString(Path.of(job.directory(), FAILURE), String.valueOf(e.getMessage()));
             exit = e.exitCode();
         }
@@ -104,7 +104,7 @@ final class NodeWriter {
             } catch (Exception | LinkageError e) {
                 boolean mayQuotePassword = Stream.of(e.getStackTrace())
                         .anyMatch(frame -> frame.getClassName().contains("ScramParser"));
-                throw ToolFailure.usage(
+                throw CommandException.usage(
                         mayQuotePassword
                                 ? "--scram-file: each line must look like SCRAM-SHA-256=[name=alice,password=secret]"
                                 : "cannot write the directories for " + node + ": " + reason(e),
@@ -262,7 +262,7 @@ final class NodeWriter {
             try {
                 Files.write(file(replica, segment.endOffset() + 1, "snapshot"), snapshot);
             } catch (IOException e) {
-                throw ToolFailure.usage("cannot write into " + replica + ": " + FileErrors.reason(e), e);
+                throw CommandException.usage("cannot write into " + replica + ": " + FileErrors.reason(e), e);
             }
         }
     }
@@ -272,7 +272,7 @@ final class NodeWriter {
         try (InputStream content = storage.fetchIndex(segment, RemoteStorageManager.IndexType.PRODUCER_SNAPSHOT)) {
             return content.readAllBytes();
         } catch (IOException | RemoteStorageException | RuntimeException | LinkageError e) {
-            throw ToolFailure.storage(
+            throw CommandException.storage(
                     "cannot read the last segment of "
                             + segment.topicIdPartition().topicPartition() + " with the settings in " + broker + ": "
                             + reason(e) + "; check the bucket, the rights to it and the plugin's encryption keys,"
@@ -299,7 +299,7 @@ final class NodeWriter {
             storage.configure(settings);
             return storage;
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
-            throw ToolFailure.usage(
+            throw CommandException.usage(
                     "cannot start the RemoteStorageManager of " + broker + ": " + reason(e)
                             + "; run this command on a machine that is set up as that broker",
                     e);

@@ -5,8 +5,8 @@ import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.PartitionSummary;
-import dev.shelfmark.tool.cli.console.Human;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.console.Formats;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -140,7 +140,7 @@ final class Planner {
             } else if (!Topic.isValid(source.name)
                     || Topic.isInternal(source.name)
                     || source.logs.ceilingKey(MAX_PARTITIONS) != null) {
-                throw ToolFailure.refused("the topic " + both
+                throw CommandException.refused("the topic " + both
                         + " has a name or a partition that Kafka does not allow; give a --backup that names it, or add --exclude="
                         + source.id);
             } else if (byName.putIfAbsent(source.name, source) != null) {
@@ -148,7 +148,7 @@ final class Planner {
             }
         }
         if (!unknown.isEmpty()) {
-            throw ToolFailure.usage("--exclude: the cluster has no topic " + some(unknown));
+            throw CommandException.usage("--exclude: the cluster has no topic " + some(unknown));
         }
         return byName.values();
     }
@@ -285,6 +285,6 @@ final class Planner {
     /** Names the first ten items, and counts the others. */
     static String some(Collection<?> items) {
         String first = items.stream().limit(10).map(String::valueOf).collect(Collectors.joining(", "));
-        return items.size() > 10 ? first + " and " + Human.count(items.size() - 10L) + " more" : first;
+        return items.size() > 10 ? first + " and " + Formats.count(items.size() - 10L) + " more" : first;
     }
 }

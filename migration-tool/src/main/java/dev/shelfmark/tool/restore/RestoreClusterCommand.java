@@ -8,10 +8,10 @@ import dev.shelfmark.tool.cli.ResultFile;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.Column.Form;
-import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.cli.console.OutputOption;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.FileErrors;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.KafkaConnection;
 import java.io.IOException;
@@ -161,7 +161,7 @@ public final class RestoreClusterCommand extends ToolCommand {
                 err().println("nothing was changed; add --yes to write the directories and close cluster " + clusterId);
             }
         } catch (IOException e) {
-            throw ToolFailure.usage("cannot write the directories into " + to + ": " + FileErrors.reason(e), e);
+            throw CommandException.usage("cannot write the directories into " + to + ": " + FileErrors.reason(e), e);
         }
     }
 
@@ -171,7 +171,7 @@ public final class RestoreClusterCommand extends ToolCommand {
         }
         Backup backup = JsonFile.read(backupFile, Backup.class, "backup");
         if (!backup.clusterId().equals(clusterId)) {
-            throw ToolFailure.usage(backupFile + " is the backup of cluster " + backup.clusterId() + ", not of "
+            throw CommandException.usage(backupFile + " is the backup of cluster " + backup.clusterId() + ", not of "
                     + clusterId + "; correct --cluster or --backup");
         }
         return backup;
@@ -180,7 +180,7 @@ public final class RestoreClusterCommand extends ToolCommand {
     private void requireEmptyDirectory() {
         String[] entries = to.toFile().list();
         if (Files.exists(to) && (entries == null || entries.length > 0)) {
-            throw ToolFailure.usage("--to: " + to + " is not an empty directory; name a new one");
+            throw CommandException.usage("--to: " + to + " is not an empty directory; name a new one");
         }
     }
 
@@ -195,19 +195,19 @@ public final class RestoreClusterCommand extends ToolCommand {
         try (Brokers brokers = context().brokers().connect(connection)) {
             brokers.endBy(Deadline.in(PROBE));
             answer = brokers.clusterId();
-        } catch (ToolFailure e) {
+        } catch (CommandException e) {
             if (e.getCause() instanceof AuthenticationException) {
                 throw e;
             }
             if (oldBrokers.connection().isEmpty() && connection.listens()) {
-                throw ToolFailure.refused("cluster " + clusterId + " may still live: something listens at " + connection
-                        + ", and may want TLS or a login; give --bootstrap-server and --command-config");
+                throw CommandException.refused("cluster " + clusterId + " may still live: something listens at "
+                        + connection + ", and may want TLS or a login; give --bootstrap-server and --command-config");
             }
             err().println("no cluster answers at " + connection);
             return;
         }
         if (answer.equals(clusterId)) {
-            throw ToolFailure.refused("cluster " + clusterId + " still lives at " + connection
+            throw CommandException.refused("cluster " + clusterId + " still lives at " + connection
                     + ". Two clusters would delete each other's segments; stop all its brokers first");
         }
     }
@@ -215,14 +215,14 @@ public final class RestoreClusterCommand extends ToolCommand {
     /** Shows the plan, and refuses one that restores nothing or has gaps. */
     private void show(Plan plan, Planner planner, Backup backup) {
         if (plan.tiered().isEmpty()) {
-            throw ToolFailure.refused("the catalogue has no segment of cluster " + clusterId
+            throw CommandException.refused("the catalogue has no segment of cluster " + clusterId
                     + " to restore; bring them in with 'shelfmark repair --bucket'");
         }
         output.print(COLUMNS, plan.partitions(), out());
         long bytes = plan.tiered().stream()
                 .mapToLong(partition -> partition.log().bytes())
                 .sum();
-        err().println(Human.bytes(bytes) + " come back (topics: "
+        err().println(Formats.bytes(bytes) + " come back (topics: "
                 + plan.topics().size() + ", partitions: " + plan.partitions().size() + ", groups: "
                 + plan.groups().size() + ", ACLs: " + plan.acls().size() + ", quotas: "
                 + plan.quotas().size() + ")");
@@ -236,7 +236,7 @@ public final class RestoreClusterCommand extends ToolCommand {
             String gaps = "no segment holds " + Planner.some(planner.gaps())
                     + ", and consumers do not get past a gap by themselves";
             if (!acceptGaps) {
-                throw ToolFailure.refused(gaps + "; check that the bucket is complete, or add --accept-gaps");
+                throw CommandException.refused(gaps + "; check that the bucket is complete, or add --accept-gaps");
             }
             err().println(gaps);
         }

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.restore;
 
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 public final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
-        throw ToolFailure.usage(
+        throw CommandException.usage(
                 "name a step: 'shelfmark restore cluster' before the new nodes start, or 'shelfmark restore finish' afterwards");
     }
 }

@@ -3,7 +3,7 @@ package dev.shelfmark.tool.restore;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.kafka.KafkaClients;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,7 +74,7 @@ public final class RestoreFinishCommand extends ToolCommand {
                 catalogue.open(plan);
             }
             report("cluster " + plan.clusterId() + " is ready");
-            report("partitions whose first and last tiered record were read: " + Human.count(cluster.readEnds()));
+            report("partitions whose first and last tiered record were read: " + Formats.count(cluster.readEnds()));
             retention(plan, cluster);
         }
     }

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 
-/** The new cluster after its start. Every step is safe to repeat, and fails with a {@link ToolFailure}. */
+/** The new cluster after its start. Every step is safe to repeat, and fails with a {@link CommandException}. */
 final class RestoredCluster {
     private static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -69,7 +69,7 @@ final class RestoredCluster {
         String clusterId =
                 ask("read the cluster's id", () -> admin.describeCluster().clusterId());
         if (!clusterId.equals(plan.clusterId())) {
-            throw ToolFailure.refused("the brokers form cluster " + clusterId + ", not the restored cluster "
+            throw CommandException.refused("the brokers form cluster " + clusterId + ", not the restored cluster "
                     + plan.clusterId() + "; correct --bootstrap-server or --from");
         }
         Set<String> ids = ask("list the topics", () -> admin.listTopics().listings()).stream()
@@ -80,14 +80,14 @@ final class RestoredCluster {
                 .map(Plan.Topic::name)
                 .toList();
         if (!missing.isEmpty()) {
-            throw ToolFailure.refused("the cluster lacks the topics " + Planner.some(missing)
+            throw CommandException.refused("the cluster lacks the topics " + Planner.some(missing)
                     + ". Unless they were deleted or are hidden from this login, a controller did not start from its restored directory"
                     + START_AGAIN);
         }
         Deadline deadline = Deadline.in(timeout);
         for (List<TopicPartition> waiting = leaderless(); !waiting.isEmpty(); waiting = leaderless()) {
             if (deadline.passed()) {
-                throw ToolFailure.refused("no broker leads " + Planner.some(waiting)
+                throw CommandException.refused("no broker leads " + Planner.some(waiting)
                         + ". If all brokers run, their directories were incomplete" + START_AGAIN);
             }
             pause("partitions without a leader: " + waiting.size());
@@ -120,7 +120,7 @@ final class RestoredCluster {
             }
         }
         if (!wrong.isEmpty()) {
-            throw ToolFailure.refused("the leaders of " + Planner.some(wrong)
+            throw CommandException.refused("the leaders of " + Planner.some(wrong)
                     + " lack their restored logs and would delete the tiered segments, so the catalogue stays closed"
                     + START_AGAIN);
         }
@@ -215,7 +215,7 @@ final class RestoredCluster {
         Deadline deadline = Deadline.in(timeout);
         while (!waiting.isEmpty()) {
             if (deadline.passed()) {
-                throw ToolFailure.kafka(
+                throw CommandException.kafka(
                         "the brokers serve no tiered record of " + Planner.some(waiting.keySet())
                                 + "; their logs say why. Check their access to the catalogue and the bucket, and run this again",
                         null);
@@ -250,7 +250,7 @@ final class RestoredCluster {
         while (true) {
             try {
                 return kafka.get(action, request.get());
-            } catch (ToolFailure e) {
+            } catch (CommandException e) {
                 if (deadline.passed() || !(e.getCause() instanceof RetriableException)) {
                     throw e;
                 }
@@ -266,7 +266,7 @@ final class RestoredCluster {
 
     private void step(String text) {
         if (stopped.getAsBoolean()) {
-            throw ToolFailure.refused("stopped; run this again to finish the restore");
+            throw CommandException.refused("stopped; run this again to finish the restore");
         }
         progress.soFar(() -> text);
     }

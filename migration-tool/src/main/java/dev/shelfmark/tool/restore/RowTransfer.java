@@ -19,12 +19,12 @@ import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerProgress.Presence;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.cli.Target;
+import dev.shelfmark.tool.cli.StoreHandle;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.Workers;
-import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
@@ -58,7 +58,7 @@ final class RowTransfer {
     private final ProgressDisplay progress;
     private final ToolContext context;
 
-    RowTransfer(Target target, ToolContext context, ProgressDisplay progress) {
+    RowTransfer(StoreHandle target, ToolContext context, ProgressDisplay progress) {
         this.administration = target.administration();
         this.store = target.store();
         this.records = target.clusters();
@@ -78,13 +78,13 @@ final class RowTransfer {
                 && (lost.note().startsWith(StateMeaning.RECONCILED)
                         || lost.note().startsWith(REPLACED));
         if (lost.state() != ClusterState.READY && !reconciled) {
-            throw ToolFailure.refused(
+            throw CommandException.refused(
                     "cluster " + lost.clusterId() + " is " + StateMeaning.name(lost.state())
                             + ", so its catalogue may lack segments; first run 'shelfmark repair --bucket' to its end (docs/restore.md)");
         }
         List<String> refusals = Refusals.ofCatalogue(administration, lost.clusterId());
         if (!refusals.isEmpty()) {
-            throw ToolFailure.refused(
+            throw CommandException.refused(
                     refusals.get(0)
                             + "; if that broker is gone too, run 'shelfmark state forget-broker', then 'shelfmark repair --bucket'");
         }
@@ -96,7 +96,7 @@ final class RowTransfer {
         if (asked.isEmpty()) {
             return;
         }
-        progress.line("waiting " + Human.duration(silence.toMillis()) + " to see whether a broker of cluster "
+        progress.line("waiting " + Formats.duration(silence.toMillis()) + " to see whether a broker of cluster "
                 + clusterId + " answers");
         asked.forEach(broker -> store.putPresence(
                 clusterId, broker.brokerId(), new Presence(broker.presence().process(), "shelfmark restore")));
@@ -106,7 +106,7 @@ final class RowTransfer {
             context.requireRunning();
             for (BrokerProgress broker : present(clusterId)) {
                 if (broker.presence().askedBy().isEmpty()) {
-                    throw ToolFailure.refused("cluster " + clusterId + " still lives: broker " + broker.brokerId()
+                    throw CommandException.refused("cluster " + clusterId + " still lives: broker " + broker.brokerId()
                             + " answers as " + broker.presence().process()
                             + ". Two clusters would delete each other's segments; stop all its brokers first");
                 }
@@ -133,7 +133,7 @@ final class RowTransfer {
             }
             for (PartitionSummary partition : store.listing().partitions(other.clusterId())) {
                 if (topics.contains(partition.key().topicId())) {
-                    throw ToolFailure.refused(
+                    throw CommandException.refused(
                             "cluster " + other.clusterId() + " uses the segments of topic " + partition.topicName()
                                     + ", and two clusters would delete each other's; if that cluster is lost, restore it instead");
                 }
@@ -160,7 +160,7 @@ final class RowTransfer {
         PartitionHead head = store.read(key, new Selection.All(), row -> rows.put(row.segmentId(), row));
         rows.values().removeIf(row -> !row.state().live());
         if (rows.size() != head.liveSegments()) {
-            throw ToolFailure.refused(
+            throw CommandException.refused(
                     "the catalogue has " + rows.size() + " of the " + head.liveSegments() + " segments of "
                             + head.topicName() + "-" + key.partition() + "; run 'shelfmark repair --bucket' first");
         }
@@ -177,7 +177,7 @@ final class RowTransfer {
             for (Plan.Partition partition : plan.tiered()) {
                 workers.start(() -> copy(plan, partition, planner, catalogue), copied -> {
                     if (!copied) {
-                        throw ToolFailure.refused(
+                        throw CommandException.refused(
                                 partition.name() + " changed during the restore, so a broker may still run");
                     }
                 });
@@ -185,7 +185,7 @@ final class RowTransfer {
             }
             workers.finish();
         } catch (RuntimeException e) {
-            throw ToolFailure.as(
+            throw CommandException.as(
                     e,
                     e.getMessage() + ". Remove the unfinished copy with 'shelfmark state delete " + plan.clusterId()
                             + "', and run this again");
@@ -219,7 +219,7 @@ final class RowTransfer {
             var key = new PartitionKey(plan.clusterId(), TextualId.parse(partition.topicId()), partition.number());
             long copied = store.listing().head(key).liveSegments();
             if (copied < partition.log().segments()) {
-                throw ToolFailure.refused("the catalogue has " + copied + " of the "
+                throw CommandException.refused("the catalogue has " + copied + " of the "
                         + partition.log().segments() + " planned segments of " + partition.name()
                         + "; stop all nodes, and run 'shelfmark restore cluster' again");
             }
@@ -235,7 +235,7 @@ final class RowTransfer {
 
     private void put(String clusterId, ClusterState state, long revision, String note) {
         if (records.put(clusterId, state, revision, note).isEmpty()) {
-            throw ToolFailure.refused(
+            throw CommandException.refused(
                     "someone else changed cluster " + clusterId + " meanwhile; check 'shelfmark state'");
         }
     }

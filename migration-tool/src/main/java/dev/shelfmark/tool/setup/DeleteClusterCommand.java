@@ -6,8 +6,8 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.console.Human;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.console.Formats;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.Heartbeats;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
@@ -47,12 +47,12 @@ public final class DeleteClusterCommand extends ToolCommand {
         StoreAdministration administration = target().administration();
         ClusterRecord cluster = administration
                 .cluster(clusterId)
-                .orElseThrow(() ->
-                        ToolFailure.refused("the catalogue has no cluster " + clusterId + "; see 'shelfmark state'"));
+                .orElseThrow(() -> CommandException.refused(
+                        "the catalogue has no cluster " + clusterId + "; see 'shelfmark state'"));
         out().println("cluster " + clusterId + " is " + StateMeaning.name(cluster.state()) + ": " + cluster.note());
         showContents();
         if (!brokersAreGone && !Refusals.ofCatalogue(administration, clusterId).isEmpty()) {
-            throw ToolFailure.refused(
+            throw CommandException.refused(
                     "brokers of cluster " + clusterId + " may still run: they refuse the catalogue, and then"
                             + " write no heartbeat. Follow docs/restore.md, or add --brokers-are-gone");
         }
@@ -62,7 +62,7 @@ public final class DeleteClusterCommand extends ToolCommand {
                 .max(Comparator.comparing(BrokerHeartbeat::at))
                 .ifPresent(last -> {
                     Heartbeats.requireSilence(last, silence, context().now());
-                    out().println("its last heartbeat was at " + Human.time(last.at()));
+                    out().println("its last heartbeat was at " + Formats.time(last.at()));
                 });
         if (!yes) {
             out().println("nothing was changed; --yes deletes all of it");
@@ -74,7 +74,7 @@ public final class DeleteClusterCommand extends ToolCommand {
         administration.deleteCluster(clusterId, partitions -> {
             progress().soFar(() -> "deleted " + partitions + " partitions");
             if (context().stopped().getAsBoolean()) {
-                throw ToolFailure.refused(
+                throw CommandException.refused(
                         "stopped after " + partitions + " partitions; run this again to delete the rest");
             }
         });

@@ -4,7 +4,7 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.Heartbeats;
 import dev.shelfmark.tool.kafka.Brokers;
 import java.util.Optional;
@@ -49,7 +49,7 @@ public final class ForgetBrokerCommand extends ToolCommand {
                 .filter(beat -> beat.brokerId() == brokerId)
                 .findFirst();
         if (last.isEmpty() && !hasProgress(administration)) {
-            throw ToolFailure.refused("the catalogue knows no " + broker + "; see 'shelfmark state --brokers'");
+            throw CommandException.refused("the catalogue knows no " + broker + "; see 'shelfmark state --brokers'");
         }
         last.ifPresent(beat ->
                 Heartbeats.requireSilence(beat, Heartbeats.SILENT, context().now()));
@@ -63,9 +63,9 @@ public final class ForgetBrokerCommand extends ToolCommand {
     private void requireUnregistered() {
         try (Brokers cluster = brokers.connect(context(), clusterId)) {
             if (cluster == null) {
-                throw ToolFailure.usage("--bootstrap-server HOST:PORT is missing");
+                throw CommandException.usage("--bootstrap-server HOST:PORT is missing");
             } else if (cluster.registeredBrokers().containsKey(brokerId)) {
-                throw ToolFailure.refused(
+                throw CommandException.refused(
                         "broker " + brokerId + " is registered with Kafka; once it has stopped for good,"
                                 + " run 'kafka-cluster.sh unregister --id " + brokerId + "'");
             }

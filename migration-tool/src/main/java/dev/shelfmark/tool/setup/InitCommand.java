@@ -7,7 +7,7 @@ import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.bucket.BucketOptions;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.kafka.Brokers;
@@ -99,7 +99,7 @@ public final class InitCommand extends ToolCommand {
         String state = "cluster " + id + " is already registered as " + StateMeaning.name(record.state()) + " ("
                 + record.changedAt() + " by " + record.changedBy() + ")";
         if (record.state() != ClusterState.READY) {
-            throw ToolFailure.refused(state + ", so it is not new; 'shelfmark state' shows the next step");
+            throw CommandException.refused(state + ", so it is not new; 'shelfmark state' shows the next step");
         }
         out().println(state + "; nothing was changed");
     }
@@ -110,7 +110,7 @@ public final class InitCommand extends ToolCommand {
         if (storage.given()) {
             try (Bucket bucket = storage.open()) {
                 bucket.anySegment().ifPresent(key -> {
-                    throw ToolFailure.refused(notNew + bucket + " holds segments, such as " + key
+                    throw CommandException.refused(notNew + bucket + " holds segments, such as " + key
                             + ", which it would lose. Import them with 'shelfmark migrate' or 'shelfmark repair', or "
                             + "empty the storage first. Nothing was changed");
                 });
@@ -118,7 +118,7 @@ public final class InitCommand extends ToolCommand {
         }
         if (cluster.objection() != null) {
             if (!cluster.id().equals(loseHistoryOf)) {
-                throw ToolFailure.refused(notNew + cluster.objection()
+                throw CommandException.refused(notNew + cluster.objection()
                         + ". Within seconds brokers would raise log start offsets permanently and delete segments."
                         + " Import the history with 'shelfmark migrate', bring a lost catalogue back with 'shelfmark"
                         + " repair', or give it up with --yes-lose-history-of " + cluster.id()
@@ -139,13 +139,14 @@ public final class InitCommand extends ToolCommand {
 
     private NewCluster vouchedFor() {
         if (clusterId == null) {
-            throw ToolFailure.usage(
+            throw CommandException.usage(
                     "which cluster? Give --bootstrap-server, which also checks that it is new, or --cluster-id");
         }
         if (!noBrokerCheck) {
-            throw ToolFailure.usage("without --bootstrap-server the command cannot tell whether cluster " + clusterId
-                    + " has tiered before; give the brokers' address, or --no-broker-check if the cluster "
-                    + "is certainly new");
+            throw CommandException.usage(
+                    "without --bootstrap-server the command cannot tell whether cluster " + clusterId
+                            + " has tiered before; give the brokers' address, or --no-broker-check if the cluster "
+                            + "is certainly new");
         }
         return new NewCluster(
                 clusterId,

@@ -4,7 +4,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.SharedTopics;
@@ -84,16 +84,16 @@ public final class StateSetCommand extends ToolCommand {
                 && (next == ClusterState.READY || next == ClusterState.IMPORTING);
         // All other changes belong to a migration, and go with the fence.
         if (!reopens && next != ClusterState.RESTORING) {
-            throw ToolFailure.refused("from " + change
+            throw CommandException.refused("from " + change
                     + " is not done by hand, because brokers would lose segments; run 'shelfmark migrate' or"
                     + " 'shelfmark rollback', which also continue a run that was interrupted");
         }
         if (!yes && (reopens || current.state() == ClusterState.READY)) {
-            throw ToolFailure.refused("from " + change + " is dangerous: " + risk() + "; add --yes to do it");
+            throw CommandException.refused("from " + change + " is dangerous: " + risk() + "; add --yes to do it");
         }
         if (next == ClusterState.READY) {
             if (current.note().equals(StateMeaning.REPAIR_UNFINISHED)) {
-                throw ToolFailure.refused(current.note()
+                throw CommandException.refused(current.note()
                         + ", so brokers would lose what the catalogue still lacks; run it again (docs/restore.md)");
             }
             SharedTopics.requireNone(target().store().listing(), clusterId, Set.of());
@@ -119,12 +119,12 @@ public final class StateSetCommand extends ToolCommand {
     private void requireComplete() {
         try (Brokers cluster = brokers.connect(context(), clusterId)) {
             if (cluster == null && !noBrokerCheck) {
-                throw ToolFailure.usage("brokers lose what the catalogue lacks; give --bootstrap-server, so that"
+                throw CommandException.usage("brokers lose what the catalogue lacks; give --bootstrap-server, so that"
                         + " the command can compare them, or --no-broker-check if no broker runs");
             }
             List<Coverage.Gap> gaps = cluster == null ? List.of() : Coverage.gaps(cluster, target().store());
             if (!gaps.isEmpty() && !clusterId.equals(loseHistoryOf)) {
-                throw ToolFailure.refused(
+                throw CommandException.refused(
                         "the catalogue has no segment for records that brokers have in the remote storage"
                                 + " only: " + Coverage.describe(gaps)
                                 + ". They would be lost. Bring them in with 'shelfmark"

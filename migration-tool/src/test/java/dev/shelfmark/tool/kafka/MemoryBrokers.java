@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.kafka;
 
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.MetadataTopic.Offsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -172,7 +172,7 @@ public final class MemoryBrokers implements Brokers {
     @Override
     public String clusterId() {
         if (away) {
-            throw ToolFailure.kafka("no answer from the brokers at nowhere:1", null);
+            throw CommandException.kafka("no answer from the brokers at nowhere:1", null);
         }
         return clusterId;
     }
@@ -216,7 +216,7 @@ public final class MemoryBrokers implements Brokers {
     @Override
     public Map<TopicIdPartition, Long> localStarts() {
         if (leader == null && !localStarts.isEmpty()) {
-            throw ToolFailure.kafka("a partition has no leader", null);
+            throw CommandException.kafka("a partition has no leader", null);
         }
         return localStarts;
     }

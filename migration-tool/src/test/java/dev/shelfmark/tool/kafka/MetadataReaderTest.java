@@ -3,7 +3,7 @@ package dev.shelfmark.tool.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,7 @@ class MetadataReaderTest {
     @Test
     void brokersThatSendNothingAreGivenUp() {
         assertThatThrownBy(() -> brokers.reader().read(0, 0, 4, (records, now) -> {}))
-                .isInstanceOf(ToolFailure.class)
+                .isInstanceOf(CommandException.class)
                 .hasMessageContaining("has records from offset 3 on");
         assertThat(empty).isGreaterThan(3);
     }

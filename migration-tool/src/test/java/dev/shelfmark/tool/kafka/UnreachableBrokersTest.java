@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.ExitCode;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,13 +27,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What Kafka's own client says of brokers that it can't even begin to ask. */
 class UnreachableBrokersTest {
 
-    private static ToolFailure failure(String bootstrapServers) {
+    private static CommandException failure(String bootstrapServers) {
         return failure(bootstrapServers, Map.of());
     }
 
-    private static ToolFailure failure(String bootstrapServers, Map<String, String> settings) {
+    private static CommandException failure(String bootstrapServers, Map<String, String> settings) {
         return catchThrowableOfType(
-                ToolFailure.class,
+                CommandException.class,
                 () -> new KafkaBrokers(new KafkaConnection(bootstrapServers, properties(settings)), line -> {}));
     }
 
@@ -49,7 +49,7 @@ class UnreachableBrokersTest {
 
     @Test
     void aNameThatNobodyKnowsIsAClusterThatCantBeReached() {
-        ToolFailure failure = failure("broker.invalid:9092,other.invalid:9092");
+        CommandException failure = failure("broker.invalid:9092,other.invalid:9092");
 
         assertThat(failure.exitCode()).isEqualTo(ExitCode.KAFKA);
         assertThat(failure)
@@ -70,7 +70,7 @@ class UnreachableBrokersTest {
                 "horse",
             })
     void aPasswordWithoutQuotesIsNotTold(String jaas) {
-        ToolFailure failure = failure("127.0.0.1:1", login(jaas));
+        CommandException failure = failure("127.0.0.1:1", login(jaas));
 
         assertThat(failure.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(failure).hasMessageContaining("--command-config");
@@ -81,7 +81,7 @@ class UnreachableBrokersTest {
 
     @Test
     void aFileThatIsNotThereIsAWrongSettingAndNamed() {
-        ToolFailure failure = failure(
+        CommandException failure = failure(
                 "127.0.0.1:1", Map.of("security.protocol", "SSL", "ssl.truststore.location", "/nowhere/trust.jks"));
 
         assertThat(failure.exitCode()).isEqualTo(ExitCode.USAGE);
@@ -135,7 +135,7 @@ class UnreachableBrokersTest {
     }
 
     private static void assertGivenUp(ThrowingCallable call, String message) {
-        ToolFailure failure = catchThrowableOfType(ToolFailure.class, call);
+        CommandException failure = catchThrowableOfType(CommandException.class, call);
         assertThat(failure.exitCode()).isEqualTo(ExitCode.KAFKA);
         assertThat(failure).hasMessageContaining(message).hasCauseInstanceOf(TimeoutException.class);
     }

@@ -10,7 +10,7 @@ import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.PartitionLoad;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
 import dev.shelfmark.tool.kafka.MetadataTopic.Offsets;
 import dev.shelfmark.tool.migrate.ImportFixture.Kept;
@@ -135,7 +135,7 @@ class ImportOverlapTest {
         brokers.onPoll = () -> {
             if (brokers.polled.get() > WINDOW + 7) {
                 readingFailed.countDown();
-                throw ToolFailure.kafka("no such topic", null);
+                throw CommandException.kafka("no such topic", null);
             }
         };
 
@@ -159,7 +159,7 @@ class ImportOverlapTest {
         ImportFixture parts = new ImportFixture(brokers, directory);
 
         assertThatThrownBy(() -> run(parts, WatchedLoader::new))
-                .isInstanceOf(ToolFailure.class)
+                .isInstanceOf(CommandException.class)
                 .hasMessageContaining("partition 2, offset ");
 
         Map<Integer, Checkpoint> checkpoints = parts.claim().checkpoints();

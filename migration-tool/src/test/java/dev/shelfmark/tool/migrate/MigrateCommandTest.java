@@ -11,7 +11,7 @@ import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.Tampering;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ class MigrateCommandTest extends MigratingCluster {
             shell.brokers.onRegistered = () -> {};
             history.write(50);
             brokers.modes.put(2, Mode.BRIDGE);
-            throw ToolFailure.kafka("the broker restarts", new TimeoutException("late"));
+            throw CommandException.kafka("the broker restarts", new TimeoutException("late"));
         };
 
         assertThat(migrate().exits(0).err())
@@ -340,7 +340,7 @@ class MigrateCommandTest extends MigratingCluster {
     void brokersThatFailWhileWritesWaitAreToldAsSuch() {
         shell.brokers.onRegistered = () -> {
             if (now().state() == ClusterState.DRAINING_TO_READY) {
-                throw ToolFailure.kafka("no answer from the brokers", new TimeoutException("late"));
+                throw CommandException.kafka("no answer from the brokers", new TimeoutException("late"));
             }
         };
         deadline = "2";

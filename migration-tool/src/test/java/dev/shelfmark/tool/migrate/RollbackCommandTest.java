@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ class RollbackCommandTest extends MigratingCluster {
     @Test
     void aFenceThatIsHalfLiftedKeepsWritesWaiting() {
         atChange(ClusterState.DRAINING_TO_BRIDGED, 2, () -> {
-            throw ToolFailure.kafka("no leader", null);
+            throw CommandException.kafka("no leader", null);
         });
 
         assertThat(rollback().exits(4).err()).contains("run 'shelfmark rollback' again");

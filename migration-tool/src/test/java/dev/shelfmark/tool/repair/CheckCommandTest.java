@@ -57,7 +57,7 @@ final class CheckCommandTest {
         return shell.runConfigured(List.of("check", "--output", "csv"), more);
     }
 
-    private void finds(Kind kind, String... facts) {
+    private void finds(FindingType kind, String... facts) {
         Result result = check();
         List<String> lines = result.out().lines().skip(1).toList();
         assertThat(lines)
@@ -83,13 +83,13 @@ final class CheckCommandTest {
     void aGapWithinAnEpoch() {
         healthy();
         healthy().put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 800, 899));
-        finds(Kind.GAP, ",700,799,4,");
+        finds(FindingType.GAP, ",700,799,4,");
     }
 
     @Test
     void aGapBetweenEpochs() {
         healthy().put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(6, 750, 799));
-        finds(Kind.GAP, ",700,749,6,");
+        finds(FindingType.GAP, ",700,749,6,");
     }
 
     @Test
@@ -119,7 +119,7 @@ final class CheckCommandTest {
     void anUploadThatNeverEnded() {
         SegmentRecord dangling = AuditFixture.segment(COPY_SEGMENT_STARTED, 600, 699, Map.of(4, 600L), MONTH);
         healthy().put(dangling);
-        finds(Kind.DANGLING_COPY, TextualId.of(dangling.segmentId()), "by broker 7");
+        finds(FindingType.DANGLING_COPY, TextualId.of(dangling.segmentId()), "by broker 7");
         check("--age", "31d").exits(0);
     }
 
@@ -127,13 +127,13 @@ final class CheckCommandTest {
     void aDeletionThatNeverEnded() {
         SegmentRecord dangling = AuditFixture.segment(DELETE_SEGMENT_STARTED, 150, 199, Map.of(1, 150L), MONTH);
         healthy().put(dangling);
-        finds(Kind.DANGLING_DELETE, TextualId.of(dangling.segmentId()));
+        finds(FindingType.DANGLING_DELETE, TextualId.of(dangling.segmentId()));
     }
 
     @Test
     void epochsThatDoNotCoverTheSegment() {
         healthy().put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 600, 699, Map.of(4, 600L, 5, 750L), MONTH));
-        finds(Kind.EPOCHS_OUTSIDE_SEGMENT, "epoch 5 begins at 750", "after the segment's end");
+        finds(FindingType.EPOCHS_OUTSIDE_SEGMENT, "epoch 5 begins at 750", "after the segment's end");
     }
 
     @Test
@@ -141,7 +141,7 @@ final class CheckCommandTest {
         AuditFixture ours = healthy();
         PartitionHead head = ours.head();
         ours.headOf(head.liveSegments(), head.maxOffsetSpan(), Map.of(3, 555L));
-        finds(Kind.HIGHEST_OFFSET_TOO_LOW, ",555,599,3,");
+        finds(FindingType.HIGHEST_OFFSET_TOO_LOW, ",555,599,3,");
     }
 
     @Test
@@ -149,7 +149,7 @@ final class CheckCommandTest {
         AuditFixture ours = healthy();
         PartitionHead head = ours.head();
         ours.headOf(head.liveSegments() + 1, head.maxOffsetSpan(), Map.of());
-        finds(Kind.HEAD_MISMATCH, "counts 7 live segments, there are 6");
+        finds(FindingType.HEAD_MISMATCH, "counts 7 live segments, there are 6");
     }
 
     @Test
@@ -157,7 +157,7 @@ final class CheckCommandTest {
         AuditFixture ours = healthy();
         PartitionHead head = ours.head();
         ours.headOf(head.liveSegments(), 42, Map.of());
-        finds(Kind.HEAD_MISMATCH, "span of 42");
+        finds(FindingType.HEAD_MISMATCH, "span of 42");
     }
 
     @Test
@@ -166,7 +166,7 @@ final class CheckCommandTest {
                 .put(
                         AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 9, Map.of(1, 0L), MONTH),
                         AuditFixture.segment(DELETE_SEGMENT_FINISHED, 10, 19, Map.of(1, 10L), MONTH));
-        finds(Kind.PURGE_BACKLOG, "2 records");
+        finds(FindingType.PURGE_BACKLOG, "2 records");
         check("--purge-after", "40d").exits(0);
     }
 
@@ -241,7 +241,7 @@ final class CheckCommandTest {
         shell.store()
                 .putPresence(Shell.CLUSTER, 4, Presence.refusing("first", Shell.NOW.minusSeconds(600), "long ago"));
 
-        finds(Kind.CLOSED_BROKER, "broker 3 stays closed: another process works");
+        finds(FindingType.CLOSED_BROKER, "broker 3 stays closed: another process works");
         assertThat(shell.runConfigured("state").exits(0).err())
                 .contains("broker 3 stays closed")
                 .doesNotContain("long ago");
@@ -263,7 +263,7 @@ final class CheckCommandTest {
                 "an operator: the catalogue has lost records of 2 partitions");
         shell.store().heartbeat(refusing);
 
-        finds(Kind.REFUSED_BY_BROKER, "broker 3 waits for an operator", "lost records of 2 partitions");
+        finds(FindingType.REFUSED_BY_BROKER, "broker 3 waits for an operator", "lost records of 2 partitions");
         assertThat(shell.runConfigured("state").exits(0).err()).contains("warning", "broker 3 waits for an operator");
     }
 

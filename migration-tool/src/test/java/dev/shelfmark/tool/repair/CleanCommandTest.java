@@ -233,7 +233,7 @@ final class CleanCommandTest extends TieredCluster {
 
         assertThat(clean(" --output csv --yes").exits(0).terminal())
                 .contains(",deleted,")
-                .doesNotContain("planned", Kind.ORPHAN.advice());
+                .doesNotContain("planned", FindingType.ORPHAN.advice());
     }
 
     @Test

@@ -90,8 +90,8 @@ final class LargeBucketTest extends TieredCluster implements ObjectStorage {
     }
 
     private long missingRows(PartitionFilter filter) {
-        Survey survey = new Survey(
-                new Survey.Sources(
+        ConsistencyChecker survey = new ConsistencyChecker(
+                new ConsistencyChecker.Sources(
                         Shell.CLUSTER, filter, shell.store().listing(), shell.provider.administration(), shell.brokers),
                 new SurveyOptions(),
                 new ToolContext(
@@ -109,7 +109,7 @@ final class LargeBucketTest extends TieredCluster implements ObjectStorage {
             survey.run(
                     true,
                     findings -> missing.addAndGet(findings.stream()
-                            .filter(finding -> finding.kind() == Kind.MISSING_ROW)
+                            .filter(finding -> finding.kind() == FindingType.MISSING_ROW)
                             .count()));
         }
         return missing.get();

@@ -22,7 +22,7 @@ import dev.shelfmark.tool.cli.Workers;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
 import dev.shelfmark.tool.inspect.PartitionFilter;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
-import dev.shelfmark.tool.repair.Kind.Remedy;
+import dev.shelfmark.tool.repair.FindingType.Remedy;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Path;
@@ -71,11 +71,11 @@ final class RandomHistoryTest {
     }
 
     /** Recovers a catalogue without brokers, and returns the kinds that it found. */
-    private Set<Kind> rebuild(RandomHistory history, CatalogueStore into) {
+    private Set<FindingType> rebuild(RandomHistory history, CatalogueStore into) {
         SurveyOptions options = new SurveyOptions();
         options.allTopicsAreOurs = true;
-        Survey survey = new Survey(
-                new Survey.Sources(
+        ConsistencyChecker survey = new ConsistencyChecker(
+                new ConsistencyChecker.Sources(
                         RandomHistory.CLUSTER,
                         PartitionFilter.ALL,
                         into.listing(),
@@ -99,8 +99,8 @@ final class RandomHistoryTest {
                         .map(AivenCustomMetadata::valueOf)
                         .collect(Collectors.toSet()),
                 null);
-        Mender mender = new Mender(into, () -> {});
-        Set<Kind> kinds = EnumSet.noneOf(Kind.class);
+        RepairExecutor mender = new RepairExecutor(into, () -> {});
+        Set<FindingType> kinds = EnumSet.noneOf(FindingType.class);
         try (Workers requests = new Workers(4, 100, () -> false);
                 BucketIndex index = new BucketIndex(bucket, RandomHistory.CLUSTER, requests, true, directory)) {
             survey.list(index);
@@ -181,7 +181,7 @@ final class RandomHistoryTest {
         }
         assertThat(rebuild(history, rebuilt))
                 .as("a second run")
-                .doesNotContain(Kind.MISSING_ROW, Kind.CONTRADICTION, Kind.HEAD_MISMATCH);
+                .doesNotContain(FindingType.MISSING_ROW, FindingType.CONTRADICTION, FindingType.HEAD_MISMATCH);
     }
 
     private static boolean givenUp(RandomHistory history, Map<UUID, SegmentRecord> rows, int epoch) {
@@ -197,12 +197,14 @@ final class RandomHistoryTest {
         RandomHistory history = new RandomHistory(seed, original).play(STEPS);
         Map<UUID, SegmentRecord> before = new HashMap<>();
         List<PartitionHead> heads = List.of(read(history, original, 0, before), read(history, original, 1, before));
-        Set<Kind> kinds = rebuild(history, original);
+        Set<FindingType> kinds = rebuild(history, original);
         Map<UUID, SegmentRecord> after = new HashMap<>();
         assertThat(List.of(read(history, original, 0, after), read(history, original, 1, after)))
                 .isEqualTo(heads);
         assertThat(after).isEqualTo(before);
-        assertThat(kinds).doesNotContain(Kind.CONTRADICTION, Kind.ROW_WITHOUT_OBJECT, Kind.MISSING_CUSTOM_METADATA);
+        assertThat(kinds)
+                .doesNotContain(
+                        FindingType.CONTRADICTION, FindingType.ROW_WITHOUT_OBJECT, FindingType.MISSING_CUSTOM_METADATA);
     }
 
     @ParameterizedTest

@@ -315,8 +315,8 @@ final class RepairCommandTest extends TieredCluster {
         localStart(200);
 
         assertThat(repair(" --yes --retire orders --trust-bucket").exits(1).err())
-                .contains("mended 1", "1 x ROW_WITHOUT_OBJECT", Kind.NOT_COVERED.advice())
-                .doesNotContain(Kind.ROW_WITHOUT_OBJECT.advice());
+                .contains("mended 1", "1 x ROW_WITHOUT_OBJECT", FindingType.NOT_COVERED.advice())
+                .doesNotContain(FindingType.ROW_WITHOUT_OBJECT.advice());
         repair(" --yes" + LOSE).exits(0);
     }
 

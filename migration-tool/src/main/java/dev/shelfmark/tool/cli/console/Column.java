@@ -79,12 +79,12 @@ public record Column<R>(String name, String title, Function<R, @Nullable Object>
     String rounded(R row) {
         Object value = getter.apply(row);
         if (value instanceof Instant instant) {
-            return is(Form.DATE) ? Human.day(instant).toString() : Human.TIME.format(instant);
+            return is(Form.DATE) ? Formats.day(instant).toString() : Formats.TIME.format(instant);
         } else if (value instanceof Number number && is(Form.COUNT)) {
-            return Human.count(number.longValue());
+            return Formats.count(number.longValue());
         } else if (value instanceof Number number && is(Form.BYTES)) {
-            return Human.bytes(number.longValue());
+            return Formats.bytes(number.longValue());
         }
-        return value instanceof Number number && is(Form.DURATION) ? Human.duration(number.longValue()) : exact(row);
+        return value instanceof Number number && is(Form.DURATION) ? Formats.duration(number.longValue()) : exact(row);
     }
 }

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.cli.console;
 
 import dev.shelfmark.tool.cli.console.Column.Form;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +54,7 @@ public final class OutputOption {
                     .filter(column -> !fitted() || !column.is(Form.WIDE))
                     .toList();
         } else if (wide) {
-            throw ToolFailure.usage("give either --wide or --columns");
+            throw CommandException.usage("give either --wide or --columns");
         }
         return columns.stream().map(name -> named(name.strip(), all)).toList();
     }
@@ -64,8 +64,9 @@ public final class OutputOption {
         return all.stream()
                 .filter(column -> column.name().equalsIgnoreCase(name))
                 .findAny()
-                .orElseThrow(() -> ToolFailure.usage("--columns: there is no column '" + name + "'"
-                        + ToolFailure.didYouMean(name, names, ".") + " The columns are " + String.join(", ", names)));
+                .orElseThrow(() -> CommandException.usage(
+                        "--columns: there is no column '" + name + "'" + CommandException.didYouMean(name, names, ".")
+                                + " The columns are " + String.join(", ", names)));
     }
 
     /** Opens a table that is printed row by row. */

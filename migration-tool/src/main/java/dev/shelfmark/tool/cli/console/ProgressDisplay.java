@@ -35,7 +35,7 @@ public final class ProgressDisplay {
         done = 0;
         startedAt = nanoTime.getAsLong();
         shownAt = startedAt;
-        line("reading " + Human.count(records) + " records");
+        line("reading " + Formats.count(records) + " records");
     }
 
     /** Counts records that were processed. */
@@ -51,16 +51,16 @@ public final class ProgressDisplay {
         double share = total == 0 ? 1 : (double) done / total;
         double rate = done / seconds;
         int filled = (int) (share * WIDTH);
-        String left = done == 0 ? "?" : Human.duration(1_000 * (long) Math.ceil((total - done) / rate));
+        String left = done == 0 ? "?" : Formats.duration(1_000 * (long) Math.ceil((total - done) / rate));
         return String.format(
                 Locale.ROOT,
                 "[%s%s] %3.0f %%  %s of %s records  %s/s  %s left",
                 "#".repeat(filled),
                 "-".repeat(WIDTH - filled),
                 share * 100,
-                Human.count(done),
-                Human.count(total),
-                Human.count((long) rate),
+                Formats.count(done),
+                Formats.count(total),
+                Formats.count((long) rate),
                 left);
     }
 

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.cli.console;
 
 import dev.shelfmark.tool.cli.console.Column.Form;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,7 +54,7 @@ public final class Table<R> implements AutoCloseable {
         rows++;
         // PrintWriter throws nothing, so a long listing would go on after its reader has gone.
         if (rows % ALIGNED_TOGETHER == 0 && out.checkError()) {
-            throw ToolFailure.outputLost();
+            throw CommandException.outputLost();
         }
         switch (options.format) {
             case TABLE -> {

@@ -72,12 +72,12 @@ final class TextSection<R> {
                     .filter(column -> column.json(first) != null)
                     .map(column -> label(column) + text(column, first))
                     .collect(Collectors.joining(WIDE_GAP));
-            Human.wrap(out, "", 0, WIDE_GAP, pairs);
+            Formats.wrap(out, "", 0, WIDE_GAP, pairs);
             line(Column::title);
         }
         for (R row : rows) {
             line(column -> text(column, row));
-            notes.forEach(note -> Human.wrap(out, INDENT + label(note), 2 * INDENT.length(), " ", text(note, row)));
+            notes.forEach(note -> Formats.wrap(out, INDENT + label(note), 2 * INDENT.length(), " ", text(note, row)));
         }
     }
 

@@ -22,7 +22,7 @@ public enum ExitCode {
 
     /** The exit code for an exception. */
     public static ExitCode of(Throwable failure) {
-        if (failure instanceof ToolFailure told) {
+        if (failure instanceof CommandException told) {
             return told.exitCode();
         }
         return failure instanceof StoreException ? STORE : INTERNAL;

@@ -20,7 +20,7 @@ final class DurationsTest {
                 "2026-12-23T04:30:00.000Z",
                 "2026-12-23T05:30+01:00",
                 "2026-12-23 05:30 Europe/Berlin",
-                Human.time(expected),
+                Formats.time(expected),
                 "2h",
                 "2h ago",
                 "120 minutes ago")) {

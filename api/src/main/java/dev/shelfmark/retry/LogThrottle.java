@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 
 /** Limits the log messages about a failure that repeats to one of each kind per interval. Thread-safe. */
-public final class QuietLog {
+public final class LogThrottle {
 
     private static final int MAX_KINDS = 1_000;
 
@@ -15,7 +15,7 @@ public final class QuietLog {
 
     private record Kind(Deadline quiet, long omitted) {}
 
-    public QuietLog(Duration interval) {
+    public LogThrottle(Duration interval) {
         this.interval = interval;
     }
 

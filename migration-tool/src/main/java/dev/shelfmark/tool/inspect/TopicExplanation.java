@@ -2,7 +2,7 @@ package dev.shelfmark.tool.inspect;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.inspect.PartitionFacts.RetentionPass;
 import dev.shelfmark.tool.inspect.UploadProgress.Stall;
 import dev.shelfmark.tool.kafka.Brokers;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * What {@code explain} says about a topic. Partitions in the same situation share one statement, which is told of the
  * oldest case, so that any topic fits a screen.
  */
-final class TopicStory {
+final class TopicExplanation {
 
     private static final long DAY_MS = Duration.ofDays(1).toMillis();
     private static final int NAMED_PARTITIONS = 8;
@@ -69,7 +69,7 @@ final class TopicStory {
     private int unknownSizes;
 
     /** @param topic null if the brokers were not asked, or do not have the topic */
-    TopicStory(@Nullable TopicInfo topic, Instant now, Duration patience) {
+    TopicExplanation(@Nullable TopicInfo topic, Instant now, Duration patience) {
         this.topic = topic;
         this.now = now;
         this.patience = patience;
@@ -132,7 +132,7 @@ final class TopicStory {
         SegmentRecord oldest = pass.oldestKept();
         long limitMs = log.topic().retentionMs();
         if (pass.segments() > 0) {
-            String text = Human.bytes(pass.bytes()) + " in " + Human.count(pass.segments(), "segment")
+            String text = Formats.bytes(pass.bytes()) + " in " + Formats.count(pass.segments(), "segment")
                     + " are due for deletion. The leader deletes every 30 s by default.";
             String next = "If they stay, search the leader's log for 'RLMExpirationTask' and failed deletions.";
             note(Subject.RETENTION, "due", 0, text, next);
@@ -141,10 +141,10 @@ final class TopicStory {
             List<String> ends = new ArrayList<>();
             if (limitMs >= 0) {
                 ends.add(when(newestMs, limitMs) + ", because its newest record is dated "
-                        + Human.time(Instant.ofEpochMilli(newestMs)));
+                        + Formats.time(Instant.ofEpochMilli(newestMs)));
             }
             if (pass.bytesToGrow() >= 0) {
-                ends.add("when the partition has grown by " + Human.bytes(pass.bytesToGrow()));
+                ends.add("when the partition has grown by " + Formats.bytes(pass.bytesToGrow()));
             }
             boolean future = limitMs >= 0 && newestMs > now.plus(patience).toEpochMilli();
             String text = "the oldest segment (" + offsets(oldest) + ") is deleted " + String.join(", or ", ends) + ".";
@@ -161,7 +161,7 @@ final class TopicStory {
         if (stall != null) {
             Instant since = stall.since();
             String text =
-                    "STALLED" + (since == null ? "" : " since " + Human.time(since)) + ": " + stall.detail() + ".";
+                    "STALLED" + (since == null ? "" : " since " + Formats.time(since)) + ": " + stall.detail() + ".";
             String situation = stall.cause() + " " + stall.broker();
             note(Subject.TIERING, situation, since == null ? 0 : since.toEpochMilli(), text, stall.advice());
         } else if (log != null && log.end() < 0) {
@@ -174,11 +174,11 @@ final class TopicStory {
         } else if (log != null && !uploads.recordsWait()) {
             note(Subject.TIERING, "done", 0, "no record waits for an upload.", "");
         } else if (log != null && uploads.waitingBytes() > log.topic().segmentBytes()) {
-            String text = Human.bytes(uploads.waitingBytes()) + " wait, in part in closed segments."
+            String text = Formats.bytes(uploads.waitingBytes()) + " wait, in part in closed segments."
                     + (log.stable() >= 0 && log.stable() < log.end()
                             ? " A transaction is open at offset " + log.stable() + "."
                             : "");
-            note(Subject.TIERING, "closed", 0, text, "Ask again in " + Human.duration(patience.toMillis()) + ".");
+            note(Subject.TIERING, "closed", 0, text, "Ask again in " + Formats.duration(patience.toMillis()) + ".");
         } else if (log != null && brokers != null) {
             activeSegment(log, uploads.waitingBytes(), uploads.firstWaitingMs(brokers));
         }
@@ -189,28 +189,28 @@ final class TopicStory {
         long localMs = log.topic().localRetentionMs();
         long ageMs = firstMs < 0 ? 0 : now.toEpochMilli() - firstMs;
         String byTime = firstMs < 0
-                ? "after " + Human.duration(limits.segmentMs())
+                ? "after " + Formats.duration(limits.segmentMs())
                 : ageMs > limits.segmentMs()
                         ? "with the next record"
                         : "with a record " + when(firstMs, limits.segmentMs());
-        String text = "the active segment" + (bytes < 0 ? "" : " (" + Human.bytes(bytes) + ")")
-                + " has not rolled. It rolls by segment.bytes at " + Human.bytes(limits.segmentBytes())
+        String text = "the active segment" + (bytes < 0 ? "" : " (" + Formats.bytes(bytes) + ")")
+                + " has not rolled. It rolls by segment.bytes at " + Formats.bytes(limits.segmentBytes())
                 + ", or by segment.ms " + byTime + "."
                 + (localMs < 0 || localMs >= limits.segmentMs()
                         ? ""
-                        : " It also rolls after " + Human.duration(localMs) + " without a record.");
+                        : " It also rolls after " + Formats.duration(localMs) + " without a record.");
         boolean lingers = localMs >= 0 && ageMs > Math.max(DAY_MS, localMs) && limits.segmentMs() > DAY_MS;
-        String next =
-                Human.duration(ageMs) + " of data stay on disk only because the segment does not roll. Set segment.ms="
-                        + DAY_MS + " (1 d) or less.";
+        String next = Formats.duration(ageMs)
+                + " of data stay on disk only because the segment does not roll. Set segment.ms=" + DAY_MS
+                + " (1 d) or less.";
         note(Subject.TIERING, "active", now.toEpochMilli() - ageMs, text, lingers ? next : "");
     }
 
     /** Returns the statements, by subject. Call it once, after the last partition. */
     List<Statement> end() {
         Instant oldest = remote.oldest();
-        String stored = Human.bytes(remote.bytes()) + " in " + Human.count(remote.segments(), "segment")
-                + (oldest == null ? "" : ", back to " + Human.time(oldest) + " at least")
+        String stored = Formats.bytes(remote.bytes()) + " in " + Formats.count(remote.segments(), "segment")
+                + (oldest == null ? "" : ", back to " + Formats.time(oldest) + " at least")
                 + ". The last upload finished " + when(lastUploadMs) + ".";
         say(Subject.REMOTE, remote.segments() == 0 ? "Nothing." : stored, "");
         if (topic != null) {
@@ -250,14 +250,14 @@ final class TopicStory {
         } else {
             String delay = info.copyLagMs() < 0
                     ? "remote.copy.lag.bytes"
-                    : "remote.copy.lag.ms (" + Human.duration(info.copyLagMs()) + ")";
+                    : "remote.copy.lag.ms (" + Formats.duration(info.copyLagMs()) + ")";
             say(Subject.TIERING, "Enabled. Closed segments wait for " + delay + ".", "");
         }
         String size = unknownSizes > 0
                 ? "The size is not known: it needs a leader for each partition, and Describe on the cluster."
-                : Human.bytes(localBytes) + " on the leaders' disks, " + Human.bytes(waitingBytes)
+                : Formats.bytes(localBytes) + " on the leaders' disks, " + Formats.bytes(waitingBytes)
                         + " of it not tiered.";
-        String fromDisk = " Records after " + Human.time(Instant.ofEpochMilli(remoteOnlyMs)) + " are read from disk.";
+        String fromDisk = " Records after " + Formats.time(Instant.ofEpochMilli(remoteOnlyMs)) + " are read from disk.";
         say(Subject.LOCAL, remoteOnlyMs < 0 ? size : size + fromDisk, "");
         String inAll = "In all: " + limits(info.retentionMs(), info.retentionBytes()) + ".";
         String onDisk = " On disk: " + limits(info.localRetentionMs(), info.localRetentionBytes()) + ".";
@@ -269,11 +269,11 @@ final class TopicStory {
     }
 
     private static String limits(long ms, long bytes) {
-        String size = Human.bytes(bytes) + " a partition";
+        String size = Formats.bytes(bytes) + " a partition";
         if (ms < 0) {
             return bytes < 0 ? "unlimited" : size;
         }
-        return Human.duration(ms) + (bytes < 0 ? "" : " or " + size);
+        return Formats.duration(ms) + (bytes < 0 ? "" : " or " + size);
     }
 
     private static String offsets(SegmentRecord segment) {
@@ -287,7 +287,7 @@ final class TopicStory {
     /** Such as {@code 5 min ago} or {@code in 2 d}. A setting may be as large as a long, so the sum is a double. */
     private String when(long ms, long laterMs) {
         long fromNow = (long) ((double) ms - now.toEpochMilli() + laterMs) / 1000 * 1000;
-        String distance = Human.duration(Math.max(1000, Math.abs(fromNow)));
+        String distance = Formats.duration(Math.max(1000, Math.abs(fromNow)));
         return fromNow > 0 ? "in " + distance : distance + " ago";
     }
 }

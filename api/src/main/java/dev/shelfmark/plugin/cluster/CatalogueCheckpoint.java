@@ -33,7 +33,7 @@ import java.util.TreeSet;
  * @param address where the catalogue was, as {@link dev.shelfmark.store.CatalogueStore#address} says
  * @param counters each broker's counter, by broker id
  */
-record SeenProgress(
+record CatalogueCheckpoint(
         String catalogueId,
         Set<String> replaced,
         boolean authoritative,
@@ -41,13 +41,13 @@ record SeenProgress(
         String address,
         NavigableMap<Integer, Long> counters) {
 
-    SeenProgress {
+    CatalogueCheckpoint {
         replaced = Set.copyOf(replaced);
         counters = Collections.unmodifiableNavigableMap(new TreeMap<>(counters));
     }
 
     /** Reads the content of the file. */
-    static SeenProgress parse(List<String> lines) throws IOException {
+    static CatalogueCheckpoint parse(List<String> lines) throws IOException {
         String catalogue = "";
         boolean authoritative = false;
         long revision = 0;
@@ -71,7 +71,7 @@ record SeenProgress(
         if (catalogue.isEmpty()) {
             throw new IOException("it names no catalogue");
         }
-        return new SeenProgress(catalogue, replaced, authoritative, revision, address, counters);
+        return new CatalogueCheckpoint(catalogue, replaced, authoritative, revision, address, counters);
     }
 
     private static void counter(String value, NavigableMap<Integer, Long> counters) throws IOException {
@@ -96,14 +96,14 @@ record SeenProgress(
     }
 
     /** Returns what a broker has seen after a poll, given the ids of the catalogues that it had seen before. */
-    static SeenProgress of(
+    static CatalogueCheckpoint of(
             CatalogueProgress store, Set<String> earlier, boolean authoritative, long revision, String address) {
         Set<String> replaced = new TreeSet<>(store.replaces());
         replaced.addAll(earlier);
         replaced.remove(store.catalogueId());
         NavigableMap<Integer, Long> counters = new TreeMap<>();
         store.brokers().forEach(broker -> counters.put(broker.brokerId(), broker.counter()));
-        return new SeenProgress(store.catalogueId(), replaced, authoritative, revision, address, counters);
+        return new CatalogueCheckpoint(store.catalogueId(), replaced, authoritative, revision, address, counters);
     }
 
     /** Returns the ids of all catalogues that were seen. */
@@ -114,10 +114,10 @@ record SeenProgress(
     }
 
     /** Returns the same with a new counter for this broker. */
-    SeenProgress counted(int brokerId, long counter) {
+    CatalogueCheckpoint counted(int brokerId, long counter) {
         NavigableMap<Integer, Long> next = new TreeMap<>(counters);
         next.put(brokerId, counter);
-        return new SeenProgress(catalogueId, replaced, authoritative, revision, address, next);
+        return new CatalogueCheckpoint(catalogueId, replaced, authoritative, revision, address, next);
     }
 
     /** Returns why the store's catalogue is an earlier state or another catalogue, or empty if it is neither. */

@@ -15,7 +15,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class OneBuildTest {
+class DuplicateJarCheckTest {
 
     @Test
     void twoReleasesInOneDirectoryAreRefusedByName(@TempDir Path directory) throws IOException {
@@ -23,8 +23,8 @@ class OneBuildTest {
         URL next = jar(directory.resolve("shelfmark-api-0.2.0.jar"));
         try (URLClassLoader one = new URLClassLoader(new URL[] {next, next}, null);
                 URLClassLoader both = new URLClassLoader(new URL[] {old, next}, null)) {
-            assertThatCode(() -> OneBuild.require(one)).doesNotThrowAnyException();
-            assertThatThrownBy(() -> OneBuild.require(both))
+            assertThatCode(() -> DuplicateJarCheck.require(one)).doesNotThrowAnyException();
+            assertThatThrownBy(() -> DuplicateJarCheck.require(both))
                     .isInstanceOf(ConfigException.class)
                     .hasMessageContaining("shelfmark-api-0.1.0.jar, ")
                     .hasMessageContaining("shelfmark-api-0.2.0.jar;");

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * 2Yx1o4nJQxS7SOEE2UFdJw 7 412 412
  * </pre>
  */
-final class VersionsKeeper {
+final class PartitionVersionCheckpoint {
 
     private static final String CATALOGUE = "catalogue ";
     private static final long PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
@@ -46,7 +46,7 @@ final class VersionsKeeper {
     private @Nullable Map<PartitionKey, Seen> written;
     private long writtenAtNanos;
 
-    VersionsKeeper(SeenVersions versions, String clusterId, CheckpointFile file) {
+    PartitionVersionCheckpoint(SeenVersions versions, String clusterId, CheckpointFile file) {
         this.versions = versions;
         this.clusterId = clusterId;
         this.file = file;

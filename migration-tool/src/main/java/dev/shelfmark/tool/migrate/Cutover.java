@@ -4,7 +4,7 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.MetadataRecord;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import java.util.Set;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /** Makes the catalogue complete: imports the metadata topic, compares the two, and fences the topic. */
-final class ToCatalogue implements Handover.Work {
+final class Cutover implements Switchover.Work {
     private static final Duration RENEWAL = Duration.ofSeconds(10);
     private static final String START_ANEW =
             "The topic is still the source of truth; import it into an empty catalogue (docs/migration.md#start-again)";
@@ -28,7 +28,7 @@ final class ToCatalogue implements Handover.Work {
     private boolean fenced;
 
     /** @param garbage the unreadable records to skip, each as "partition:offset" */
-    ToCatalogue(Migration run, SkippedEvents skipped, Set<String> garbage) {
+    Cutover(Migration run, SkippedEvents skipped, Set<String> garbage) {
         this.run = run;
         this.skipped = skipped;
         this.garbage = garbage;
@@ -52,8 +52,8 @@ final class ToCatalogue implements Handover.Work {
         }
     }
 
-    private ToolFailure outdated() {
-        return ToolFailure.refused("the topic " + MetadataTopic.NAME + " is fenced: cluster " + run.clusterId
+    private CommandException outdated() {
+        return CommandException.refused("the topic " + MetadataTopic.NAME + " is fenced: cluster " + run.clusterId
                 + " was migrated before, and the topic lacks what was tiered since. This database is another one or an"
                 + " older copy; check --config. If the catalogue is gone, " + Migration.RECOVERY);
     }
@@ -96,7 +96,7 @@ final class ToCatalogue implements Handover.Work {
         fenced = true;
         try {
             Fence.put(run);
-        } catch (ToolFailure e) {
+        } catch (CommandException e) {
             // After any other failure, some partitions may have the record.
             fenced = before || !(e.getCause() instanceof AuthorizationException);
             throw e;
@@ -134,16 +134,17 @@ final class ToCatalogue implements Handover.Work {
                 && !loader.empty()
                 && ends.keySet().stream()
                         .allMatch(partition -> loader.progress(partition).isEmpty())) {
-            throw ToolFailure.refused(
+            throw CommandException.refused(
                     "the catalogue of this cluster is not empty, and no import wrote it. " + START_ANEW);
         }
         checkpoints.forEach((partition, checkpoint) -> {
             if (!checkpoint.sourceId().equals(topic.id().toString())) {
-                throw ToolFailure.refused("an earlier import read another topic " + MetadataTopic.NAME + " (id "
+                throw CommandException.refused("an earlier import read another topic " + MetadataTopic.NAME + " (id "
                         + checkpoint.sourceId() + "): it was deleted and created again. " + Migration.RECOVERY);
             }
             if (checkpoint.nextOffset() > ends.getOrDefault(partition, 0L)) {
-                throw ToolFailure.refused("partition " + partition + " of " + MetadataTopic.NAME + " ends at offset "
+                throw CommandException.refused("partition " + partition + " of " + MetadataTopic.NAME
+                        + " ends at offset "
                         + ends.get(partition) + ", but an earlier import read up to " + checkpoint.nextOffset() + ". "
                         + Migration.RECOVERY);
             }

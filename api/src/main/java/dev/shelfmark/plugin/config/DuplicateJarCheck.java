@@ -12,11 +12,11 @@ import org.apache.kafka.common.config.ConfigException;
  * Refuses a class path with two builds of the plugin. That happens when a release is unpacked over an older one. The
  * order of the directory would decide which classes run, and an old build may not know what a newer one has written.
  */
-final class OneBuild {
+final class DuplicateJarCheck {
 
     private static final String MARKER = "dev/shelfmark/CatalogueRemoteLogMetadataManager.class";
 
-    private OneBuild() {}
+    private DuplicateJarCheck() {}
 
     static void require(ClassLoader loader) {
         SortedSet<String> places = new TreeSet<>();

@@ -7,7 +7,7 @@ import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Refusals;
 import java.io.PrintWriter;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The store that a configuration file names. It is opened once, at the first call, and stays open until the command
  * ends: callers close nothing. Not thread-safe.
  */
-public final class Target {
+public final class StoreHandle {
 
     private final StoreProvider provider;
     private final Map<String, Object> settings;
@@ -30,7 +30,7 @@ public final class Target {
     private @Nullable CatalogueStore store;
     private boolean warned;
 
-    Target(
+    StoreHandle(
             StoreProvider provider,
             Map<String, Object> settings,
             Retention retention,
@@ -75,7 +75,7 @@ public final class Target {
             try {
                 store = provider.open(new StoreContext(settings, retention, "shelfmark-command", StoreListener.NONE));
             } catch (ConfigException e) {
-                throw ToolFailure.usage("the store's settings are inconsistent: " + e.getMessage(), e);
+                throw CommandException.usage("the store's settings are inconsistent: " + e.getMessage(), e);
             }
         }
         return store;

@@ -7,12 +7,12 @@ import software.amazon.awssdk.services.dynamodb.model.CancellationReason;
 import software.amazon.awssdk.services.dynamodb.model.TransactionCanceledException;
 
 /** DynamoDB cancelled a transaction because the condition of at least one action failed. Actions count from 0. */
-public final class Refusal extends RuntimeException {
+public final class ConditionFailedException extends RuntimeException {
 
     private final List<CancellationReason> reasons;
     private final boolean mayBeApplied;
 
-    Refusal(TransactionCanceledException cancelled, boolean mayBeApplied) {
+    ConditionFailedException(TransactionCanceledException cancelled, boolean mayBeApplied) {
         super(cancelled);
         this.reasons = cancelled.cancellationReasons();
         this.mayBeApplied = mayBeApplied;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Implemented by a {@link CatalogueStore} that can read the versions of many partitions at about the cost of one. */
-public interface VersionReading {
+public interface BatchVersionReader {
 
     /** The maximum number of partitions per call. */
     int MAX_PARTITIONS = 1_000;

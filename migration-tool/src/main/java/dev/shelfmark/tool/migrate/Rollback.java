@@ -8,7 +8,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.PartitionSummary;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import dev.shelfmark.tool.kafka.TopicInfo;
 import java.time.Duration;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Makes the metadata topic complete. It writes the whole catalogue behind a new fence, and at the very end deletes
  * everything up to that fence. So Kafka's own manager never reads a part of an export, nor what an earlier one left.
  */
-final class ToTopic implements Handover.Work {
+final class Rollback implements Switchover.Work {
     private static final int MOST_PASSES = 4;
 
     /** How long a permission to write counts, so that a process that was suspended asks again. */
@@ -44,16 +44,16 @@ final class ToTopic implements Handover.Work {
     private boolean complete;
     private boolean lifted;
 
-    ToTopic(Migration run, Map<Integer, Long> afterFence) {
+    Rollback(Migration run, Map<Integer, Long> afterFence) {
         this.run = run;
         this.afterFence = afterFence;
     }
 
     /** Writes the catalogue to the topic while brokers change it. Takes as long as it needs. */
-    static ToTopic prepare(Migration run) {
+    static Rollback prepare(Migration run) {
         // Deletes nothing, but shows before any write waits whether this login may.
         run.kafka.deleteBefore(Map.of(0, 0L));
-        ToTopic work = new ToTopic(run, Fence.put(run));
+        Rollback work = new Rollback(run, Fence.put(run));
         run.progress.line("writing the catalogue to the topic");
         work.pass(work.verification());
         // The second pass writes what came during the first, and shows differences early.
@@ -73,13 +73,14 @@ final class ToTopic implements Handover.Work {
                 return;
             }
         }
-        throw ToolFailure.refused("the catalogue keeps changing although no broker writes; find out who writes to it");
+        throw CommandException.refused(
+                "the catalogue keeps changing although no broker writes; find out who writes to it");
     }
 
     @Override
     public void commit() {
         if (!run.topic().ends().equals(compared)) {
-            throw ToolFailure.refused(
+            throw CommandException.refused(
                     "someone has written to " + MetadataTopic.NAME + " since it was compared; run this again");
         }
         lifted = true;
@@ -95,7 +96,7 @@ final class ToTopic implements Handover.Work {
     private Verification verification() {
         EventDecoder decoder = new EventDecoder(unreadable -> {
             run.ensureUnmoved();
-            throw ToolFailure.refused("someone else has written to " + MetadataTopic.NAME + " (partition "
+            throw CommandException.refused("someone else has written to " + MetadataTopic.NAME + " (partition "
                     + unreadable.partition() + ", offset " + unreadable.offset() + "); run this again");
         });
         return new Verification(run, decoder, run::proceed);

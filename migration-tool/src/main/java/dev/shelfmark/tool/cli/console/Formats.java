@@ -8,7 +8,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 /** Formats sizes, numbers, times, durations and paragraphs for people. */
-public final class Human {
+public final class Formats {
 
     private static final int WIDTH = 120;
     private static final long KIB = 1024;
@@ -16,7 +16,7 @@ public final class Human {
     static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    private Human() {}
+    private Formats() {}
 
     /** Formats bytes as {@code 1.5 GiB}. */
     public static String bytes(long bytes) {

@@ -15,7 +15,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.jspecify.annotations.Nullable;
 
 /** The writes that are not done. Kafka waits for them without a limit, so each ends by its deadline or at the close. */
-public final class OpenWrites {
+public final class PendingWrites {
 
     private static final long RETRY_MS = 200;
     private static final String UNKNOWN = "; the outcome is unknown; repeating the write is safe";
@@ -29,11 +29,11 @@ public final class OpenWrites {
      * @param deadlines a thread that no write can block
      * @param whyOverdue returns the setting of the limit, and what else is known about a write that exceeds it
      */
-    public OpenWrites(ScheduledExecutorService deadlines, Supplier<String> whyOverdue) {
+    public PendingWrites(ScheduledExecutorService deadlines, Supplier<String> whyOverdue) {
         this(deadlines, whyOverdue, ConcurrentHashMap.newKeySet());
     }
 
-    OpenWrites(ScheduledExecutorService deadlines, Supplier<String> whyOverdue, Set<Write> open) {
+    PendingWrites(ScheduledExecutorService deadlines, Supplier<String> whyOverdue, Set<Write> open) {
         this.deadlines = deadlines;
         this.whyOverdue = whyOverdue;
         this.open = open;
@@ -41,11 +41,11 @@ public final class OpenWrites {
 
     /** A report and its outcome. */
     public static final class Write extends CompletableFuture<Void> {
-        public final Report report;
+        public final WriteRequest report;
         final Deadline deadline;
         private @Nullable Throwable timerFailure;
 
-        private Write(Report report, Duration limit) {
+        private Write(WriteRequest report, Duration limit) {
             this.report = report;
             this.deadline = Deadline.in(limit);
         }
@@ -56,7 +56,7 @@ public final class OpenWrites {
     }
 
     /** Starts a write's timer and passes the write to a queue. Failures are reported through the future. */
-    public CompletableFuture<Void> submit(Report report, Duration limit, Consumer<Write> queue) {
+    public CompletableFuture<Void> submit(WriteRequest report, Duration limit, Consumer<Write> queue) {
         Write write = new Write(report, limit);
         open.add(write);
         CompletableFuture<Void> told = write.whenComplete((done, failure) -> open.remove(write));

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * answer it reads again, so a broker's change is never overwritten. All steps of a segment are in one commit, so a run
  * that is killed leaves no segment half mended.
  */
-final class Mender {
+final class RepairExecutor {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final Backoff PAUSES = new Backoff(Duration.ofMillis(20), Duration.ofMillis(500));
@@ -49,7 +49,7 @@ final class Mender {
     private final Runnable permission;
 
     /** @param permission called before each attempt to commit; throws to prevent it */
-    Mender(CatalogueStore store, Runnable permission) {
+    RepairExecutor(CatalogueStore store, Runnable permission) {
         this.store = store;
         this.permission = permission;
     }

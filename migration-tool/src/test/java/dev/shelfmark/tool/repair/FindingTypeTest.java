@@ -9,7 +9,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /** {@code docs/repair.md} has the table of kinds; {@code -Dshelfmark.docs=write} brings it up to date. */
-final class KindTest {
+final class FindingTypeTest {
 
     private static final Path PAGE = Path.of("..", "docs", "repair.md");
     private static final String BEGIN = "<!-- kinds: generated -->\n";
@@ -18,7 +18,7 @@ final class KindTest {
     void thePageSaysWhatTheCommandsSay() throws IOException {
         StringBuilder table =
                 new StringBuilder("| kind | severity | what it is | what mends it |\n|---|---|---|---|\n");
-        for (Kind kind : Kind.values()) {
+        for (FindingType kind : FindingType.values()) {
             String command = kind.command().isEmpty() ? "" : "`" + kind.command() + "`. ";
             table.append("| `%s` | %s | %s | %s |\n"
                     .formatted(

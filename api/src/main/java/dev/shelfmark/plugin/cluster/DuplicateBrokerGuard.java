@@ -17,7 +17,7 @@ import java.util.Set;
  * other by {@link Presence}: one that lives removes the question with its next poll. Not thread-safe, except for
  * {@link #mayWrite}.
  */
-final class SoleProcess {
+final class DuplicateBrokerGuard {
 
     /** One answer proves little: a question is also gone after a failover to a standby that lagged. */
     private static final int ANSWERS_THAT_PROVE_A_TWIN = 2;
@@ -38,7 +38,7 @@ final class SoleProcess {
      * @param process names this process
      * @param poll how often brokers read the questions
      */
-    SoleProcess(String clusterId, int brokerId, String process, Duration poll) {
+    DuplicateBrokerGuard(String clusterId, int brokerId, String process, Duration poll) {
         this.clusterId = clusterId;
         this.brokerId = brokerId;
         this.process = process;

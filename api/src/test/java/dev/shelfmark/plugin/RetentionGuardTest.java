@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class EarlyRetentionTest {
+class RetentionGuardTest {
 
     private static final TopicIdPartition PARTITION = new TopicIdPartition(Uuid.randomUuid(), 0, "orders");
 
     @ParameterizedTest
     @ValueSource(strings = {"3.9.2", "4.0.2", "4.3.1"})
     void waitsForTheHighestOffsetInEachTermOfALeader(String version) {
-        EarlyRetention retention = new EarlyRetention(version);
+        RetentionGuard retention = new RetentionGuard(version);
         for (int term = 0; term < 2; term++) {
             retention.leads(Set.of(PARTITION));
             assertThatThrownBy(() -> retention.check(PARTITION)).isInstanceOf(RetriableException.class);
@@ -34,7 +34,7 @@ class EarlyRetentionTest {
 
     @Test
     void doesNotWaitWhereKafkaCountsRight() {
-        EarlyRetention retention = new EarlyRetention("4.4.0");
+        RetentionGuard retention = new RetentionGuard("4.4.0");
         retention.leads(Set.of(PARTITION));
         assertThatCode(() -> retention.check(PARTITION)).doesNotThrowAnyException();
     }

@@ -9,7 +9,7 @@ import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.bucket.SegmentName;
 import dev.shelfmark.tool.bucket.StoredObject;
 import dev.shelfmark.tool.cli.Workers;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** Deletes the objects of a plan. Right before, it looks again at the clusters, at each segment's rows and at its objects. */
-record Cleaner(Survey.Sources sources, Bucket bucket, Workers requests) {
+record ObjectDeleter(ConsistencyChecker.Sources sources, Bucket bucket, Workers requests) {
 
     /** After so many segments it looks at the clusters again. */
     private static final int BATCH = 200;
@@ -37,8 +37,8 @@ record Cleaner(Survey.Sources sources, Bucket bucket, Workers requests) {
         return clusters.stream().map(ClusterRecord::clusterId).toList();
     }
 
-    private static ToolFailure untrusted(String cluster, String why) {
-        return ToolFailure.refused(
+    private static CommandException untrusted(String cluster, String why) {
+        return CommandException.refused(
                 "cluster " + cluster + " " + why + ", so the catalogue may not know every object that it"
                         + " needs, and nothing more is deleted; 'shelfmark check' names the next step");
     }

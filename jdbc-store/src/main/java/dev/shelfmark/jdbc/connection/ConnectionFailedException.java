@@ -5,14 +5,15 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /** A failed connection attempt: nothing was sent. The message names the address, the role, the cause and what to do. */
-final class ConnectFailure extends SQLException {
+final class ConnectionFailedException extends SQLException {
 
-    ConnectFailure(PostgresUrl server, String user, String why, @Nullable String state, @Nullable Throwable cause) {
+    ConnectionFailedException(
+            PostgresUrl server, String user, String why, @Nullable String state, @Nullable Throwable cause) {
         super("cannot connect to PostgreSQL at " + server + " as " + user + ": " + why, state, cause);
     }
 
     /** Wraps a failure of the pool itself, for example because it was closed. */
-    ConnectFailure(SQLException cause) {
+    ConnectionFailedException(SQLException cause) {
         super(cause.getMessage() + "; there was no connection, nothing was sent", cause.getSQLState(), cause);
     }
 

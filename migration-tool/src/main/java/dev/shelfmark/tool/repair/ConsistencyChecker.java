@@ -11,14 +11,14 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.console.Human;
+import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.inspect.PartitionFilter;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.LogRange;
 import dev.shelfmark.tool.kafka.PartitionLog;
-import dev.shelfmark.tool.repair.Kind.Severity;
+import dev.shelfmark.tool.repair.FindingType.Severity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * otherwise it is read again. If it changes during every read, only what all reads agree on counts, and no mismatch of
  * the head, which has a meaning only at one version.
  */
-public final class Survey {
+public final class ConsistencyChecker {
 
     private static final Comparator<PartitionKey> ORDER =
             Comparator.comparing(PartitionKey::topicId).thenComparingInt(PartitionKey::partition);
@@ -78,7 +78,7 @@ public final class Survey {
     private @Nullable BucketIndex index;
 
     /** Reads the cluster's topics. */
-    public Survey(Sources sources, SurveyOptions options, ToolContext context, ProgressDisplay progress) {
+    public ConsistencyChecker(Sources sources, SurveyOptions options, ToolContext context, ProgressDisplay progress) {
         this.sources = sources;
         this.brokers = sources.brokers();
         this.options = options;
@@ -117,7 +117,7 @@ public final class Survey {
         return () -> {
             context.requireRunning();
             steps.incrementAndGet();
-            progress.soFar(() -> what + ": " + Human.count(steps.get()));
+            progress.soFar(() -> what + ": " + Formats.count(steps.get()));
         };
     }
 
@@ -156,7 +156,7 @@ public final class Survey {
                     .filter(segment ->
                             segment.complete() && !evidence.rows().byId().containsKey(segment.id()))
                     .toList();
-            if (evidence.topic().standing() != Topics.Standing.UNKNOWN && !withoutRow.isEmpty()) {
+            if (evidence.topic().standing() != Topics.TopicExistence.UNKNOWN && !withoutRow.isEmpty()) {
                 // Only some layouts have the offset in their keys.
                 lastWithoutRow.add(Collections.max(withoutRow, Comparator.comparing(BucketIndex.Segment::firstKey)));
                 lastWithoutRow.add(Collections.max(
@@ -167,7 +167,7 @@ public final class Survey {
         return lost.getMax() > there.getMax()
                         && lastWithoutRow.stream().allMatch(segment -> bucket.uploadedMs(segment) < lost.getMax())
                 ? Optional.of("lacks the newest segment of the catalogue, of " + Instant.ofEpochMilli(lost.getMax())
-                        + ", and " + Human.count(lost.getCount() - 1) + " more")
+                        + ", and " + Formats.count(lost.getCount() - 1) + " more")
                 : Optional.empty();
     }
 
@@ -280,13 +280,13 @@ public final class Survey {
             try {
                 cluster.localStarts()
                         .forEach((id, start) -> localStarts.put(KafkaMapping.key(sources.clusterId(), id), start));
-            } catch (ToolFailure e) {
+            } catch (CommandException e) {
                 sawAllGaps = false;
                 doubts.add("it is not known what brokers have in the remote storage only: " + e.getMessage());
             }
         }
 
-        private void gather(Consumer<Evidence> each) {
+        private void gather(Consumer<PartitionSnapshot> each) {
             Set<PartitionKey> keys = new TreeSet<>(ORDER);
             keys.addAll(topics.selected());
             if (index != null) {
@@ -296,7 +296,7 @@ public final class Survey {
             for (PartitionKey key : keys) {
                 Map<UUID, BucketIndex.Segment> objects = index == null ? Map.of() : index.segments(key);
                 partitions += topics.listed().containsKey(key) || !objects.isEmpty() ? 1 : 0;
-                each.accept(new Evidence(
+                each.accept(new PartitionSnapshot(
                         key,
                         topics.topic(key.topicId(), () -> index == null ? Optional.empty() : index.topicName(objects)),
                         rows(key),
@@ -321,15 +321,15 @@ public final class Survey {
         }
 
         /** Reads a partition again as long as it has findings and changes. */
-        private List<Finding> judgeSettled(Evidence first) {
-            Evidence evidence = first;
+        private List<Finding> judgeSettled(PartitionSnapshot first) {
+            PartitionSnapshot evidence = first;
             List<Finding> findings = judge(evidence);
             long before = topics.version(evidence.key());
             Map<Object, Integer> seen = new HashMap<>();
             for (int reads = 1; !findings.isEmpty() && evidence.rows().head().version() != before; reads++) {
                 findings.forEach(finding -> seen.merge(finding.identity(), 1, Integer::sum));
                 if (reads == MAX_READS) {
-                    findings.removeIf(finding -> finding.kind() == Kind.HEAD_MISMATCH
+                    findings.removeIf(finding -> finding.kind() == FindingType.HEAD_MISMATCH
                             || seen.getOrDefault(finding.identity(), 0) < MAX_READS);
                     doubts.add("some partitions changed during every read, so their heads were not compared");
                     break;
@@ -346,7 +346,7 @@ public final class Survey {
             return findings;
         }
 
-        private List<Finding> judge(Evidence evidence) {
+        private List<Finding> judge(PartitionSnapshot evidence) {
             if (index != null) {
                 if (evidence.topic().standing().exists()) {
                     index.describe(evidence);

@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
  * offset of a partition that it leads, it counts segments that are both local and tiered twice. Retention by size then
  * deletes segments that are well within the limit. Thread-safe.
  */
-public final class EarlyRetention {
+public final class RetentionGuard {
 
-    private static final Logger LOG = LoggerFactory.getLogger(EarlyRetention.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RetentionGuard.class);
     private static final long QUIET_NANOS = Duration.ofMinutes(2).toNanos();
 
     private final boolean needed;
@@ -34,12 +34,12 @@ public final class EarlyRetention {
     }
 
     /** @param kafkaVersion the broker's, such as "4.3.1" */
-    EarlyRetention(String kafkaVersion) {
+    RetentionGuard(String kafkaVersion) {
         needed = kafkaVersion.matches("(3|4\\.[0-3])\\..*");
     }
 
     /** The class that knows Kafka's version is not in the same package in all supported versions; its file is. */
-    public static EarlyRetention ofThisBroker() {
+    public static RetentionGuard ofThisBroker() {
         Properties version = new Properties();
         try (InputStream file = TopicIdPartition.class.getResourceAsStream("/kafka/kafka-version.properties")) {
             if (file != null) {
@@ -48,7 +48,7 @@ public final class EarlyRetention {
         } catch (IOException e) {
             LOG.warn("Kafka's version cannot be read, so retention waits as it must before Kafka 4.4", e);
         }
-        return new EarlyRetention(version.getProperty("version", "3.9"));
+        return new RetentionGuard(version.getProperty("version", "3.9"));
     }
 
     public void leads(Collection<TopicIdPartition> partitions) {

@@ -4,8 +4,8 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.ExitCode;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.Locale;
  * its previous state. After that it stays draining until the command is run again, so brokers never write to one side
  * while the fence stands for the other.
  */
-final class Handover {
+final class Switchover {
     private static final Duration FOR_HEARTBEATS = Duration.ofSeconds(5);
 
     private final Migration run;
@@ -44,7 +44,7 @@ final class Handover {
         boolean reversible();
     }
 
-    Handover(Migration run, Route route) {
+    Switchover(Migration run, Route route) {
         this.run = run;
         this.route = route;
         this.brokers = new BrokerAcknowledgements(run);
@@ -64,7 +64,7 @@ final class Handover {
                 told = objections;
             }
             if (patience.passed()) {
-                throw ToolFailure.refused("not every broker is in bridge mode, so the cluster is still "
+                throw CommandException.refused("not every broker is in bridge mode, so the cluster is still "
                         + StateMeaning.name(route.from()) + "; run '" + route.command() + "' again to continue");
             }
         }
@@ -83,7 +83,7 @@ final class Handover {
                 objections = brokers.objections(run.record());
             } while (!objections.isEmpty() && !deadline.passed());
             return objections;
-        } catch (StoreException | ToolFailure e) {
+        } catch (StoreException | CommandException e) {
             if (!Migration.passing(e)) {
                 throw e;
             }
@@ -130,8 +130,8 @@ final class Handover {
         try {
             // Without bridge mode a broker writes a heartbeat once a minute, which is the default deadline.
             brokers.awaitServing(run.record(), run.endIn(run.options.deadline().multipliedBy(2)));
-        } catch (ToolFailure e) {
-            throw ToolFailure.as(
+        } catch (CommandException e) {
+            throw CommandException.as(
                     e,
                     state + ", but not every broker acts on it: " + e.getMessage()
                             + ". Check its settings and its log (docs/migration.md#the-fence)");
@@ -139,7 +139,7 @@ final class Handover {
         run.progress.line(state + "; every broker acts on it");
     }
 
-    private ToolFailure givenUp(Work work, RuntimeException failure) {
+    private CommandException givenUp(Work work, RuntimeException failure) {
         boolean fault = ExitCode.of(failure) == ExitCode.INTERNAL;
         String reason = fault ? "internal error: " + failure : String.valueOf(failure.getMessage());
         String previous = StateMeaning.name(route.from());
@@ -147,15 +147,15 @@ final class Handover {
                 + ", writes wait and then fail: run '" + route.command() + "' again";
         try {
             if (!work.reversible()) {
-                return ToolFailure.as(failure, reason + nextStep);
+                return CommandException.as(failure, reason + nextStep);
             }
             run.move(route.from(), "given up: " + reason);
         } catch (RuntimeException e) {
-            return ToolFailure.as(
+            return CommandException.as(
                     e,
                     "given up (" + reason + "), but returning to " + previous + " failed: " + e.getMessage()
                             + nextStep);
         }
-        return ToolFailure.as(failure, "given up; the cluster is " + previous + " again: " + reason);
+        return CommandException.as(failure, "given up; the cluster is " + previous + " again: " + reason);
     }
 }

@@ -5,8 +5,8 @@ import dev.shelfmark.kafka.Placeholders;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.FileErrors;
-import dev.shelfmark.tool.cli.failure.ToolFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that name a store. None takes the password itself, because other users can read command lines. */
-final class TargetOptions {
+final class StoreOptions {
 
     private static final String PASSWORD_VARIABLE = "SHELFMARK_PASSWORD";
     private static final String STORE = "store";
@@ -50,9 +50,9 @@ final class TargetOptions {
 
     /** Returns the store that the options name, without connecting. */
     // --config is checked here: as a required option, picocli would demand it twice for a command with subcommands.
-    Target target(ToolContext context, PrintWriter err) {
+    StoreHandle target(ToolContext context, PrintWriter err) {
         if (config == null) {
-            throw ToolFailure.usage("--config FILE is missing: it names the store's settings, such as a broker's "
+            throw CommandException.usage("--config FILE is missing: it names the store's settings, such as a broker's "
                     + "server.properties");
         }
         Map<String, Object> file = ConfigFile.pluginSettings(config);
@@ -70,9 +70,9 @@ final class TargetOptions {
             Placeholders.refuseUnresolved(settings, "");
             Retention retention = new Retention(
                     retention(file, RlmmConfig.DELETED_RETENTION_MS), retention(file, RlmmConfig.HISTORY_RETENTION_MS));
-            return new Target(provider, provider.configDef().parse(settings), retention, context, err);
+            return new StoreHandle(provider, provider.configDef().parse(settings), retention, context, err);
         } catch (ConfigException e) {
-            throw ToolFailure.usage(config + ": " + e.getMessage(), e);
+            throw CommandException.usage(config + ": " + e.getMessage(), e);
         }
     }
 
@@ -84,14 +84,14 @@ final class TargetOptions {
             String meant = NearestName.of(STORE, file.keySet())
                     .map(key -> " (it has '" + key + "')")
                     .orElse("");
-            throw ToolFailure.usage(config + " does not say which store: set '" + STORE + "' (with the prefix "
+            throw CommandException.usage(config + " does not say which store: set '" + STORE + "' (with the prefix "
                     + "'rlmm.config.' in a broker's file) to one of " + names + meant);
         }
         return providers.stream()
                 .filter(provider -> provider.name().equals(chosen))
                 .findFirst()
-                .orElseThrow(() ->
-                        ToolFailure.usage(config + " chooses the store '" + chosen + "'; this command knows " + names));
+                .orElseThrow(() -> CommandException.usage(
+                        config + " chooses the store '" + chosen + "'; this command knows " + names));
     }
 
     /** Returns the settings with the store's prefix, and refuses those that it does not know. */
@@ -101,8 +101,8 @@ final class TargetOptions {
         Set<String> known = provider.configDef().names();
         for (String key : own.keySet()) {
             if (!known.contains(key)) {
-                throw ToolFailure.usage(config + ": unknown key '" + key + "'"
-                        + ToolFailure.didYouMean(key, known, "; the " + provider.name() + " store has " + known));
+                throw CommandException.usage(config + ": unknown key '" + key + "'"
+                        + CommandException.didYouMean(key, known, "; the " + provider.name() + " store has " + known));
             }
         }
         return own;
@@ -111,7 +111,7 @@ final class TargetOptions {
     private static String loginKey(StoreProvider provider, String what) {
         String key = provider.name() + "." + what;
         if (!provider.configDef().names().contains(key)) {
-            throw ToolFailure.usage("the " + provider.name() + " store takes no " + what
+            throw CommandException.usage("the " + provider.name() + " store takes no " + what
                     + ": leave out the option or the environment variable that gives one");
         }
         return key;
@@ -126,11 +126,11 @@ final class TargetOptions {
         try {
             String password = Files.readString(file).lines().findFirst().orElse("");
             if (password.isBlank()) {
-                throw ToolFailure.usage("there is no password in " + file + ": its first line is empty");
+                throw CommandException.usage("there is no password in " + file + ": its first line is empty");
             }
             return password;
         } catch (IOException e) {
-            throw ToolFailure.usage("the password file " + file + " can't be read: " + FileErrors.reason(e), e);
+            throw CommandException.usage("the password file " + file + " can't be read: " + FileErrors.reason(e), e);
         }
     }
 }

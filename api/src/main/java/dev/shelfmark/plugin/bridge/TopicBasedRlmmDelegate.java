@@ -35,12 +35,12 @@ import org.slf4j.LoggerFactory;
  * limit, it ends the process. So it is created only when the broker's listener accepts connections: from 4.2 on,
  * brokers notify Kafka's manager when they are ready, but not this plugin.
  */
-public final class TopicManager {
+public final class TopicBasedRlmmDelegate {
 
     static final String CLASS =
             "org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager";
 
-    private static final Logger LOG = LoggerFactory.getLogger(TopicManager.class);
+    private static final Logger LOG = LoggerFactory.getLogger(TopicBasedRlmmDelegate.class);
     private static final String BOOTSTRAP = "remote.log.metadata.common.client.bootstrap.servers";
     private static final int CONNECT_MS = 1_000;
     private static final long RETRY_MS = 250;
@@ -66,7 +66,7 @@ public final class TopicManager {
      * @param whenOpened runs after each start of a manager, on a thread of this class
      * @throws ConfigException if Kafka's manager rejects its settings or does not exist
      */
-    TopicManager(RlmmConfig config, ClassLoader loader, Runnable whenOpened) {
+    TopicBasedRlmmDelegate(RlmmConfig config, ClassLoader loader, Runnable whenOpened) {
         this.settings = config.topicBasedValues();
         this.loader = loader;
         this.whenOpened = whenOpened;
@@ -285,6 +285,6 @@ public final class TopicManager {
             last = take();
         }
         thread.shutdown();
-        last.ifPresent(TopicManager::close);
+        last.ifPresent(TopicBasedRlmmDelegate::close);
     }
 }

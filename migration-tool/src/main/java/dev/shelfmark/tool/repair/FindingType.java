@@ -4,7 +4,7 @@ package dev.shelfmark.tool.repair;
  * The table of findings: how bad each kind is, what mends it, and what it means. The commands, the report and
  * docs/repair.md take their texts from here. Findings are shown and mended in this order.
  */
-public enum Kind {
+public enum FindingType {
     REFUSED_BY_BROKER(
             Severity.ERROR,
             Remedy.RECOVER,
@@ -189,7 +189,7 @@ public enum Kind {
     private final String meaning;
     private final String advice;
 
-    Kind(Severity severity, Remedy remedy, String meaning, String advice) {
+    FindingType(Severity severity, Remedy remedy, String meaning, String advice) {
         this.severity = severity;
         this.remedy = remedy;
         this.meaning = meaning;

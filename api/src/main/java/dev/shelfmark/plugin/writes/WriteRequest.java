@@ -13,7 +13,7 @@ import org.apache.kafka.common.TopicIdPartition;
  * @param event what the catalogue takes
  * @param toTopic writes the same to the topic
  */
-public record Report(
+public record WriteRequest(
         String call, TopicIdPartition partition, MetadataEvent event, TopicCall<CompletableFuture<Void>> toTopic) {
 
     @Override

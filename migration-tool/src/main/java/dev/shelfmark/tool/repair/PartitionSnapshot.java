@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param objects the segments in the bucket, listed before the rows were read; null if no bucket was named
  * @param closed whether the catalogue is being recovered. No broker's work is in progress then
  */
-record Evidence(
+record PartitionSnapshot(
         PartitionKey key,
         Topics.Topic topic,
         Rows rows,
@@ -36,8 +36,8 @@ record Evidence(
         Instant now,
         SurveyOptions options) {
 
-    Evidence with(Rows newRows, LogRange newLog) {
-        return new Evidence(key, topic, newRows, newLog, localStart, objects, closed, now, options);
+    PartitionSnapshot with(Rows newRows, LogRange newLog) {
+        return new PartitionSnapshot(key, topic, newRows, newLog, localStart, objects, closed, now, options);
     }
 
     TopicIdPartition partition() {
@@ -75,7 +75,7 @@ record Evidence(
     /** Whether consumers would be sent to objects that are missing. */
     boolean lost(SegmentRecord row) {
         return row.state() == COPY_SEGMENT_FINISHED
-                && topic.standing() != Topics.Standing.DELETED
+                && topic.standing() != Topics.TopicExistence.DELETED
                 && lacksObjects(row)
                 && !belowLogStart(row)
                 && (topic.standing().exists() || !inFlight(row));
@@ -90,7 +90,7 @@ record Evidence(
     }
 
     boolean leaderless() {
-        return topic.standing() == Topics.Standing.PRESENT && log.start() < 0;
+        return topic.standing() == Topics.TopicExistence.PRESENT && log.start() < 0;
     }
 
     /** The action that takes a row out of the catalogue, and leaves its objects. */

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class ToTopicTest {
+class RollbackTest {
     static LongStream seeds() {
         return LongStream.range(0, Integer.getInteger("shelfmark.seeds", 24));
     }
@@ -40,6 +40,6 @@ class ToTopicTest {
     }
 
     private static boolean pass(ImportFixture catalogue, MemoryBrokers topic, Verification verification) {
-        return new ToTopic(catalogue.migration(topic), Map.of()).pass(verification);
+        return new Rollback(catalogue.migration(topic), Map.of()).pass(verification);
     }
 }
