@@ -2,12 +2,12 @@ package dev.shelfmark.compat;
 
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.tool.cli.PartitionFilter;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
-import dev.shelfmark.tool.inspect.PartitionFilter;
+import dev.shelfmark.tool.repair.CheckOptions;
 import dev.shelfmark.tool.repair.ConsistencyChecker;
 import dev.shelfmark.tool.repair.Finding;
-import dev.shelfmark.tool.repair.SurveyOptions;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.time.Clock;
@@ -35,7 +35,7 @@ final class Surveys {
         ConsistencyChecker.Sources sources =
                 new ConsistencyChecker.Sources(clusterId, PartitionFilter.ALL, listing, administration, null);
         List<Finding> findings = new ArrayList<>();
-        new ConsistencyChecker(sources, new SurveyOptions(), context, silent).run(false, findings::addAll);
+        new ConsistencyChecker(sources, new CheckOptions(), context, silent).run(false, findings::addAll);
         return findings;
     }
 }

@@ -10,6 +10,8 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.BrokerOptions;
+import dev.shelfmark.tool.cli.PartitionFilter;
+import dev.shelfmark.tool.cli.SelectionOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.Column.Form;
@@ -105,7 +107,7 @@ public final class ExplainCommand extends ToolCommand {
 
     @Override
     protected void run() {
-        CatalogueListing listing = PacedListing.of(target().listing(), InspectCommand.ROWS_PER_SECOND);
+        CatalogueListing listing = PacedListing.of(target().listing(), SelectionOptions.ROWS_PER_SECOND);
         listing.verify();
         target().warnOfRefusals();
         try (Brokers brokers = brokerOptions.connect(context(), cluster)) {

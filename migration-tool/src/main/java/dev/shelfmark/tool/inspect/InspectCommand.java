@@ -1,22 +1,21 @@
 package dev.shelfmark.tool.inspect;
 
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.PacedListing;
 import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.PartitionSummary;
-import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.cli.PartitionFilter;
+import dev.shelfmark.tool.cli.SelectionOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.cli.failure.CommandException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 
 /**
  * The base of the commands that read the catalogue: opens the store's listings, selects clusters, topics and partitions, and limits the
@@ -24,58 +23,21 @@ import picocli.CommandLine.Option;
  */
 public abstract class InspectCommand extends ToolCommand {
 
-    static final int ROWS_PER_SECOND = 20_000;
-
-    @Option(
-            names = "--cluster",
-            paramLabel = "ID",
-            description = "Only this Kafka cluster; the default is all clusters in the catalogue.")
-    private @Nullable String cluster;
-
-    @Option(
-            names = "--topic",
-            paramLabel = "PATTERN",
-            description = "Only topics with this name or id. In a name, * stands for any characters and ? for one.")
-    private @Nullable String topic;
-
-    @Option(
-            names = "--partition",
-            paramLabel = "N",
-            split = ",",
-            description = "Only partitions of these numbers, separated by commas.")
-    private Set<Integer> partitions = new HashSet<>();
-
-    @Option(
-            names = "--rows-per-second",
-            paramLabel = "N",
-            defaultValue = "" + ROWS_PER_SECOND,
-            description = "Read at most N rows a second, to leave capacity for brokers; a request counts as at "
-                    + "least 100 rows. The default is ${DEFAULT-VALUE}, and no limit while every cluster is restoring.")
-    private double rowsPerSecond = ROWS_PER_SECOND;
+    @Mixin
+    private final SelectionOptions selection = new SelectionOptions();
 
     private long requests;
 
     @Override
     protected final void run() {
-        if (!(rowsPerSecond > 0)) {
-            throw CommandException.usage("--rows-per-second must be above 0");
-        }
-        if (partitions.stream().anyMatch(number -> number < 0)) {
-            throw CommandException.usage("--partition must be 0 or more");
-        }
-        CatalogueListing listing = target().listing();
-        listing.verify();
-        target().warnOfRefusals();
-        // No broker needs the capacity of a closed catalogue, and all wait for its recovery.
-        boolean closed = listing.clusters().stream().allMatch(cluster -> cluster.state() == ClusterState.RESTORING);
-        run(closed && rowsPerSecond == ROWS_PER_SECOND ? listing : PacedListing.of(listing, rowsPerSecond));
+        run(selection.openListing(target()));
     }
 
     /** Does the work. */
     protected abstract void run(CatalogueListing listing);
 
     protected final PartitionFilter filter() {
-        return new PartitionFilter(cluster, topic, partitions);
+        return selection.filter();
     }
 
     /**
@@ -96,11 +58,7 @@ public abstract class InspectCommand extends ToolCommand {
             }
         }
         if (selected.isEmpty() && !names.isEmpty()) {
-            String hint = topic == null || names.contains(topic)
-                    ? "; 'shelfmark topics --by-partition' lists them"
-                    : CommandException.didYouMean(
-                            topic, names, "; 'shelfmark explain' tells why a topic is not tiered");
-            throw CommandException.refused("no partition in the catalogue matches " + filter + hint);
+            throw filter.noMatch(names);
         }
         selected.sort(Comparator.comparing(PartitionSummary::topicName)
                 .thenComparing(partition ->

@@ -10,11 +10,11 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.cli.PartitionFilter;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
 import dev.shelfmark.tool.cli.failure.CommandException;
-import dev.shelfmark.tool.inspect.PartitionFilter;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.LogRange;
 import dev.shelfmark.tool.kafka.PartitionLog;
@@ -70,7 +70,7 @@ public final class ConsistencyChecker {
 
     private final Sources sources;
     private final @Nullable Brokers brokers;
-    private final SurveyOptions options;
+    private final CheckOptions options;
     private final ToolContext context;
     private final ProgressDisplay progress;
 
@@ -78,7 +78,7 @@ public final class ConsistencyChecker {
     private @Nullable BucketIndex index;
 
     /** Reads the cluster's topics. */
-    public ConsistencyChecker(Sources sources, SurveyOptions options, ToolContext context, ProgressDisplay progress) {
+    public ConsistencyChecker(Sources sources, CheckOptions options, ToolContext context, ProgressDisplay progress) {
         this.sources = sources;
         this.brokers = sources.brokers();
         this.options = options;

@@ -34,7 +34,7 @@ record PartitionSnapshot(
         @Nullable Map<UUID, BucketIndex.Segment> objects,
         boolean closed,
         Instant now,
-        SurveyOptions options) {
+        CheckOptions options) {
 
     PartitionSnapshot with(Rows newRows, LogRange newLog) {
         return new PartitionSnapshot(key, topic, newRows, newLog, localStart, objects, closed, now, options);

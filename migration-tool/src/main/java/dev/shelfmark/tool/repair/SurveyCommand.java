@@ -29,7 +29,7 @@ abstract class SurveyCommand extends InspectCommand {
     final BucketOptions bucketOptions = new BucketOptions();
 
     @Mixin
-    final SurveyOptions options = new SurveyOptions();
+    final CheckOptions options = new CheckOptions();
 
     @Mixin
     private final OutputOption output = new OutputOption();

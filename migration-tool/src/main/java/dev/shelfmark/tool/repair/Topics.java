@@ -83,7 +83,7 @@ final class Topics {
     private final List<Finding> unreadable = new ArrayList<>();
 
     /** Reads the catalogue's partitions, and asks the brokers afterwards: a new topic must not pass for a deleted one. */
-    Topics(ConsistencyChecker.Sources sources, SurveyOptions options, Instant now) {
+    Topics(ConsistencyChecker.Sources sources, CheckOptions options, Instant now) {
         this.vouched = options.allTopicsAreOurs;
         this.sources = sources;
         this.brokers = sources.brokers();

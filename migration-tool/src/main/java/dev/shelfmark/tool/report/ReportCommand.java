@@ -8,8 +8,8 @@ import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ResultFile;
 import dev.shelfmark.tool.inspect.InspectCommand;
 import dev.shelfmark.tool.kafka.Brokers;
+import dev.shelfmark.tool.repair.CheckOptions;
 import dev.shelfmark.tool.repair.ConsistencyChecker;
-import dev.shelfmark.tool.repair.SurveyOptions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,7 +41,7 @@ public final class ReportCommand extends InspectCommand {
     private final BrokerOptions brokerOptions = new BrokerOptions();
 
     @Mixin
-    private final SurveyOptions options = new SurveyOptions();
+    private final CheckOptions options = new CheckOptions();
 
     @Override
     protected void run(CatalogueListing listing) {

@@ -11,10 +11,10 @@ import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.bucket.ObjectStorage;
 import dev.shelfmark.tool.bucket.SegmentName;
 import dev.shelfmark.tool.bucket.StoredObject;
+import dev.shelfmark.tool.cli.PartitionFilter;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.Workers;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
-import dev.shelfmark.tool.inspect.PartitionFilter;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -93,7 +93,7 @@ final class LargeBucketTest extends TieredCluster implements ObjectStorage {
         ConsistencyChecker survey = new ConsistencyChecker(
                 new ConsistencyChecker.Sources(
                         Shell.CLUSTER, filter, shell.store().listing(), shell.provider.administration(), shell.brokers),
-                new SurveyOptions(),
+                new CheckOptions(),
                 new ToolContext(
                         List.of(), connection -> shell.brokers, Clock.systemUTC(), Map.of(), "ada", false, () -> false),
                 new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime));

@@ -17,10 +17,10 @@ import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.tool.bucket.AivenCustomMetadata;
 import dev.shelfmark.tool.bucket.AivenLayout;
 import dev.shelfmark.tool.bucket.Bucket;
+import dev.shelfmark.tool.cli.PartitionFilter;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.Workers;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
-import dev.shelfmark.tool.inspect.PartitionFilter;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
 import dev.shelfmark.tool.repair.FindingType.Remedy;
 import java.io.PrintWriter;
@@ -72,7 +72,7 @@ final class RandomHistoryTest {
 
     /** Recovers a catalogue without brokers, and returns the kinds that it found. */
     private Set<FindingType> rebuild(RandomHistory history, CatalogueStore into) {
-        SurveyOptions options = new SurveyOptions();
+        CheckOptions options = new CheckOptions();
         options.allTopicsAreOurs = true;
         ConsistencyChecker survey = new ConsistencyChecker(
                 new ConsistencyChecker.Sources(

@@ -5,7 +5,7 @@ import java.time.Duration;
 import picocli.CommandLine.Option;
 
 /** The options that say what counts as a finding. */
-public final class SurveyOptions {
+public final class CheckOptions {
 
     @Option(
             names = "--age",

@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.inspect;
+package dev.shelfmark.tool.cli;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
@@ -53,6 +53,20 @@ public record PartitionFilter(
         return (cluster == null || cluster.equals(key.clusterId()))
                 && (topic == null || TextualId.of(key.topicId()).equals(topic) || matches(topic, topicName))
                 && (partitions.isEmpty() || partitions.contains(key.partition()));
+    }
+
+    /** Returns whether it selects only some topics or partitions of a cluster. */
+    public boolean isPartial() {
+        return topic != null || !partitions.isEmpty();
+    }
+
+    /** Returns the failure for a filter that selects nothing. It suggests the closest of these topic names. */
+    public CommandException noMatch(Set<String> topicNames) {
+        String hint = topic == null || topicNames.contains(topic)
+                ? "; 'shelfmark topics --by-partition' lists them"
+                : CommandException.didYouMean(
+                        topic, topicNames, "; 'shelfmark explain' tells why a topic is not tiered");
+        return CommandException.refused("no partition in the catalogue matches " + this + hint);
     }
 
     private static boolean matches(String pattern, String name) {
