@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManager {
 
     private final FollowerPolls polls = new FollowerPolls();
-    private final RetentionGuard earlyRetention = RetentionGuard.ofThisBroker();
+    private final RetentionGuard retentionGuard = RetentionGuard.forThisBroker();
     private volatile @Nullable CataloguePlugin plugin;
 
     /** Null unless the broker is in bridge mode. Set before {@link #plugin}, so read it after that. */
@@ -76,7 +76,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     public CompletableFuture<Void> addRemoteLogSegmentMetadata(RemoteLogSegmentMetadata segment) {
         TopicIdPartition partition = segment.topicIdPartition();
         // A leader asks for the highest offset only once, before its first upload, even if nothing was tiered then.
-        earlyRetention.answered(partition);
+        retentionGuard.onHighestOffsetKnown(partition);
         return write(new WriteRequest(
                 "add", partition, KafkaMapping.event(segment), topic -> topic.addRemoteLogSegmentMetadata(segment)));
     }
@@ -130,7 +130,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
                         : catalogue.highestOffset(key(partition), epoch),
                 topic -> topic.highestOffsetForEpoch(partition, epoch));
         // An answer from the topic counts too: Kafka does not ask again after a cutover.
-        highest.ifPresent(offset -> earlyRetention.answered(partition));
+        highest.ifPresent(offset -> retentionGuard.onHighestOffsetKnown(partition));
         return highest;
     }
 
@@ -142,7 +142,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
                     "list", catalogue -> list(catalogue, partition), topic -> topic.listRemoteLogSegments(partition));
         } catch (ReplicaNotAvailableException e) {
             if (BrokerThread.current() == BrokerThread.METADATA) {
-                plugin().deletions().givenUp(partition, e);
+                plugin().deletions().logAbandoned(partition, e);
             }
             throw e;
         }
@@ -151,9 +151,9 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     private Iterator<RemoteLogSegmentMetadata> list(SegmentCatalogue catalogue, TopicIdPartition partition) {
         Iterator<RemoteLogSegmentMetadata> segments = catalogue.list(key(partition), as(partition));
         if (BrokerThread.current() == BrokerThread.RETENTION && segments.hasNext()) {
-            earlyRetention.check(partition);
+            retentionGuard.check(partition);
         }
-        return plugin().metrics().led().measured(partition, segments);
+        return plugin().metrics().led().trackSize(partition, segments);
     }
 
     @Override
@@ -198,9 +198,9 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     @Override
     public void onPartitionLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
         if (plugin != null) {
-            earlyRetention.leads(leaders);
-            earlyRetention.leadsNoMore(followers);
-            plugin.leadershipChanged(leaders, followers);
+            retentionGuard.onBecomeLeader(leaders);
+            retentionGuard.onResignation(followers);
+            plugin.onLeadershipChanges(leaders, followers);
         }
         if (bridge != null) {
             bridge.topic().leadershipChanged(leaders, followers);
@@ -211,9 +211,9 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     @Override
     public void onStopPartitions(Set<TopicIdPartition> partitions) {
         if (plugin != null) {
-            earlyRetention.leadsNoMore(partitions);
+            retentionGuard.onResignation(partitions);
             partitions.forEach(partition -> polls.forget(key(partition)));
-            plugin.stopped(partitions);
+            plugin.onStopPartitions(partitions);
         }
         if (bridge != null) {
             bridge.topic().stopped(partitions);

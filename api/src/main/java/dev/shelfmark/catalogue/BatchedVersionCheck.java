@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 final class BatchedVersionCheck {
 
     /** With a lower staleness, a shared check would expire before a retention pass has used it for all partitions. */
-    private static final Duration LEAST_STALENESS = Duration.ofSeconds(1);
+    private static final Duration MIN_STALENESS = Duration.ofSeconds(1);
 
     /** A store that is too slow for many partitions at once may still answer for each by itself. */
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(30);
@@ -43,9 +43,9 @@ final class BatchedVersionCheck {
      * @param due returns the partitions to check; called after another thread's check has ended
      * @throws StoreException if the store cannot be read
      */
-    void check(String clusterId, Supplier<Map<PartitionKey, CachedPartition>> due, Duration silence) {
+    void check(String clusterId, Supplier<Map<PartitionKey, CachedPartition>> due, Duration idleTimeout) {
         if (!(reads.store instanceof BatchVersionReader store)
-                || staleness.compareTo(LEAST_STALENESS) < 0
+                || staleness.compareTo(MIN_STALENESS) < 0
                 || !pause.passed()
                 || !lock()) {
             return;
@@ -56,13 +56,13 @@ final class BatchedVersionCheck {
             // A single partition is left to its own check, which also reads the changes.
             if (partitions.size() > 1) {
                 List<PartitionKey> keys = List.copyOf(partitions.keySet());
-                Map<PartitionKey, Long> versions = reads.ask(
+                Map<PartitionKey, Long> versions = reads.call(
                         "the versions of " + keys.size() + " partitions",
                         () -> store.versions(clusterId, keys),
-                        silence.toNanos());
+                        idleTimeout.toNanos());
                 // After the store went back, an equal version proves nothing.
                 partitions.keySet().removeIf(reads.versions::wentBack);
-                partitions.forEach((key, partition) -> partition.seen(versions.getOrDefault(key, 0L), began));
+                partitions.forEach((key, partition) -> partition.confirmVersion(versions.getOrDefault(key, 0L), began));
             }
         } catch (StoreException e) {
             if (!Thread.currentThread().isInterrupted()) {

@@ -24,7 +24,7 @@ public final class BoundedReads {
 
     final CatalogueStore store;
     final SeenVersions versions;
-    final Supplier<ReadPolicy> patience;
+    final Supplier<ReadPolicy> readPolicy;
     private final Executor threads;
 
     /**
@@ -32,48 +32,49 @@ public final class BoundedReads {
      *
      * @param versions what this broker has seen, also before its last start
      * @param threads run the reads. With {@code Runnable::run} the caller waits as long as the store does
-     * @param patience returns how long the calling thread may wait
+     * @param readPolicy returns how long the calling thread may wait
      */
-    public BoundedReads(CatalogueStore store, SeenVersions versions, Executor threads, Supplier<ReadPolicy> patience) {
+    public BoundedReads(
+            CatalogueStore store, SeenVersions versions, Executor threads, Supplier<ReadPolicy> readPolicy) {
         this.store = store;
         this.versions = versions;
         this.threads = threads;
-        this.patience = patience;
+        this.readPolicy = readPolicy;
     }
 
     /**
      * Same as {@link CatalogueStore#read}, but gives up if the store is silent.
      *
-     * @param silenceNanos how long the store may return nothing, including the time until a thread is free for the read
+     * @param idleTimeoutNanos how long the store may return nothing, including the time until a thread is free for the read
      * @throws StoreException.Corrupt also if the store went back to an earlier version: see {@link SeenVersions}
      * @throws StoreException.Unavailable also if the store was silent for that time
      * @throws CatalogueException.Busy if most of that time passed before a thread was free
      */
-    PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments, long silenceNanos) {
+    PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments, long idleTimeoutNanos) {
         Attempt attempt = new Attempt();
         Consumer<SegmentRecord> watched = segment -> {
-            attempt.progress();
+            attempt.recordRow();
             segments.accept(segment);
         };
-        return attempt.run("partition " + key, () -> versions.read(store, key, selection, watched), silenceNanos);
+        return attempt.run("partition " + key, () -> versions.read(store, key, selection, watched), idleTimeoutNanos);
     }
 
-    /** Runs any other read of the store, and gives up if it takes longer than {@code silenceNanos}. */
-    <T> T ask(String what, Supplier<T> question, long silenceNanos) {
-        return new Attempt().run(what, question, silenceNanos);
+    /** Runs any other read of the store, and gives up if it takes longer than {@code idleTimeoutNanos}. */
+    <T> T call(String what, Supplier<T> request, long idleTimeoutNanos) {
+        return new Attempt().run(what, request, idleTimeoutNanos);
     }
 
     private final class Attempt {
-        private final long handedInAtNanos = System.nanoTime();
+        private final long submittedAtNanos = System.nanoTime();
         private volatile long queuedNanos = Long.MAX_VALUE;
-        private volatile long handedOver;
+        private volatile long rowsRead;
         private volatile boolean abandoned;
 
         /** Called on the reading thread only. */
         @SuppressWarnings("NonAtomicVolatileUpdate")
-        void progress() {
+        void recordRow() {
             stopIfAbandoned();
-            handedOver++;
+            rowsRead++;
         }
 
         private void stopIfAbandoned() {
@@ -82,11 +83,11 @@ public final class BoundedReads {
             }
         }
 
-        <T> T run(String what, Supplier<T> question, long silenceNanos) {
+        <T> T run(String what, Supplier<T> request, long idleTimeoutNanos) {
             FutureTask<T> answer = new FutureTask<>(() -> {
                 stopIfAbandoned();
-                queuedNanos = System.nanoTime() - handedInAtNanos;
-                return question.get();
+                queuedNanos = System.nanoTime() - submittedAtNanos;
+                return request.get();
             });
             try {
                 threads.execute(answer);
@@ -96,13 +97,13 @@ public final class BoundedReads {
             long before = 0;
             while (true) {
                 try {
-                    return answer.get(silenceNanos, TimeUnit.NANOSECONDS);
+                    return answer.get(idleTimeoutNanos, TimeUnit.NANOSECONDS);
                 } catch (TimeoutException e) {
-                    long now = handedOver;
+                    long now = rowsRead;
                     if (now == before) {
                         abandoned = true;
-                        long ms = TimeUnit.NANOSECONDS.toMillis(silenceNanos);
-                        if (now == 0 && queuedNanos > silenceNanos / 2) {
+                        long ms = TimeUnit.NANOSECONDS.toMillis(idleTimeoutNanos);
+                        if (now == 0 && queuedNanos > idleTimeoutNanos / 2) {
                             throw new CatalogueException.Busy(
                                     what + ": no thread was free to read the store within " + ms + " ms");
                         }

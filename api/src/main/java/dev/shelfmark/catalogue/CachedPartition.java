@@ -32,7 +32,7 @@ final class CachedPartition {
     private IndexEditor editor = new IndexEditor();
     private volatile @Nullable View view;
     private volatile long notBeforeNanos = System.nanoTime();
-    private int weighed;
+    private int reportedWeight;
 
     /** Set while a load ahead of need is queued or running. */
     final AtomicBoolean loading = new AtomicBoolean();
@@ -52,26 +52,26 @@ final class CachedPartition {
      */
     private record View(PartitionIndex index, long checkedAtNanos) {
         /** Whether that check began at or after the given time. */
-        boolean since(long nanos) {
+        boolean isCheckedSince(long nanos) {
             return checkedAtNanos - nanos >= 0;
         }
     }
 
-    boolean loaded() {
+    boolean isLoaded() {
         return view != null;
     }
 
     /** Returns the index if a check of the store that began at or after the given time vouches for it, else null. */
     @Nullable
     PartitionIndex checkedSince(long nanos) {
-        View held = view;
-        return held != null && fresh(held, nanos) ? held.index() : null;
+        View current = view;
+        return current != null && isFresh(current, nanos) ? current.index() : null;
     }
 
     /** Returns the number of cached segments. */
     int size() {
-        View held = view;
-        return held == null ? 0 : held.index().size();
+        View current = view;
+        return current == null ? 0 : current.index().size();
     }
 
     /** Returns the weight for the cache, in segments. An empty partition has a small weight too. */
@@ -87,7 +87,7 @@ final class CachedPartition {
      * @throws CatalogueException.TimedOut if another thread holds the lock for too long
      * @throws StoreException if the store cannot be read, or went back to an earlier version
      */
-    PartitionIndex current(long checkedAtOrAfterNanos, long waitNanos) {
+    PartitionIndex refresh(long checkedAtOrAfterNanos, long waitNanos) {
         PartitionIndex known = checkedSince(checkedAtOrAfterNanos);
         if (known != null) {
             return known;
@@ -97,11 +97,11 @@ final class CachedPartition {
                     + TimeUnit.NANOSECONDS.toMillis(waitNanos) + " ms");
         }
         try {
-            View held = view;
-            if (held == null) {
+            View current = view;
+            if (current == null) {
                 return load(waitNanos);
             }
-            return fresh(held, checkedAtOrAfterNanos) ? held.index() : follow(held, waitNanos);
+            return isFresh(current, checkedAtOrAfterNanos) ? current.index() : readChanges(current, waitNanos);
         } finally {
             lock.unlock();
         }
@@ -116,12 +116,12 @@ final class CachedPartition {
         }
     }
 
-    private PartitionIndex load(long silenceNanos) {
+    private PartitionIndex load(long idleTimeoutNanos) {
         long began = System.nanoTime();
         // Load into a new editor. If a load into the old one failed halfway, what it had read and segments that were
         // deleted since could add up to the right count.
         IndexEditor all = new IndexEditor();
-        PartitionHead head = store.read(key, new Selection.All(), all::put, silenceNanos);
+        PartitionHead head = store.read(key, new Selection.All(), all::put, idleTimeoutNanos);
         PartitionIndex index = all.index(head);
         if (index.size() != head.liveSegments()) {
             throw new StoreException.Corrupt(
@@ -135,24 +135,25 @@ final class CachedPartition {
         return publish(index, began);
     }
 
-    private PartitionIndex follow(View held, long silenceNanos) {
+    private PartitionIndex readChanges(View current, long idleTimeoutNanos) {
         long began = System.nanoTime();
-        PartitionHead before = held.index().head();
+        PartitionHead before = current.index().head();
         List<SegmentRecord> changes = new ArrayList<>();
-        PartitionHead head = store.read(key, new Selection.ChangedSince(before.version()), changes::add, silenceNanos);
+        PartitionHead head =
+                store.read(key, new Selection.ChangedSince(before.version()), changes::add, idleTimeoutNanos);
         if (head.version() == before.version()) {
-            return publish(held.index(), began);
+            return publish(current.index(), began);
         }
-        PartitionIndex index = edit(changes, head.after(before));
+        PartitionIndex index = applyChanges(changes, head.after(before));
         // The count differs if a segment was deleted and purged between two checks. Then load the whole partition.
-        return index.size() == head.liveSegments() ? publish(index, began) : load(silenceNanos);
+        return index.size() == head.liveSegments() ? publish(index, began) : load(idleTimeoutNanos);
     }
 
     /**
      * Applies changes to the editor. If that fails, for example with an OutOfMemoryError, the editor may have lost
      * segments that it still counts. So the cached index is dropped and the next reader loads the partition again.
      */
-    private PartitionIndex edit(List<SegmentRecord> changes, PartitionHead head) {
+    private PartitionIndex applyChanges(List<SegmentRecord> changes, PartitionHead head) {
         try {
             changes.forEach(editor::put);
             return editor.index(head);
@@ -172,17 +173,17 @@ final class CachedPartition {
      *
      * @return the result, or empty if nothing is cached or another thread holds the lock
      */
-    Optional<PartitionUpdate> fold(String topicName, List<MetadataEvent> events) {
+    Optional<PartitionUpdate> prepareUpdate(String topicName, List<MetadataEvent> events) {
         if (!lock.tryLock()) {
             return Optional.empty();
         }
         try {
-            View held = view;
-            if (held == null) {
+            View current = view;
+            if (current == null) {
                 return Optional.empty();
             }
             PartitionUpdate update = new PartitionUpdate(
-                    held.index().head(), id -> editor.find(id).orElse(null));
+                    current.index().head(), id -> editor.find(id).orElse(null));
             events.forEach(event -> update.apply(topicName, event));
             return Optional.of(update);
         } finally {
@@ -197,18 +198,18 @@ final class CachedPartition {
      * @param head the head after the commit, with all highest offsets
      * @param sentAtNanos when the commit was sent. The store was still at the expected version then
      */
-    void applied(PartitionCommit commit, PartitionHead head, long sentAtNanos) {
+    void applyCommit(PartitionCommit commit, PartitionHead head, long sentAtNanos) {
         if (!lock.tryLock()) {
             expire();
             return;
         }
         try {
-            View held = view;
-            if (held == null || held.index().head().version() != commit.expectedVersion()) {
+            View current = view;
+            if (current == null || current.index().head().version() != commit.expectedVersion()) {
                 expire();
                 return;
             }
-            publish(edit(commit.segments(), head), sentAtNanos);
+            publish(applyChanges(commit.segments(), head), sentAtNanos);
         } finally {
             lock.unlock();
         }
@@ -218,15 +219,17 @@ final class CachedPartition {
      * Records that the store had a version at or after the given time. If the cached version is the same, the cached
      * index agrees with a check that began then.
      */
-    void seen(long version, long checkedAtNanos) {
+    void confirmVersion(long version, long checkedAtNanos) {
         if (!lock.tryLock()) {
             // Another thread is reading the store and learns at least as much.
             return;
         }
         try {
-            View held = view;
-            if (held != null && held.index().head().version() == version && !held.since(checkedAtNanos)) {
-                publish(held.index(), checkedAtNanos);
+            View current = view;
+            if (current != null
+                    && current.index().head().version() == version
+                    && !current.isCheckedSince(checkedAtNanos)) {
+                publish(current.index(), checkedAtNanos);
             }
         } finally {
             lock.unlock();
@@ -236,8 +239,8 @@ final class CachedPartition {
     /** Expires the cached partition if it is older than a version that the store is known to have reached. */
     void expireIfBehind(long version) {
         // This also applies if nothing is cached yet: a first load under way may have begun earlier.
-        View held = view;
-        if ((held == null ? 0 : held.index().head().version()) < version) {
+        View current = view;
+        if ((current == null ? 0 : current.index().head().version()) < version) {
             expire();
         }
     }
@@ -251,24 +254,24 @@ final class CachedPartition {
      * Whether a cached view may be answered from: it agrees with a check that began at or after the given time and
      * after the last {@link #expire()}.
      */
-    private boolean fresh(View held, long checkedAtOrAfterNanos) {
-        return held.since(checkedAtOrAfterNanos) && held.since(notBeforeNanos);
+    private boolean isFresh(View current, long checkedAtOrAfterNanos) {
+        return current.isCheckedSince(checkedAtOrAfterNanos) && current.isCheckedSince(notBeforeNanos);
     }
 
     /** Tells the cache the new weight, if it is due. */
-    void weighIn(Cache<PartitionKey, CachedPartition> cache) {
-        if (needsWeighing()) {
+    void updateWeight(Cache<PartitionKey, CachedPartition> cache) {
+        if (recordWeightIfChanged()) {
             cache.asMap().replace(key, this, this);
         }
     }
 
     /** Whether the weight has changed enough since the last time to tell the cache. If so, remembers the new weight. */
-    private synchronized boolean needsWeighing() {
+    private synchronized boolean recordWeightIfChanged() {
         int weight = weight();
-        if (Math.abs(weight - weighed) <= weighed / 16) {
+        if (Math.abs(weight - reportedWeight) <= reportedWeight / 16) {
             return false;
         }
-        weighed = weight;
+        reportedWeight = weight;
         return true;
     }
 }

@@ -58,9 +58,9 @@ public final class CommitLoop {
      */
     public List<WriteOutcome> write(PartitionKey key, String topicName, List<MetadataEvent> events, Deadline deadline) {
         List<WriteOutcome> outcomes = new ArrayList<>(events.size());
-        int most = store.maxSegmentsPerCommit();
-        for (int from = 0; from < events.size(); from += most) {
-            List<MetadataEvent> batch = events.subList(from, Math.min(events.size(), from + most));
+        int maxBatch = store.maxSegmentsPerCommit();
+        for (int from = 0; from < events.size(); from += maxBatch) {
+            List<MetadataEvent> batch = events.subList(from, Math.min(events.size(), from + maxBatch));
             try {
                 outcomes.addAll(writeBatch(key, topicName, batch, deadline));
             } catch (StoreException.Corrupt e) {
@@ -68,7 +68,7 @@ public final class CommitLoop {
                 throw e;
             }
         }
-        ifCached(key).ifPresent(cached -> cached.weighIn(cache));
+        ifCached(key).ifPresent(cached -> cached.updateWeight(cache));
         return outcomes;
     }
 
@@ -76,13 +76,14 @@ public final class CommitLoop {
             PartitionKey key, String topicName, List<MetadataEvent> events, Deadline deadline) {
         // A commit on top of an older catalogue would make it diverge from the remote storage for good.
         versions.requireWhole(key);
-        Optional<PartitionUpdate> fromMemory = foldFromMemory(key, topicName, events);
+        Optional<PartitionUpdate> fromMemory = prepareFromCache(key, topicName, events);
         PartitionUpdate unanswered = null;
         for (int attempt = 1; ; attempt++) {
             StoreException failure;
             try {
-                PartitionUpdate update =
-                        fromMemory.isPresent() ? fromMemory.get() : foldFromStore(key, topicName, events, attempt == 1);
+                PartitionUpdate update = fromMemory.isPresent()
+                        ? fromMemory.get()
+                        : prepareFromStore(key, topicName, events, attempt == 1);
                 fromMemory = Optional.empty();
                 if (unanswered != null && unanswered.isFoundBy(update)) {
                     // Deciding again on the result would refuse the first of several steps of a segment.
@@ -114,9 +115,9 @@ public final class CommitLoop {
      * deleted segments. Returns empty if nothing would change, because no commit would prove that, and if an event
      * would be refused or ignored.
      */
-    private Optional<PartitionUpdate> foldFromMemory(PartitionKey key, String topicName, List<MetadataEvent> events) {
+    private Optional<PartitionUpdate> prepareFromCache(PartitionKey key, String topicName, List<MetadataEvent> events) {
         return ifCached(key)
-                .flatMap(cached -> cached.fold(topicName, events))
+                .flatMap(cached -> cached.prepareUpdate(topicName, events))
                 .filter(update -> update.changesSomething() && allDone(update));
     }
 
@@ -127,16 +128,16 @@ public final class CommitLoop {
     /**
      * Decides from the store.
      *
-     * @param supposeNew whether to assume, instead of reading it, that the store has no record of the segments that the
-     *     events add. The commit proves it, as in {@link #foldFromMemory}
+     * @param assumeNew whether to assume, instead of reading it, that the store has no record of the segments that the
+     *     events add. The commit proves it, as in {@link #prepareFromCache}
      */
-    private PartitionUpdate foldFromStore(
-            PartitionKey key, String topicName, List<MetadataEvent> events, boolean supposeNew) {
+    private PartitionUpdate prepareFromStore(
+            PartitionKey key, String topicName, List<MetadataEvent> events, boolean assumeNew) {
         Set<UUID> added = new HashSet<>();
         Set<UUID> ids = new HashSet<>();
         for (MetadataEvent event : events) {
             if (event instanceof AddSegment add) {
-                (supposeNew ? added : ids).add(add.segment().segmentId());
+                (assumeNew ? added : ids).add(add.segment().segmentId());
             } else if (event instanceof UpdateSegment update && !added.contains(update.segmentId())) {
                 ids.add(update.segmentId());
             }
@@ -149,7 +150,7 @@ public final class CommitLoop {
         PartitionUpdate update = new PartitionUpdate(head, stored::get);
         events.forEach(event -> update.apply(topicName, event));
         // An event that is refused or ignored changes nothing, so the commit would not prove the assumption.
-        return added.isEmpty() || allDone(update) ? update : foldFromStore(key, topicName, events, false);
+        return added.isEmpty() || allDone(update) ? update : prepareFromStore(key, topicName, events, false);
     }
 
     private boolean commit(PartitionKey key, PartitionCommit commit, PartitionHead after) {
@@ -171,7 +172,7 @@ public final class CommitLoop {
         }
         versions.reached(key, after.version());
         // Get the cached partition only now: one that was loaded meanwhile may have been read before this commit.
-        ifCached(key).ifPresent(cached -> cached.applied(commit, after, sentAt));
+        ifCached(key).ifPresent(cached -> cached.applyCommit(commit, after, sentAt));
         return true;
     }
 

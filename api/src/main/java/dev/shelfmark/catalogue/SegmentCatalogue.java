@@ -50,7 +50,7 @@ public final class SegmentCatalogue {
     private final StoreHealth health;
     private final Cache<PartitionKey, CachedPartition> cache;
     private final CommitLoop writer;
-    private final BatchedVersionCheck sharedCheck;
+    private final BatchedVersionCheck batchedCheck;
 
     /** The partitions that this broker leads, and since when by {@link System#nanoTime()}. */
     private final Map<PartitionKey, Long> led = new ConcurrentHashMap<>();
@@ -90,7 +90,7 @@ public final class SegmentCatalogue {
                 .executor(Runnable::run)
                 .build();
         this.writer = new CommitLoop(reads, cache, listener);
-        this.sharedCheck = new BatchedVersionCheck(reads, settings.leaderMaxStaleness());
+        this.batchedCheck = new BatchedVersionCheck(reads, settings.leaderMaxStaleness());
     }
 
     /** Returns the writer, which keeps this catalogue's cache up to date. */
@@ -99,36 +99,37 @@ public final class SegmentCatalogue {
     }
 
     /** Finds the finished segment to read an offset of an epoch from. See {@link PartitionIndex#lookup}. */
-    public <T> Optional<T> lookup(PartitionKey key, int epoch, long offset, Function<SegmentRecord, T> as) {
-        PartitionIndex cached = ifCached(key);
+    public <T> Optional<T> lookup(PartitionKey key, int epoch, long offset, Function<SegmentRecord, T> mapper) {
+        PartitionIndex cached = cachedIndex(key);
         if (cached != null) {
-            return cached.lookup(epoch, offset, as);
+            return cached.lookup(epoch, offset, mapper);
         }
-        PartitionIndex holding = part(key, new Selection.Holding(offset, true), unused -> {});
-        Optional<T> found = holding.lookup(epoch, offset, as);
+        PartitionIndex holding = partialIndex(key, new Selection.Holding(offset, true), unused -> {});
+        Optional<T> found = holding.lookup(epoch, offset, mapper);
         if (found.isPresent() || !wasTiered(holding.head(), epoch, offset)) {
             return found;
         }
         // The segment was deleted, or its record is lost. Only the whole partition tells: it is refused if it has other
         // segments than its head counts. Without this, consumers would skip the gap.
-        return whole(key).lookup(epoch, offset, as);
+        return fullIndex(key).lookup(epoch, offset, mapper);
     }
 
     /** Finds the next segment that may have a transaction index. See {@link PartitionIndex#nextWithTxnIndex}. */
-    public <T> Optional<T> nextWithTxnIndex(PartitionKey key, int epoch, long offset, Function<SegmentRecord, T> as) {
+    public <T> Optional<T> nextWithTxnIndex(
+            PartitionKey key, int epoch, long offset, Function<SegmentRecord, T> mapper) {
         // Passing over a lost row would show aborted records as committed.
-        PartitionIndex cached = damaged.contains(key) ? whole(key) : ifCached(key);
+        PartitionIndex cached = damaged.contains(key) ? fullIndex(key) : cachedIndex(key);
         if (cached != null) {
-            return cached.nextWithTxnIndex(epoch, offset, as);
+            return cached.nextWithTxnIndex(epoch, offset, mapper);
         }
         Selection.Position after = null;
         while (true) {
             TreeSet<Selection.Position> read = new TreeSet<>();
-            PartitionIndex page = part(
+            PartitionIndex page = partialIndex(
                     key,
                     new Selection.WithTxnIndex(offset, TXN_INDEX_PAGE, after),
                     segment -> read.add(new Selection.Position(segment.startOffset(), segment.segmentId())));
-            Optional<T> found = page.nextWithTxnIndex(epoch, offset, as);
+            Optional<T> found = page.nextWithTxnIndex(epoch, offset, mapper);
             if (found.isPresent() || read.isEmpty() || read.last().equals(after)) {
                 return found;
             }
@@ -147,8 +148,8 @@ public final class SegmentCatalogue {
 
     /** Returns, by epoch, the highest offset that was ever in a finished segment. Deletions do not lower it. */
     public Map<Integer, Long> highestOffsets(PartitionKey key) {
-        PartitionIndex cached = ifCached(key);
-        PartitionIndex index = cached != null ? cached : part(key, new Selection.HeadOnly(), unused -> {});
+        PartitionIndex cached = cachedIndex(key);
+        PartitionIndex index = cached != null ? cached : partialIndex(key, new Selection.HeadOnly(), unused -> {});
         return index.head().highestOffsets();
     }
 
@@ -158,25 +159,25 @@ public final class SegmentCatalogue {
     }
 
     /** Lists the live segments, in order. The iterator keeps the current state and needs neither store nor close. */
-    public <T> Iterator<T> list(PartitionKey key, Function<SegmentRecord, T> as) {
-        return whole(key).list(as);
+    public <T> Iterator<T> list(PartitionKey key, Function<SegmentRecord, T> mapper) {
+        return fullIndex(key).list(mapper);
     }
 
     /** Lists the live segments of an epoch, in order. See {@link #list(PartitionKey, Function)}. */
-    public <T> Iterator<T> list(PartitionKey key, int epoch, Function<SegmentRecord, T> as) {
-        return whole(key).list(epoch, as);
+    public <T> Iterator<T> list(PartitionKey key, int epoch, Function<SegmentRecord, T> mapper) {
+        return fullIndex(key).list(epoch, mapper);
     }
 
     /** Returns the bytes of the live segments of an epoch. As in Kafka's manager, each counts with its whole size. */
     public long sizeInBytes(PartitionKey key, int epoch) {
-        return whole(key).sizeInBytes(epoch);
+        return fullIndex(key).sizeInBytes(epoch);
     }
 
     /**
      * Reads the versions of partitions that this broker follows and has seen nothing of yet. So it notices if the store
      * loses their records before this broker leads them.
      */
-    public void learn(Collection<PartitionKey> partitions) {
+    public void prefetchVersions(Collection<PartitionKey> partitions) {
         for (PartitionKey key : partitions) {
             if (!reads.versions.knows(key) && !led.containsKey(key)) {
                 read(key, new Selection.HeadOnly(), unused -> {});
@@ -185,31 +186,31 @@ public final class SegmentCatalogue {
     }
 
     /** Records that this broker leads these partitions from now on: it may have lost them in between. Never blocks. */
-    public void leads(Set<PartitionKey> partitions) {
+    public void onBecomeLeader(Set<PartitionKey> partitions) {
         partitions.forEach(key -> led.put(key, System.nanoTime()));
     }
 
     /** Records that this broker does not lead these partitions. Never blocks. */
-    public void follows(Set<PartitionKey> partitions) {
+    public void onBecomeFollower(Set<PartitionKey> partitions) {
         partitions.forEach(led::remove);
     }
 
     /** Records that this broker no longer has these partitions, and removes them from the cache. Never blocks. */
-    public void stops(Set<PartitionKey> partitions) {
-        follows(partitions);
+    public void onStopPartitions(Set<PartitionKey> partitions) {
+        onBecomeFollower(partitions);
         reads.versions.forget(partitions);
         damaged.removeAll(partitions);
         cache.invalidateAll(partitions);
     }
 
     /** Empties the cache. */
-    public void forget() {
+    public void invalidateCache() {
         cache.asMap().keySet().forEach(cache::invalidate);
     }
 
     /** Records that the store answered, so that reads try it again at once. */
-    public void storeAnswers() {
-        health.answered();
+    public void onStoreAvailable() {
+        health.recordSuccess();
     }
 
     /** Returns the number of partitions that this broker leads. */
@@ -221,47 +222,47 @@ public final class SegmentCatalogue {
         return cache.asMap().values().stream().mapToLong(CachedPartition::size).sum();
     }
 
-    /** Returns a current index if the partition is cached. Otherwise null: reading a {@link #part} is faster. */
-    private @Nullable PartitionIndex ifCached(PartitionKey key) {
+    /** Returns a current index if the partition is cached. Otherwise null: reading a {@link #partialIndex} is faster. */
+    private @Nullable PartitionIndex cachedIndex(PartitionKey key) {
         CachedPartition cached = cache.getIfPresent(key);
-        return cached != null && cached.loaded() ? exists(key, current(key, cached)) : null;
+        return cached != null && cached.isLoaded() ? requireNotDeleted(key, currentIndex(key, cached)) : null;
     }
 
     /** Returns a current index, and loads the partition if necessary. */
-    private PartitionIndex whole(PartitionKey key) {
-        return exists(key, current(key, entry(key)));
+    private PartitionIndex fullIndex(PartitionKey key) {
+        return requireNotDeleted(key, currentIndex(key, cacheEntry(key)));
     }
 
     /**
      * Returns an index of some segments, read from the store. A led partition is then loaded in the background if there
      * is room: lookups must not evict what others need.
      */
-    private PartitionIndex part(PartitionKey key, Selection selection, Consumer<SegmentRecord> observer) {
+    private PartitionIndex partialIndex(PartitionKey key, Selection selection, Consumer<SegmentRecord> observer) {
         IndexEditor editor = new IndexEditor();
         PartitionHead head = read(key, selection, observer.andThen(editor::put));
-        if (led.containsKey(key) && head.liveSegments() <= room()) {
-            CachedPartition cached = entry(key);
-            health.inBackground(cached.loading, () -> current(key, cached));
+        if (led.containsKey(key) && head.liveSegments() <= freeCapacity()) {
+            CachedPartition cached = cacheEntry(key);
+            health.runInBackground(cached.loading, () -> currentIndex(key, cached));
         }
-        return exists(key, editor.index(head));
+        return requireNotDeleted(key, editor.index(head));
     }
 
     private PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
-        ReadPolicy caller = reads.patience.get();
-        health.admit(caller);
+        ReadPolicy caller = reads.readPolicy.get();
+        health.checkAllowed(caller);
         try {
             PartitionHead head =
-                    reads.read(key, selection, segments, caller.silence().toNanos());
-            health.answered();
+                    reads.read(key, selection, segments, caller.idleTimeout().toNanos());
+            health.recordSuccess();
             return head;
         } catch (StoreException e) {
-            health.failed(e);
+            health.recordFailure(e);
             throw e;
         }
     }
 
     /** Decides whether an answer may come from memory, and otherwise asks the store. */
-    private PartitionIndex current(PartitionKey key, CachedPartition cached) {
+    private PartitionIndex currentIndex(PartitionKey key, CachedPartition cached) {
         Long ledSince = led.get(key);
         long since = earliestCheck(
                 ledSince == null ? settings.followerMaxStaleness() : settings.leaderMaxStaleness(), ledSince);
@@ -270,15 +271,15 @@ public final class SegmentCatalogue {
             listener.answeredFromMemory();
             return fresh;
         }
-        ReadPolicy caller = reads.patience.get();
+        ReadPolicy caller = reads.readPolicy.get();
         PartitionIndex stale = ledSince != null && caller.cacheInOutage()
                 ? cached.checkedSince(earliestCheck(settings.outageMaxStaleness(), ledSince))
                 : null;
         if (stale == null) {
-            health.admit(caller);
-            return refresh(key, cached, since, caller.silence());
+            health.checkAllowed(caller);
+            return refresh(key, cached, since, caller.idleTimeout());
         }
-        if (!health.paused(key)) {
+        if (!health.isPaused(key)) {
             try {
                 return refresh(key, cached, since, SHORT_WAIT);
             } catch (StoreException.Unavailable | CatalogueException.TimedOut | CatalogueException.Busy e) {
@@ -300,13 +301,13 @@ public final class SegmentCatalogue {
 
     private PartitionIndex refresh(PartitionKey key, CachedPartition cached, long since, Duration wait) {
         try {
-            if (cached.loaded() && led.containsKey(key)) {
-                checkWithOthers(key, cached, since, wait);
+            if (cached.isLoaded() && led.containsKey(key)) {
+                checkInBatch(key, cached, since, wait);
             }
-            PartitionIndex index = cached.current(since, wait.toNanos());
-            health.refreshed(key);
+            PartitionIndex index = cached.refresh(since, wait.toNanos());
+            health.recordRefresh(key);
             damaged.remove(key);
-            cached.weighIn(cache);
+            cached.updateWeight(cache);
             return index;
         } catch (StoreException.Corrupt e) {
             // Nothing may be answered from what was read before.
@@ -315,21 +316,21 @@ public final class SegmentCatalogue {
             throw e;
         } catch (StoreException | CatalogueException.TimedOut e) {
             if (e instanceof StoreException failure) {
-                health.failed(failure);
+                health.recordFailure(failure);
             }
             if (e instanceof StoreException.Unavailable || e instanceof CatalogueException.TimedOut) {
-                health.notRefreshed(key, loaded().map(Map.Entry::getKey));
+                health.recordRefreshFailure(key, loadedPartitions().map(Map.Entry::getKey));
             }
             throw e;
         }
     }
 
-    private void checkWithOthers(PartitionKey key, CachedPartition cached, long since, Duration wait) {
+    private void checkInBatch(PartitionKey key, CachedPartition cached, long since, Duration wait) {
         boolean timeForAnotherTry = wait.compareTo(SHORT_WAIT) > 0;
         try {
-            sharedCheck.check(
+            batchedCheck.check(
                     key.clusterId(),
-                    () -> cached.checkedSince(since) == null ? dueWith(key, cached) : Map.of(),
+                    () -> cached.checkedSince(since) == null ? batchFor(key, cached) : Map.of(),
                     timeForAnotherTry ? SHORT_WAIT : wait);
         } catch (StoreException.Unavailable | CatalogueException.Busy e) {
             if (!timeForAnotherTry) {
@@ -339,10 +340,11 @@ public final class SegmentCatalogue {
     }
 
     /** Returns a partition, and other led ones whose check is due soon. */
-    private Map<PartitionKey, CachedPartition> dueWith(PartitionKey key, CachedPartition cached) {
+    private Map<PartitionKey, CachedPartition> batchFor(PartitionKey key, CachedPartition cached) {
         Duration half = settings.leaderMaxStaleness().dividedBy(2);
         Map<PartitionKey, CachedPartition> due = new HashMap<>(Map.of(key, cached));
-        loaded().filter(other ->
+        loadedPartitions()
+                .filter(other ->
                         led.containsKey(other.getKey()) && !other.getKey().equals(key))
                 .filter(other -> other.getValue().checkedSince(earliestCheck(half, led.get(other.getKey()))) == null)
                 .limit(BatchVersionReader.MAX_PARTITIONS - 1)
@@ -350,23 +352,23 @@ public final class SegmentCatalogue {
         return due;
     }
 
-    private static PartitionIndex exists(PartitionKey key, PartitionIndex index) {
+    private static PartitionIndex requireNotDeleted(PartitionKey key, PartitionIndex index) {
         if (index.head().deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED) {
             throw new CatalogueException.PartitionDeleted("partition " + key + " is deleted");
         }
         return index;
     }
 
-    private CachedPartition entry(PartitionKey key) {
+    private CachedPartition cacheEntry(PartitionKey key) {
         return cache.get(key, unused -> new CachedPartition(key, reads, listener));
     }
 
-    private Stream<Map.Entry<PartitionKey, CachedPartition>> loaded() {
+    private Stream<Map.Entry<PartitionKey, CachedPartition>> loadedPartitions() {
         return cache.asMap().entrySet().stream()
-                .filter(entry -> entry.getValue().loaded());
+                .filter(entry -> entry.getValue().isLoaded());
     }
 
-    private long room() {
+    private long freeCapacity() {
         return settings.maxCachedSegments()
                 - cache.policy().eviction().orElseThrow().weightedSize().orElseThrow();
     }

@@ -40,13 +40,13 @@ public final class StoreHealth {
     /**
      * How long a thread waits for the store.
      *
-     * @param silence how long the store may return nothing before a read is abandoned. A long read that makes progress
+     * @param idleTimeout how long the store may return nothing before a read is abandoned. A long read that makes progress
      *     continues
      * @param retryAfter how long reads fail at once after a failure, before one of them tries the store again. Zero:
      *     every read tries the store
      * @param cacheInOutage whether the cache may answer while the store is unreachable
      */
-    public record ReadPolicy(Duration silence, Duration retryAfter, boolean cacheInOutage) {}
+    public record ReadPolicy(Duration idleTimeout, Duration retryAfter, boolean cacheInOutage) {}
 
     StoreHealth(CatalogueStore store, Executor background) {
         this.store = store;
@@ -58,7 +58,7 @@ public final class StoreHealth {
      *
      * @throws StoreException.Unavailable if the store failed recently and the next try is not due
      */
-    void admit(ReadPolicy caller) {
+    void checkAllowed(ReadPolicy caller) {
         String known = failure;
         if (known == null || caller.retryAfter().isZero()) {
             return;
@@ -75,7 +75,7 @@ public final class StoreHealth {
      * Records a failed read. Failures that say nothing about the store as a whole are ignored: inconsistent data, a
      * record beyond the limits, an interrupted caller.
      */
-    void failed(StoreException e) {
+    void recordFailure(StoreException e) {
         if (e instanceof StoreException.Corrupt
                 || e instanceof StoreException.Unsupported
                 || Thread.currentThread().isInterrupted()) {
@@ -86,23 +86,23 @@ public final class StoreHealth {
     }
 
     /** Records that the store answered. */
-    void answered() {
+    void recordSuccess() {
         failure = null;
         pause = null;
     }
 
     /** Records that a cached partition was brought up to date. */
-    void refreshed(PartitionKey key) {
+    void recordRefresh(PartitionKey key) {
         partitionPauses.remove(key);
-        answered();
+        recordSuccess();
     }
 
     /** Whether a caller that the cache can answer should not ask the store for this partition now. */
-    boolean paused(PartitionKey key) {
-        return lasts(pause) || lasts(partitionPauses.get(key));
+    boolean isPaused(PartitionKey key) {
+        return isActive(pause) || isActive(partitionPauses.get(key));
     }
 
-    private static boolean lasts(@Nullable Deadline pause) {
+    private static boolean isActive(@Nullable Deadline pause) {
         return pause != null && !pause.passed();
     }
 
@@ -113,7 +113,7 @@ public final class StoreHealth {
      *
      * @param cached the partitions that could be read before
      */
-    void notRefreshed(PartitionKey key, Stream<PartitionKey> cached) {
+    void recordRefreshFailure(PartitionKey key, Stream<PartitionKey> cached) {
         if (Thread.currentThread().isInterrupted()) {
             return;
         }
@@ -123,7 +123,7 @@ public final class StoreHealth {
         Optional<PartitionKey> other =
                 cached.filter(each -> !partitionPauses.containsKey(each)).findFirst();
         if (other.isPresent()) {
-            inBackground(probing, () -> {
+            runInBackground(probing, () -> {
                 store.read(other.get(), new Selection.HeadOnly(), unused -> {});
                 pause = null;
             });
@@ -131,7 +131,7 @@ public final class StoreHealth {
     }
 
     /** Starts a read that nobody waits for, unless {@code running} says that the last one has not ended. */
-    void inBackground(AtomicBoolean running, Runnable read) {
+    void runInBackground(AtomicBoolean running, Runnable read) {
         if (!running.compareAndSet(false, true)) {
             return;
         }

@@ -103,7 +103,7 @@ public enum BrokerThread {
     }
 
     /** Returns how long such a thread may wait for the store. */
-    ReadPolicy patience() {
+    ReadPolicy readPolicy() {
         return switch (this) {
             case TIERING, FOLLOWER -> new ReadPolicy(LONG, Duration.ZERO, true);
             case RETENTION -> new ReadPolicy(LONG, RETRY_SELDOM, false);

@@ -54,7 +54,7 @@ public final class CataloguePlugin {
 
     private static final Logger LOG = LoggerFactory.getLogger(CataloguePlugin.class);
     private static final long METRICS_AFTER_MS = 500;
-    private static final long LEARN_INTERVAL_MS = 60_000;
+    private static final long PREFETCH_INTERVAL_MS = 60_000;
 
     private static final int PURGE_BATCH = 1_000;
     private static final int PURGE_BATCHES_AT_ONCE = 100;
@@ -89,12 +89,12 @@ public final class CataloguePlugin {
         this.loads = new PluginThreads(config.brokerId(), "loader").pool(1, MAX_QUEUED_LOADS);
         this.readers = new PluginThreads(config.brokerId(), "reader").pool(READERS, Integer.MAX_VALUE);
         BoundedReads reads = new BoundedReads(
-                store, versions, readers, () -> BrokerThread.current().patience());
+                store, versions, readers, () -> BrokerThread.current().readPolicy());
         this.catalogue = new SegmentCatalogue(reads, config.catalogueSettings(), metrics, loads);
         this.deletions = new DeletionWrites(watch);
         this.writes =
                 new WriteQueues(catalogue.writer(), watch::mayWrite, store.maxSegmentsPerCommit(), config, metrics);
-        this.gate = new ClusterGate(config.clusterId(), config.lease(), config.bridge(), catalogue::forget);
+        this.gate = new ClusterGate(config.clusterId(), config.lease(), config.bridge(), catalogue::invalidateCache);
         this.background = new PluginThreads(config.brokerId(), "background").scheduler();
     }
 
@@ -109,7 +109,7 @@ public final class CataloguePlugin {
             public void observed(ClusterSnapshot snapshot) {
                 gate.observed(snapshot);
                 if (snapshot.state() != null) {
-                    catalogue.storeAnswers();
+                    catalogue.onStoreAvailable();
                 }
                 if (bridge != null) {
                     bridge.observed(snapshot);
@@ -126,13 +126,17 @@ public final class CataloguePlugin {
         Future<?> unused = background.schedule(this::publishMetrics, METRICS_AFTER_MS, TimeUnit.MILLISECONDS);
         long interval = config.duration(RlmmConfig.PURGE_INTERVAL_MS).toMillis();
         long first = ThreadLocalRandom.current().nextLong(interval) + 1;
-        repeat(
+        schedulePeriodic(
                 "removing records of deleted segments",
                 first,
                 interval,
                 () -> purge(() -> store.purgeDeleted(config.clusterId(), PURGE_BATCH)));
-        repeat("removing history", first, interval, () -> purge(() -> store.purgeHistory(PURGE_BATCH)));
-        repeat("reading the versions of partitions", LEARN_INTERVAL_MS, LEARN_INTERVAL_MS, this::learn);
+        schedulePeriodic("removing history", first, interval, () -> purge(() -> store.purgeHistory(PURGE_BATCH)));
+        schedulePeriodic(
+                "reading the versions of partitions",
+                PREFETCH_INTERVAL_MS,
+                PREFETCH_INTERVAL_MS,
+                this::prefetchVersions);
         LOG.info(
                 "Shelfmark {}: catalogue of cluster {} in store '{}' for broker {}",
                 ClusterWatch.VERSION,
@@ -157,18 +161,18 @@ public final class CataloguePlugin {
 
     private void publishMetrics() {
         metrics.publishAsJmx(config.brokerId());
-        metrics.gauge("ready", "1 when the catalogue answers, else 0", () -> ready() ? 1 : 0);
+        metrics.gauge("ready", "1 when the catalogue answers, else 0", () -> isOpen() ? 1 : 0);
         metrics.gauge("led-partitions", "partitions that this broker leads", catalogue::ledPartitions);
         metrics.gauge("cached-segments", "segments held in memory", catalogue::cachedSegments);
         metrics.gauge("waiting-writes", "writes in progress", writes::waiting);
     }
 
-    private boolean ready() {
+    private boolean isOpen() {
         return gate.closedBecause().isEmpty();
     }
 
     public boolean isReady(TopicIdPartition partition) {
-        return ready() && !versions.wentBack(key(partition));
+        return isOpen() && !versions.wentBack(key(partition));
     }
 
     /** Returns which partitions this broker refuses to answer for, or an empty text; part of its heartbeat. */
@@ -183,30 +187,30 @@ public final class CataloguePlugin {
     }
 
     /** Writes a report to the catalogue. Throws nothing; the future completes by a deadline. */
-    public CompletableFuture<Void> write(WriteRequest report) {
+    public CompletableFuture<Void> write(WriteRequest request) {
         long began = System.nanoTime();
-        TopicIdPartition partition = report.partition();
-        if (report.event() instanceof MetadataEvent.AddSegment) {
+        TopicIdPartition partition = request.partition();
+        if (request.event() instanceof MetadataEvent.AddSegment) {
             metrics.led().uploadStarted(partition);
         }
         Duration timeout = config.duration(RlmmConfig.WRITE_TIMEOUT_MS);
         Optional<String> closedBecause = gate.closedBecause(began);
         CompletableFuture<Void> future;
         if (closedBecause.isPresent()) {
-            future = deletions.notTried(report, "the catalogue takes no writes now: " + closedBecause.get());
+            future = deletions.reject(request, "the catalogue takes no writes now: " + closedBecause.get());
         } else if (BrokerThread.current() == BrokerThread.METADATA) {
-            future = deletions.limited(report, timeout, limit -> writes.submit(key(partition), report, limit));
+            future = deletions.submit(request, timeout, limit -> writes.submit(key(partition), request, limit));
         } else {
-            future = writes.submit(key(partition), report, timeout);
+            future = writes.submit(key(partition), request, timeout);
         }
         return future.whenComplete((done, failure) -> {
-            metrics.call(report.call()).record(System.nanoTime() - began);
+            metrics.call(request.call()).record(System.nanoTime() - began);
             if (failure != null) {
-                metrics.failed(report.call());
+                metrics.recordFailure(request.call());
                 return;
             }
             watch.committed();
-            if (report.event() instanceof MetadataEvent.UpdateSegment update
+            if (request.event() instanceof MetadataEvent.UpdateSegment update
                     && update.state() == SegmentState.COPY_SEGMENT_FINISHED) {
                 metrics.led().uploadFinished(partition);
             }
@@ -214,17 +218,17 @@ public final class CataloguePlugin {
     }
 
     /** Asks the catalogue if the gate is open. What cannot be answered now throws an exception that Kafka retries. */
-    public <T> T read(String call, Function<SegmentCatalogue, T> question) throws RemoteStorageException {
+    public <T> T read(String call, Function<SegmentCatalogue, T> query) throws RemoteStorageException {
         long began = System.nanoTime();
         try {
             Optional<String> closedBecause = gate.closedBecause(began);
             if (closedBecause.isPresent()) {
-                metrics.failed(call);
+                metrics.recordFailure(call);
                 throw KafkaExceptions.notReady(closedBecause.get());
             }
-            return question.apply(catalogue);
+            return query.apply(catalogue);
         } catch (StoreException | CatalogueException e) {
-            metrics.failed(call);
+            metrics.recordFailure(call);
             String reason = String.valueOf(e.getMessage());
             // There may be thousands, and Kafka retries them without a log message.
             LOG.debug("{} can't be answered", call, e);
@@ -253,41 +257,41 @@ public final class CataloguePlugin {
         return partitions.stream().map(this::key).collect(Collectors.toSet());
     }
 
-    public void leadershipChanged(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
+    public void onLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
         assigned.addAll(leaders);
         assigned.addAll(followers);
-        metrics.led().leads(leaders);
-        metrics.led().leadsNoMore(followers);
-        catalogue.leads(keys(leaders));
-        catalogue.follows(keys(followers));
-        background.execute(this::learn);
+        metrics.led().onBecomeLeader(leaders);
+        metrics.led().onResignation(followers);
+        catalogue.onBecomeLeader(keys(leaders));
+        catalogue.onBecomeFollower(keys(followers));
+        background.execute(this::prefetchVersions);
     }
 
-    private void learn() {
+    private void prefetchVersions() {
         try {
-            if (ready()) {
-                catalogue.learn(keys(assigned));
+            if (isOpen()) {
+                catalogue.prefetchVersions(keys(assigned));
             }
         } catch (StoreException | CatalogueException e) {
             LOG.debug("Cluster {}: the versions of partitions can't be read yet", config.clusterId(), e);
         }
     }
 
-    public void stopped(Set<TopicIdPartition> partitions) {
-        metrics.led().leadsNoMore(partitions);
-        catalogue.stops(keys(partitions));
+    public void onStopPartitions(Set<TopicIdPartition> partitions) {
+        metrics.led().onResignation(partitions);
+        catalogue.onStopPartitions(keys(partitions));
         partitions.forEach(assigned::remove);
     }
 
     private void purge(IntSupplier batch) {
         int purged = PURGE_BATCH;
-        for (int i = 0; i < PURGE_BATCHES_AT_ONCE && purged == PURGE_BATCH && ready(); i++) {
+        for (int i = 0; i < PURGE_BATCHES_AT_ONCE && purged == PURGE_BATCH && isOpen(); i++) {
             purged = batch.getAsInt();
         }
     }
 
     /** Repeats a task until the plugin is closed. The JDK's own schedule would end in silence at the first failure. */
-    private void repeat(String what, long delayMs, long intervalMs, Runnable task) {
+    private void schedulePeriodic(String what, long delayMs, long intervalMs, Runnable task) {
         Runnable turn = () -> {
             try {
                 task.run();
@@ -296,7 +300,7 @@ public final class CataloguePlugin {
             } catch (RuntimeException | Error e) {
                 LOG.error("Cluster {}: {} failed unexpectedly", config.clusterId(), what, e);
             } finally {
-                repeat(what, intervalMs, intervalMs, task);
+                schedulePeriodic(what, intervalMs, intervalMs, task);
             }
         };
         Future<?> unused = background.schedule(turn, delayMs, TimeUnit.MILLISECONDS);

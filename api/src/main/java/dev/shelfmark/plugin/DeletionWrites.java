@@ -36,10 +36,10 @@ public final class DeletionWrites {
      *
      * @param submit starts the write, given how long it may take
      */
-    public CompletableFuture<Void> limited(
-            WriteRequest report, Duration usual, Function<Duration, CompletableFuture<Void>> submit) {
+    public CompletableFuture<Void> submit(
+            WriteRequest request, Duration usual, Function<Duration, CompletableFuture<Void>> submit) {
         if (silent && watch.snapshot().seenAtNanos() - silentAtNanos <= 0) {
-            return notTried(report, "not tried, as the store did not answer a moment ago");
+            return reject(request, "not tried, as the store did not answer a moment ago");
         }
         Duration limit = usual.compareTo(BrokerThread.METADATA_WAIT) < 0 ? usual : BrokerThread.METADATA_WAIT;
         return submit.apply(limit).whenComplete((done, failure) -> {
@@ -48,22 +48,22 @@ public final class DeletionWrites {
                     silentAtNanos = System.nanoTime();
                     silent = true;
                 }
-                givenUp(report.partition(), failure);
+                logAbandoned(request.partition(), failure);
             }
         });
     }
 
     /** Fails a report that was not sent, and so says nothing about the store. */
-    CompletableFuture<Void> notTried(WriteRequest report, String why) {
-        Exception failure = new RemoteStorageException(report + ": " + why);
+    CompletableFuture<Void> reject(WriteRequest request, String why) {
+        Exception failure = new RemoteStorageException(request + ": " + why);
         if (BrokerThread.current() == BrokerThread.METADATA) {
-            givenUp(report.partition(), failure);
+            logAbandoned(request.partition(), failure);
         }
         return CompletableFuture.failedFuture(failure);
     }
 
     /** Tells the operator that a read or write failed, and that Kafka has given up the deletion of this partition. */
-    public void givenUp(TopicIdPartition partition, Throwable failure) {
+    public void logAbandoned(TopicIdPartition partition, Throwable failure) {
         topics.log(
                 partition.topicId(),
                 omitted -> LOG.warn(

@@ -30,7 +30,7 @@ public final class RetentionGuard {
     private static final class Wait {
         private final long sinceNanos = System.nanoTime();
         private volatile boolean over;
-        private volatile boolean told;
+        private volatile boolean warned;
     }
 
     /** @param kafkaVersion the broker's, such as "4.3.1" */
@@ -39,7 +39,7 @@ public final class RetentionGuard {
     }
 
     /** The class that knows Kafka's version is not in the same package in all supported versions; its file is. */
-    public static RetentionGuard ofThisBroker() {
+    public static RetentionGuard forThisBroker() {
         Properties version = new Properties();
         try (InputStream file = TopicIdPartition.class.getResourceAsStream("/kafka/kafka-version.properties")) {
             if (file != null) {
@@ -51,18 +51,18 @@ public final class RetentionGuard {
         return new RetentionGuard(version.getProperty("version", "3.9"));
     }
 
-    public void leads(Collection<TopicIdPartition> partitions) {
+    public void onBecomeLeader(Collection<TopicIdPartition> partitions) {
         if (needed) {
             partitions.forEach(partition -> led.computeIfAbsent(partition, unused -> new Wait()));
         }
     }
 
-    public void leadsNoMore(Collection<TopicIdPartition> partitions) {
+    public void onResignation(Collection<TopicIdPartition> partitions) {
         partitions.forEach(led::remove);
     }
 
     /** Records that the broker knows the highest tiered offset of a partition. */
-    public void answered(TopicIdPartition partition) {
+    public void onHighestOffsetKnown(TopicIdPartition partition) {
         Wait wait = led.get(partition);
         if (wait != null) {
             wait.over = true;
@@ -79,8 +79,8 @@ public final class RetentionGuard {
         if (wait == null || wait.over) {
             return;
         }
-        if (!wait.told && System.nanoTime() - wait.sinceNanos > QUIET_NANOS) {
-            wait.told = true;
+        if (!wait.warned && System.nanoTime() - wait.sinceNanos > QUIET_NANOS) {
+            wait.warned = true;
             LOG.warn(
                     "Retention of the tiered segments of {} waits: this version of Kafka would delete too many before it"
                             + " has begun to copy; enable copying (remote.log.copy.disable=false), or run Kafka 4.4",

@@ -60,7 +60,7 @@ class BatchedVersionCheckTest {
 
     /** Told anew that it leads, a broker trusts nothing that it read before. */
     private void leadAnew() {
-        broker.leads(Set.copyOf(PARTITIONS));
+        broker.onBecomeLeader(Set.copyOf(PARTITIONS));
     }
 
     @BeforeEach
@@ -97,7 +97,7 @@ class BatchedVersionCheckTest {
 
     @Test
     void one_that_is_not_led_any_more_is_not_asked_for_with_the_others() {
-        broker.follows(Set.of(PARTITIONS.get(4)));
+        broker.onBecomeFollower(Set.of(PARTITIONS.get(4)));
 
         store.asked.clear();
         list(PARTITIONS.get(0));
@@ -132,7 +132,7 @@ class BatchedVersionCheckTest {
                 CatalogueListener.NONE,
                 unused -> {});
         PARTITIONS.forEach(key -> reader.sizeInBytes(key, 0));
-        reader.leads(Set.copyOf(PARTITIONS));
+        reader.onBecomeLeader(Set.copyOf(PARTITIONS));
         store.asked.clear();
 
         store.down = true;

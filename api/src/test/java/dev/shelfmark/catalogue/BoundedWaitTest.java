@@ -73,7 +73,7 @@ class BoundedWaitTest {
 
     @Test
     void theThreadThatAsksIsAnsweredFromMemoryWhileTheStoreHangs() {
-        broker.leads(Set.of(PARTITION));
+        broker.onBecomeLeader(Set.of(PARTITION));
         broker.list(PARTITION, SegmentRecord::segmentId);
         hang();
 
@@ -102,7 +102,7 @@ class BoundedWaitTest {
         ExecutorService one = Executors.newSingleThreadExecutor();
         try {
             SegmentCatalogue busy = broker(one);
-            busy.leads(Set.of(PARTITION));
+            busy.onBecomeLeader(Set.of(PARTITION));
             CountDownLatch free = new CountDownLatch(1);
             one.execute(() -> await(free));
             assertThatThrownBy(() -> busy.highestOffset(PARTITION, 0)).isInstanceOf(CatalogueException.Busy.class);
@@ -129,7 +129,7 @@ class BoundedWaitTest {
         assertThatThrownBy(() -> broker.highestOffset(PARTITION, 0)).isInstanceOf(StoreException.Unavailable.class);
         store.beforeRead = () -> {};
 
-        broker.storeAnswers();
+        broker.onStoreAvailable();
 
         assertThat(broker.highestOffset(PARTITION, 0)).contains(9L);
     }

@@ -53,7 +53,7 @@ public class CachedPartitionLincheckTest {
             long sent = System.nanoTime();
             if (store.commit(KEY, commit) instanceof CommitResult.Committed) {
                 if (writeThrough) {
-                    cached.applied(commit, commit.head(), sent);
+                    cached.applyCommit(commit, commit.head(), sent);
                 }
                 return version + 1;
             }
@@ -74,14 +74,15 @@ public class CachedPartitionLincheckTest {
 
     @Operation
     public long readAsOfNow() {
-        return cached.current(System.nanoTime(), LONG).head().version();
+        return cached.refresh(System.nanoTime(), LONG).head().version();
     }
 
     /** What a check shared by many partitions does. */
     @Operation
     public void check() {
         long began = System.nanoTime();
-        cached.seen(store.read(KEY, new Selection.HeadOnly(), segment -> {}).version(), began);
+        cached.confirmVersion(
+                store.read(KEY, new Selection.HeadOnly(), segment -> {}).version(), began);
     }
 
     @Operation

@@ -73,7 +73,7 @@ class SegmentCatalogueTest {
     /** One that leads the partition and has read it. */
     private SegmentCatalogue strict() {
         SegmentCatalogue strict = catalogue(store, STRICT);
-        strict.leads(Set.of(PARTITION));
+        strict.onBecomeLeader(Set.of(PARTITION));
         list(strict);
         return strict;
     }
@@ -103,9 +103,9 @@ class SegmentCatalogueTest {
     class A_led_partition {
 
         @BeforeEach
-        void leads() {
+        void onBecomeLeader() {
             write(broker, add(1, 0, 9), finish(1), add(2, 10, 19));
-            broker.leads(Set.of(PARTITION));
+            broker.onBecomeLeader(Set.of(PARTITION));
         }
 
         @Test
@@ -138,7 +138,7 @@ class SegmentCatalogueTest {
         void is_not_read_ahead_of_need_when_it_would_push_others_out() {
             SegmentCatalogue small =
                     catalogue(store, new CatalogueSettings(1, LONG, Duration.ZERO, LONG, Duration.ofSeconds(10)));
-            small.leads(Set.of(PARTITION));
+            small.onBecomeLeader(Set.of(PARTITION));
             for (int i = 0; i < 2; i++) {
                 assertThat(askedBy(() -> assertThat(lookup(small, 0, 5)).contains(id(1))))
                         .containsExactly("Holding");
@@ -159,7 +159,7 @@ class SegmentCatalogueTest {
                         task.run();
                     });
             PartitionKey other = new PartitionKey("cluster-a", new UUID(1, 2), 4);
-            hurried.leads(Set.of(PARTITION, other));
+            hurried.onBecomeLeader(Set.of(PARTITION, other));
             for (int i = 0; i < 2; i++) {
                 assertThat(askedBy(() -> assertThat(hurried.lookup(PARTITION, 0, 5, SegmentRecord::segmentId))
                                 .contains(id(1))))
@@ -172,16 +172,18 @@ class SegmentCatalogueTest {
             store.down = false;
 
             ends.set(true);
-            hurried.forget();
+            hurried.invalidateCache();
             assertThat(askedBy(() -> lookup(hurried, 0, 5))).containsExactly("Holding", "All");
         }
 
         @Test
         void is_not_answered_from_memory_once_it_is_followed_stopped_or_forgotten() {
             for (Runnable change : List.<Runnable>of(
-                    () -> broker.follows(Set.of(PARTITION)), () -> broker.stops(Set.of(PARTITION)), broker::forget)) {
+                    () -> broker.onBecomeFollower(Set.of(PARTITION)),
+                    () -> broker.onStopPartitions(Set.of(PARTITION)),
+                    broker::invalidateCache)) {
                 store.down = false;
-                broker.leads(Set.of(PARTITION));
+                broker.onBecomeLeader(Set.of(PARTITION));
                 list(broker);
                 change.run();
                 store.down = true;
@@ -220,7 +222,7 @@ class SegmentCatalogueTest {
             list(broker);
             write(otherBroker, finish(2));
 
-            broker.leads(Set.of(PARTITION));
+            broker.onBecomeLeader(Set.of(PARTITION));
 
             assertThat(askedBy(() -> assertThat(lookup(broker, 0, 15)).contains(id(2))))
                     .containsExactly("ChangedSince");
@@ -233,7 +235,7 @@ class SegmentCatalogueTest {
             deletion(1).forEach(event -> write(otherBroker, event));
             assertThat(forgetful.purgeDeleted(PARTITION.clusterId(), 10)).isEqualTo(1);
 
-            broker.leads(Set.of(PARTITION));
+            broker.onBecomeLeader(Set.of(PARTITION));
 
             assertThat(askedBy(() -> assertThat(list(broker)).containsExactly(id(2))))
                     .containsExactly("ChangedSince", "All");
@@ -248,7 +250,7 @@ class SegmentCatalogueTest {
             store.beforeNextSegment = () -> {
                 throw new StoreException.Unavailable("cut", null);
             };
-            broker.leads(Set.of(PARTITION));
+            broker.onBecomeLeader(Set.of(PARTITION));
             assertUnanswered(broker);
             store.beforeNextSegment = () -> {};
 
@@ -287,7 +289,7 @@ class SegmentCatalogueTest {
                 }
             };
             SegmentCatalogue fresh = catalogue(half, STRICT);
-            fresh.leads(Set.of(PARTITION, damaged));
+            fresh.onBecomeLeader(Set.of(PARTITION, damaged));
             assertThat(list(fresh)).containsExactly(id(1), id(2));
             write(otherBroker, add(3, 20, 29));
 
@@ -386,7 +388,7 @@ class SegmentCatalogueTest {
         private SegmentCatalogue bothHeld(WatchedStore half, PartitionKey other, Executor background) {
             otherBroker.writer().write(other, TOPIC, List.of(add(1, 0, 9)), Deadline.in(Duration.ofSeconds(5)));
             SegmentCatalogue fresh = new SegmentCatalogue(half, STRICT, CatalogueListener.NONE, background);
-            fresh.leads(Set.of(PARTITION, other));
+            fresh.onBecomeLeader(Set.of(PARTITION, other));
             assertThat(list(fresh)).containsExactly(id(1), id(2));
             assertThat(count(fresh, other)).isOne();
             return fresh;
@@ -404,7 +406,7 @@ class SegmentCatalogueTest {
         void is_looked_at_although_a_reader_of_another_one_was_interrupted() throws Exception {
             PartitionKey other = new PartitionKey(PARTITION.clusterId(), PARTITION.topicId(), 99);
             SegmentCatalogue fresh = catalogue(store, STRICT);
-            fresh.leads(Set.of(PARTITION, other));
+            fresh.onBecomeLeader(Set.of(PARTITION, other));
             assertThat(list(fresh)).containsExactly(id(1), id(2));
             write(otherBroker, add(3, 20, 29));
 
@@ -424,7 +426,7 @@ class SegmentCatalogueTest {
             SegmentCatalogue strict = catalogue(
                     store,
                     new CatalogueSettings(1_000, Duration.ZERO, Duration.ZERO, Duration.ZERO, Duration.ofSeconds(10)));
-            strict.leads(Set.of(PARTITION));
+            strict.onBecomeLeader(Set.of(PARTITION));
             list(strict);
             store.down = true;
 
@@ -434,7 +436,7 @@ class SegmentCatalogueTest {
         @Test
         void is_not_answered_from_what_was_read_before_it_was_led() {
             list(broker);
-            broker.leads(Set.of(PARTITION));
+            broker.onBecomeLeader(Set.of(PARTITION));
             store.down = true;
 
             assertUnanswered(broker);
@@ -503,7 +505,7 @@ class SegmentCatalogueTest {
             list(broker);
             write(otherBroker, new MetadataEvent.AddSegment(Segments.segment(3, 20, 29, epochs)));
             failsBecauseOf(epochs, () -> {
-                broker.leads(Set.of(PARTITION));
+                broker.onBecomeLeader(Set.of(PARTITION));
                 list(broker);
             });
 
@@ -613,7 +615,7 @@ class SegmentCatalogueTest {
             assertThatThrownBy(() -> list(strict))
                     .isInstanceOf(StoreException.Corrupt.class)
                     .hasMessageContaining("went back from version 3 to 0");
-            strict.forget();
+            strict.invalidateCache();
             assertThatThrownBy(() -> list(strict)).isInstanceOf(StoreException.Corrupt.class);
         }
 
@@ -752,7 +754,7 @@ class SegmentCatalogueTest {
                 for (boolean held : new boolean[] {false, true}) {
                     PartitionKey key = new PartitionKey("cluster-" + fate, new UUID(7, 7), held ? 1 : 0);
                     if (held) {
-                        broker.leads(Set.of(key));
+                        broker.onBecomeLeader(Set.of(key));
                         broker.list(key, Function.identity());
                     }
                     broker.writer().write(key, TOPIC, List.of(add(1, 0, 9)), Deadline.in(Duration.ofSeconds(5)));
@@ -774,7 +776,7 @@ class SegmentCatalogueTest {
         @ValueSource(booleans = {false, true})
         void of_several_steps_of_a_segment_is_found_done_when_its_answer_was_lost(boolean held) {
             if (held) {
-                broker.leads(Set.of(PARTITION));
+                broker.onBecomeLeader(Set.of(PARTITION));
                 list(broker);
             }
             store.fates.add(Fate.ANSWER_LOST);
@@ -805,7 +807,7 @@ class SegmentCatalogueTest {
         @Test
         void decides_again_when_another_broker_was_first() {
             write(broker, add(1, 0, 9));
-            broker.leads(Set.of(PARTITION));
+            broker.onBecomeLeader(Set.of(PARTITION));
             list(broker);
             store.beforeCommit = () -> {
                 store.beforeCommit = () -> {};
@@ -818,7 +820,7 @@ class SegmentCatalogueTest {
 
         @Test
         void that_memory_would_refuse_is_decided_on_what_the_store_says() {
-            broker.leads(Set.of(PARTITION));
+            broker.onBecomeLeader(Set.of(PARTITION));
             list(broker);
             write(otherBroker, add(1, 0, 9));
 
@@ -879,7 +881,7 @@ class SegmentCatalogueTest {
         void never_brings_a_deleted_segment_back() {
             write(broker, add(1, 0, 9), finish(1));
             deletion(1).forEach(event -> write(broker, event));
-            broker.leads(Set.of(PARTITION));
+            broker.onBecomeLeader(Set.of(PARTITION));
             list(broker);
 
             assertThat(write(broker, add(1, 0, 9))).hasOnlyElementsOfType(WriteOutcome.Refused.class);
@@ -932,7 +934,7 @@ class SegmentCatalogueTest {
         void ends_all_answers_when_it_is_finished_and_not_before(boolean led) {
             write(broker, add(1, 0, 9), finish(1));
             if (led) {
-                broker.leads(Set.of(PARTITION));
+                broker.onBecomeLeader(Set.of(PARTITION));
                 list(broker);
             }
             write(broker, new MetadataEvent.DeletePartition(PartitionDeletion.DELETE_PARTITION_MARKED, 1, 1_000));
@@ -957,7 +959,7 @@ class SegmentCatalogueTest {
     @Test
     void fifty_readers_load_a_partition_once() throws Exception {
         write(broker, add(1, 0, 9), finish(1));
-        broker.leads(Set.of(PARTITION));
+        broker.onBecomeLeader(Set.of(PARTITION));
         CountDownLatch loading = new CountDownLatch(1);
         CountDownLatch go = new CountDownLatch(1);
         store.beforeRead = () -> {
@@ -1017,7 +1019,7 @@ class SegmentCatalogueTest {
                 catalogue(store, new CatalogueSettings(1_000, LONG, Duration.ZERO, LONG, Duration.ofSeconds(10)));
         for (int partition = 0; partition < 20; partition++) {
             PartitionKey key = new PartitionKey("c", new UUID(9, 9), partition);
-            small.leads(Set.of(key));
+            small.onBecomeLeader(Set.of(key));
             List<MetadataEvent> events = new ArrayList<>();
             for (int i = 0; i < 300; i++) {
                 events.add(add(i, i * 10L, i * 10L + 9));

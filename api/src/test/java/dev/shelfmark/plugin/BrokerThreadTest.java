@@ -48,7 +48,7 @@ class BrokerThreadTest {
         "OTHER, 500, 5000"
     })
     void noThreadWaitsForTheStoreForLonger(BrokerThread thread, long silence, long retryAfter) {
-        assertThat(thread.patience())
+        assertThat(thread.readPolicy())
                 .isEqualTo(new ReadPolicy(
                         Duration.ofMillis(silence), Duration.ofMillis(retryAfter), thread != BrokerThread.RETENTION));
     }
@@ -59,24 +59,24 @@ class BrokerThreadTest {
                 .contains(ms(BrokerThread.REMOTE_READER) + " for the store")
                 .contains("delayed by " + BrokerThread.FAILURE_DELAY.toMillis() + " ms")
                 .contains("one try each "
-                        + BrokerThread.REMOTE_READER.patience().retryAfter().toMillis() + " ms");
+                        + BrokerThread.REMOTE_READER.readPolicy().retryAfter().toMillis() + " ms");
         assertThat(row("`ReplicaFetcherThread-…`"))
                 .contains(ms(BrokerThread.OTHER))
                 .contains(BrokerThread.STATE_WAIT.toMillis() + " ms for the cluster's state in bridge mode")
                 .contains("one try each "
-                        + BrokerThread.OTHER.patience().retryAfter().toSeconds() + " s");
+                        + BrokerThread.OTHER.readPolicy().retryAfter().toSeconds() + " s");
         assertThat(row("`kafka-N-metadata-loader-event-handler`"))
-                .contains(BrokerThread.METADATA.patience().silence().toSeconds() + " s for the list")
+                .contains(BrokerThread.METADATA.readPolicy().idleTimeout().toSeconds() + " s for the list")
                 .contains(BrokerThread.METADATA_WAIT.toSeconds() + " s for the writes");
         assertThat(row("`kafka-rlm-…-thread-pool-N`"))
                 .contains(
-                        BrokerThread.TIERING.patience().silence().toSeconds() + " s",
+                        BrokerThread.TIERING.readPolicy().idleTimeout().toSeconds() + " s",
                         RlmmConfig.WRITE_TIMEOUT_MS,
                         RlmmConfig.MIGRATION_WRITE_WAIT_MS);
     }
 
     private static String ms(BrokerThread thread) {
-        return thread.patience().silence().toMillis() + " ms";
+        return thread.readPolicy().idleTimeout().toMillis() + " ms";
     }
 
     private static String row(String thread) throws IOException {

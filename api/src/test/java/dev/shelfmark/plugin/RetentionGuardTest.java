@@ -20,22 +20,22 @@ class RetentionGuardTest {
     void waitsForTheHighestOffsetInEachTermOfALeader(String version) {
         RetentionGuard retention = new RetentionGuard(version);
         for (int term = 0; term < 2; term++) {
-            retention.leads(Set.of(PARTITION));
+            retention.onBecomeLeader(Set.of(PARTITION));
             assertThatThrownBy(() -> retention.check(PARTITION)).isInstanceOf(RetriableException.class);
 
-            retention.answered(PARTITION);
-            retention.leads(Set.of(PARTITION));
+            retention.onHighestOffsetKnown(PARTITION);
+            retention.onBecomeLeader(Set.of(PARTITION));
             assertThatCode(() -> retention.check(PARTITION)).doesNotThrowAnyException();
 
-            retention.leadsNoMore(Set.of(PARTITION));
-            retention.answered(PARTITION);
+            retention.onResignation(Set.of(PARTITION));
+            retention.onHighestOffsetKnown(PARTITION);
         }
     }
 
     @Test
     void doesNotWaitWhereKafkaCountsRight() {
         RetentionGuard retention = new RetentionGuard("4.4.0");
-        retention.leads(Set.of(PARTITION));
+        retention.onBecomeLeader(Set.of(PARTITION));
         assertThatCode(() -> retention.check(PARTITION)).doesNotThrowAnyException();
     }
 }

@@ -216,7 +216,7 @@ final class BridgedWrites {
         } else {
             catalogue
                     .metrics()
-                    .happened(
+                    .increment(
                             "bridge-writes-carried-over-total",
                             "writes that were repeated because the source of truth had changed");
             LOG.info(

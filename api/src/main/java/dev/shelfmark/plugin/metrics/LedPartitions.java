@@ -38,11 +38,11 @@ public final class LedPartitions implements LedPartitionsMXBean {
     }
 
     /** Keeps the figures of partitions that were led before, because Kafka keeps their tasks. */
-    public void leads(Set<TopicIdPartition> partitions) {
+    public void onBecomeLeader(Set<TopicIdPartition> partitions) {
         partitions.forEach(partition -> led.putIfAbsent(partition, new Led()));
     }
 
-    public void leadsNoMore(Set<TopicIdPartition> partitions) {
+    public void onResignation(Set<TopicIdPartition> partitions) {
         partitions.forEach(led::remove);
     }
 
@@ -65,7 +65,7 @@ public final class LedPartitions implements LedPartitionsMXBean {
      * Returns the same segments, and notes their size once the caller has read them all. Kafka's retention does so
      * when the broker becomes leader, and every 30 seconds from then on.
      */
-    public Iterator<RemoteLogSegmentMetadata> measured(
+    public Iterator<RemoteLogSegmentMetadata> trackSize(
             TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> segments) {
         Led known = led.get(partition);
         if (known == null) {

@@ -83,14 +83,14 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     /** Publishes all current and future metrics to {@code publisher} too. */
     public synchronized void publishTo(BiConsumer<Metric, Gauge<?>> publisher) {
         publishers.add(publisher);
-        published.forEach(each -> tell(publisher, each));
+        published.forEach(each -> register(publisher, each));
     }
 
     /**
      * Publishes a metric. Never throws: metrics are created during reads and writes, which must not fail because of
      * them.
      */
-    private void tell(BiConsumer<Metric, Gauge<?>> publisher, Published each) {
+    private void register(BiConsumer<Metric, Gauge<?>> publisher, Published each) {
         if (closed) {
             // Nobody would unregister it.
             return;
@@ -114,7 +114,7 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
         Published each =
                 new Published(new Metric(name, description, ordered), (Gauge<Number>) (config, nowMs) -> value.get());
         published.add(each);
-        publishers.forEach(publisher -> tell(publisher, each));
+        publishers.forEach(publisher -> register(publisher, each));
     }
 
     /** Returns the latencies of a call by the broker. */
@@ -123,7 +123,7 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     }
 
     /** Counts a failed call. */
-    public void failed(String call) {
+    public void recordFailure(String call) {
         count("call-failures-total", "calls of the broker that failed", Map.of("operation", call), 1);
     }
 
@@ -141,7 +141,7 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     }
 
     /** Counts an event. */
-    public void happened(String name, String description) {
+    public void increment(String name, String description) {
         count(name, description, Map.of(), 1);
     }
 
@@ -183,22 +183,22 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
 
     @Override
     public void answeredFromMemory() {
-        happened("memory-answers-total", "answers from memory");
+        increment("memory-answers-total", "answers from memory");
     }
 
     @Override
     public void answeredDuringOutage() {
-        happened("outage-answers-total", "answers from memory because the store was unreachable");
+        increment("outage-answers-total", "answers from memory because the store was unreachable");
     }
 
     @Override
     public void conflicted() {
-        happened("commit-conflicts-total", "commits retried because another writer came first");
+        increment("commit-conflicts-total", "commits retried because another writer came first");
     }
 
     @Override
     public void outcomeUnknown() {
-        happened(
+        increment(
                 "commit-outcomes-unknown-total",
                 "commits whose answer was lost and whose outcome was found by reading");
     }
@@ -208,7 +208,7 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
      *
      * @param kind why: {@code refused} or {@code ignored}
      */
-    public void unapplied(String kind) {
+    public void recordUnapplied(String kind) {
         count("unapplied-events-total", "events that changed nothing: refused or ignored", Map.of("kind", kind), 1);
     }
 

@@ -171,13 +171,13 @@ public final class WriteQueues {
 
     private void complete(PartitionKey key, CompletableFuture<Void> future, WriteOutcome outcome) {
         if (outcome instanceof WriteOutcome.Refused refused) {
-            metrics.unapplied("refused");
+            metrics.recordUnapplied("refused");
             LOG.warn("Partition {}: refused: {}", key, refused.reason());
             future.completeExceptionally(KafkaExceptions.refused(refused));
             return;
         }
         if (outcome instanceof WriteOutcome.Ignored ignored) {
-            metrics.unapplied("ignored");
+            metrics.recordUnapplied("ignored");
             LOG.info("Partition {}: nothing to do: {}", key, ignored.reason());
         }
         future.complete(null);

@@ -26,7 +26,7 @@ final class LedPartitionsTest {
         led("orders", 30);
         assertThat(metrics.getRemoteBytes()).isEqualTo(Map.of("orders", 130L));
 
-        metrics.leadsNoMore(Set.of(moved));
+        metrics.onResignation(Set.of(moved));
         list(moved, 100);
         assertThat(metrics.getRemoteBytes()).isEqualTo(Map.of("orders", 30L));
     }
@@ -48,7 +48,7 @@ final class LedPartitionsTest {
         assertThat(metrics.getUploadPendingSeconds()).isEmpty();
 
         seconds = 700;
-        metrics.leads(Set.of(partition));
+        metrics.onBecomeLeader(Set.of(partition));
         metrics.uploadStarted(partition);
         assertThat(metrics.getUploadPendingSeconds()).isEqualTo(Map.of("orders-0", 700L));
 
@@ -58,7 +58,7 @@ final class LedPartitionsTest {
 
     private TopicIdPartition led(String topic, int bytes) {
         TopicIdPartition partition = new TopicIdPartition(Uuid.randomUuid(), 0, topic);
-        metrics.leads(Set.of(partition));
+        metrics.onBecomeLeader(Set.of(partition));
         list(partition, bytes);
         return partition;
     }
@@ -77,7 +77,7 @@ final class LedPartitionsTest {
                         state,
                         Map.of(0, 0L)))
                 .toList();
-        assertThat(metrics.measured(partition, segments.iterator()))
+        assertThat(metrics.trackSize(partition, segments.iterator()))
                 .toIterable()
                 .isEqualTo(segments);
     }

@@ -51,7 +51,7 @@ public class WriteQueuesLincheckTest {
     private final PartitionKey key = new PartitionKey(CLUSTER, UUID.randomUUID(), 0);
 
     public WriteQueuesLincheckTest() {
-        CATALOGUE.leads(Set.of(key));
+        CATALOGUE.onBecomeLeader(Set.of(key));
     }
 
     /** Reports a segment that is not there yet, and waits until it is durable. */

@@ -125,7 +125,7 @@ final class Verification {
         PartitionKey key = run.key(partition);
         PartitionComparison comparison = new PartitionComparison(cache, catalogue, partition, key);
         comparison.compare(head);
-        catalogue.forget();
+        catalogue.invalidateCache();
         if (head(key).version() != head.version()) {
             return false;
         }
