@@ -12,6 +12,7 @@ import dev.shelfmark.plugin.bridge.Bridge;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.writes.WriteRequest;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import java.util.Iterator;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManager {
 
-    private final FollowerPolls polls = new FollowerPolls();
+    private final FollowerPolls polls = new FollowerPolls(Ticker.SYSTEM);
     private final RetentionGuard retentionGuard = RetentionGuard.forThisBroker();
     private volatile @Nullable CataloguePlugin plugin;
 

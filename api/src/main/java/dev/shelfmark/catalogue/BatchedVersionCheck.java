@@ -1,6 +1,7 @@
 package dev.shelfmark.catalogue;
 
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
@@ -29,12 +30,15 @@ final class BatchedVersionCheck {
 
     private final BoundedReads reads;
     private final Duration staleness;
+    private final Ticker ticker;
     private final ReentrantLock lock = new ReentrantLock();
-    private volatile Deadline pause = Deadline.in(Duration.ZERO);
+    private volatile Deadline pause;
 
     BatchedVersionCheck(BoundedReads reads, Duration staleness) {
         this.reads = reads;
         this.staleness = staleness;
+        this.ticker = reads.ticker;
+        this.pause = Deadline.in(Duration.ZERO, ticker);
     }
 
     /**
@@ -51,7 +55,7 @@ final class BatchedVersionCheck {
             return;
         }
         try {
-            long began = System.nanoTime();
+            long began = ticker.nanoTime();
             Map<PartitionKey, CachedPartition> partitions = due.get();
             // A single partition is left to its own check, which also reads the changes.
             if (partitions.size() > 1) {
@@ -66,7 +70,7 @@ final class BatchedVersionCheck {
             }
         } catch (StoreException e) {
             if (!Thread.currentThread().isInterrupted()) {
-                pause = Deadline.in(PAUSE_AFTER_FAILURE);
+                pause = Deadline.in(PAUSE_AFTER_FAILURE, ticker);
             }
             throw e;
         } finally {

@@ -1,6 +1,7 @@
 package dev.shelfmark.catalogue;
 
 import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
@@ -24,11 +25,12 @@ public final class BoundedReads {
 
     final CatalogueStore store;
     final SeenVersions versions;
+    final Ticker ticker;
     final Supplier<ReadPolicy> readPolicy;
     private final Executor threads;
 
     /**
-     * Does not close the store.
+     * Creates reads that use the system clock. Does not close the store.
      *
      * @param versions what this broker has seen, also before its last start
      * @param threads run the reads. With {@code Runnable::run} the caller waits as long as the store does
@@ -36,8 +38,19 @@ public final class BoundedReads {
      */
     public BoundedReads(
             CatalogueStore store, SeenVersions versions, Executor threads, Supplier<ReadPolicy> readPolicy) {
+        this(store, versions, threads, readPolicy, Ticker.SYSTEM);
+    }
+
+    /** Creates reads with a clock, which the catalogue that is built on them uses too. */
+    public BoundedReads(
+            CatalogueStore store,
+            SeenVersions versions,
+            Executor threads,
+            Supplier<ReadPolicy> readPolicy,
+            Ticker ticker) {
         this.store = store;
         this.versions = versions;
+        this.ticker = ticker;
         this.threads = threads;
         this.readPolicy = readPolicy;
     }
@@ -65,7 +78,7 @@ public final class BoundedReads {
     }
 
     private final class Attempt {
-        private final long submittedAtNanos = System.nanoTime();
+        private final long submittedAtNanos = ticker.nanoTime();
         private volatile long queuedNanos = Long.MAX_VALUE;
         private volatile long rowsRead;
         private volatile boolean abandoned;
@@ -86,7 +99,7 @@ public final class BoundedReads {
         <T> T run(String what, Supplier<T> request, long idleTimeoutNanos) {
             FutureTask<T> answer = new FutureTask<>(() -> {
                 stopIfAbandoned();
-                queuedNanos = System.nanoTime() - submittedAtNanos;
+                queuedNanos = ticker.nanoTime() - submittedAtNanos;
                 return request.get();
             });
             try {

@@ -5,6 +5,7 @@ import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
@@ -27,11 +28,12 @@ final class CachedPartition {
 
     private final PartitionKey key;
     private final BoundedReads store;
+    private final Ticker ticker;
     private final CatalogueListener listener;
     private final ReentrantLock lock = new ReentrantLock();
     private IndexEditor editor = new IndexEditor();
     private volatile @Nullable View view;
-    private volatile long notBeforeNanos = System.nanoTime();
+    private volatile long notBeforeNanos;
     private int reportedWeight;
 
     /** Set while a load ahead of need is queued or running. */
@@ -41,6 +43,8 @@ final class CachedPartition {
         this.key = key;
         this.store = store;
         this.listener = listener;
+        this.ticker = store.ticker;
+        this.notBeforeNanos = ticker.nanoTime();
     }
 
     /**
@@ -48,7 +52,7 @@ final class CachedPartition {
      *
      * @param index the partition's segments
      * @param checkedAtNanos when the last check of the store that the index agrees with began, by
-     *     {@link System#nanoTime()}
+     *     {@link Ticker#nanoTime()}
      */
     private record View(PartitionIndex index, long checkedAtNanos) {
         /** Whether that check began at or after the given time. */
@@ -117,7 +121,7 @@ final class CachedPartition {
     }
 
     private PartitionIndex load(long idleTimeoutNanos) {
-        long began = System.nanoTime();
+        long began = ticker.nanoTime();
         // Load into a new editor. If a load into the old one failed halfway, what it had read and segments that were
         // deleted since could add up to the right count.
         IndexEditor all = new IndexEditor();
@@ -130,13 +134,13 @@ final class CachedPartition {
                             + "; run 'shelfmark check' and follow docs/restore.md",
                     null);
         }
-        listener.loaded(index.size(), System.nanoTime() - began);
+        listener.loaded(index.size(), ticker.nanoTime() - began);
         editor = all;
         return publish(index, began);
     }
 
     private PartitionIndex readChanges(View current, long idleTimeoutNanos) {
-        long began = System.nanoTime();
+        long began = ticker.nanoTime();
         PartitionHead before = current.index().head();
         List<SegmentRecord> changes = new ArrayList<>();
         PartitionHead head =
@@ -247,7 +251,7 @@ final class CachedPartition {
 
     /** Makes the next reader check the store, whatever staleness is allowed. */
     void expire() {
-        notBeforeNanos = System.nanoTime();
+        notBeforeNanos = ticker.nanoTime();
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
@@ -39,12 +40,14 @@ public final class CommitLoop {
 
     private final CatalogueStore store;
     private final SeenVersions versions;
+    private final Ticker ticker;
     private final Cache<PartitionKey, CachedPartition> cache;
     private final CatalogueListener listener;
 
     CommitLoop(BoundedReads reads, Cache<PartitionKey, CachedPartition> cache, CatalogueListener listener) {
         this.store = reads.store;
         this.versions = reads.versions;
+        this.ticker = reads.ticker;
         this.cache = cache;
         this.listener = listener;
     }
@@ -154,7 +157,7 @@ public final class CommitLoop {
     }
 
     private boolean commit(PartitionKey key, PartitionCommit commit, PartitionHead after) {
-        long sentAt = System.nanoTime();
+        long sentAt = ticker.nanoTime();
         CommitResult result;
         try {
             result = store.commit(key, commit);
@@ -192,11 +195,9 @@ public final class CommitLoop {
         return Optional.ofNullable(cache.getIfPresent(key));
     }
 
-    private static void pause(int attempt, Deadline deadline, StoreException failure) {
-        Duration pause = BACKOFF.pause(attempt);
-        if (Thread.currentThread().isInterrupted()
-                || pause.toNanos() >= deadline.nanosLeft()
-                || !Backoff.sleep(pause)) {
+    private void pause(int attempt, Deadline deadline, StoreException failure) {
+        Duration pause = BACKOFF.pause(attempt, ticker.jitter());
+        if (Thread.currentThread().isInterrupted() || pause.toNanos() >= deadline.nanosLeft() || !ticker.sleep(pause)) {
             throw failure;
         }
     }

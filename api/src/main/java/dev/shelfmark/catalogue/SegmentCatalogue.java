@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.catalogue.index.PartitionIndex;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
@@ -45,6 +46,7 @@ public final class SegmentCatalogue {
     private static final Duration SHORT_WAIT = Duration.ofMillis(500);
 
     private final BoundedReads reads;
+    private final Ticker ticker;
     private final CatalogueSettings settings;
     private final CatalogueListener listener;
     private final StoreHealth health;
@@ -52,7 +54,7 @@ public final class SegmentCatalogue {
     private final CommitLoop writer;
     private final BatchedVersionCheck batchedCheck;
 
-    /** The partitions that this broker leads, and since when by {@link System#nanoTime()}. */
+    /** The partitions that this broker leads, and since when by {@link Ticker#nanoTime()}. */
     private final Map<PartitionKey, Long> led = new ConcurrentHashMap<>();
 
     /** The partitions that could not be loaded last time, because rows are missing or unreadable. */
@@ -80,9 +82,10 @@ public final class SegmentCatalogue {
     public SegmentCatalogue(
             BoundedReads reads, CatalogueSettings settings, CatalogueListener listener, Executor backgroundLoads) {
         this.reads = reads;
+        this.ticker = reads.ticker;
         this.settings = settings;
         this.listener = listener;
-        this.health = new StoreHealth(reads.store, backgroundLoads);
+        this.health = new StoreHealth(reads.store, backgroundLoads, ticker);
         this.cache = Caffeine.newBuilder()
                 .maximumWeight(settings.maxCachedSegments())
                 .weigher((PartitionKey key, CachedPartition partition) -> partition.weight())
@@ -187,7 +190,7 @@ public final class SegmentCatalogue {
 
     /** Records that this broker leads these partitions from now on: it may have lost them in between. Never blocks. */
     public void onBecomeLeader(Set<PartitionKey> partitions) {
-        partitions.forEach(key -> led.put(key, System.nanoTime()));
+        partitions.forEach(key -> led.put(key, ticker.nanoTime()));
     }
 
     /** Records that this broker does not lead these partitions. Never blocks. */
@@ -294,8 +297,8 @@ public final class SegmentCatalogue {
      * Returns the earliest start of a check of the store that counts. Checks from before this broker led do not,
      * because another leader may have written since.
      */
-    private static long earliestCheck(Duration staleness, @Nullable Long ledSince) {
-        long byAge = System.nanoTime() - staleness.toNanos();
+    private long earliestCheck(Duration staleness, @Nullable Long ledSince) {
+        long byAge = ticker.nanoTime() - staleness.toNanos();
         return ledSince == null || byAge - ledSince > 0 ? byAge : ledSince;
     }
 

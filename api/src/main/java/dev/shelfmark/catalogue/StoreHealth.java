@@ -1,6 +1,7 @@
 package dev.shelfmark.catalogue;
 
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Selection;
@@ -31,6 +32,7 @@ public final class StoreHealth {
 
     private final CatalogueStore store;
     private final Executor background;
+    private final Ticker ticker;
     private final AtomicLong triedAtNanos = new AtomicLong();
     private final AtomicBoolean probing = new AtomicBoolean();
     private final Map<PartitionKey, Deadline> partitionPauses = new ConcurrentHashMap<>();
@@ -48,9 +50,10 @@ public final class StoreHealth {
      */
     public record ReadPolicy(Duration idleTimeout, Duration retryAfter, boolean cacheInOutage) {}
 
-    StoreHealth(CatalogueStore store, Executor background) {
+    StoreHealth(CatalogueStore store, Executor background, Ticker ticker) {
         this.store = store;
         this.background = background;
+        this.ticker = ticker;
     }
 
     /**
@@ -64,7 +67,7 @@ public final class StoreHealth {
             return;
         }
         long tried = triedAtNanos.get();
-        long now = System.nanoTime();
+        long now = ticker.nanoTime();
         if (now - tried < caller.retryAfter().toNanos() || !triedAtNanos.compareAndSet(tried, now)) {
             throw new StoreException.Unavailable(
                     "the store failed " + TimeUnit.NANOSECONDS.toMillis(now - tried) + " ms ago: " + known, null);
@@ -81,7 +84,7 @@ public final class StoreHealth {
                 || Thread.currentThread().isInterrupted()) {
             return;
         }
-        triedAtNanos.set(System.nanoTime());
+        triedAtNanos.set(ticker.nanoTime());
         failure = String.valueOf(e.getMessage());
     }
 
@@ -117,9 +120,9 @@ public final class StoreHealth {
         if (Thread.currentThread().isInterrupted()) {
             return;
         }
-        pause = Deadline.in(PAUSE);
+        pause = Deadline.in(PAUSE, ticker);
         partitionPauses.values().removeIf(Deadline::passed);
-        partitionPauses.put(key, Deadline.in(PAUSE));
+        partitionPauses.put(key, Deadline.in(PAUSE, ticker));
         Optional<PartitionKey> other =
                 cached.filter(each -> !partitionPauses.containsKey(each)).findFirst();
         if (other.isPresent()) {

@@ -19,6 +19,7 @@ import dev.shelfmark.plugin.writes.WriteQueues;
 import dev.shelfmark.plugin.writes.WriteRequest;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.LogThrottle;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentState;
@@ -33,7 +34,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,7 +64,8 @@ public final class CataloguePlugin {
     private static final int READERS = 16;
 
     private final RlmmConfig config;
-    private final RlmmMetrics metrics = new RlmmMetrics();
+    private final Ticker ticker;
+    private final RlmmMetrics metrics;
     private final CatalogueStore store;
     private final SeenVersions versions = new SeenVersions();
     private final SegmentCatalogue catalogue;
@@ -81,7 +82,14 @@ public final class CataloguePlugin {
 
     /** Opens the store without waiting for it. The caller must {@link #start} the plugin. */
     public CataloguePlugin(RlmmConfig config) {
+        this(config, Ticker.SYSTEM);
+    }
+
+    /** Same as {@link #CataloguePlugin(RlmmConfig)}, with the given clock. */
+    public CataloguePlugin(RlmmConfig config, Ticker ticker) {
         this.config = config;
+        this.ticker = ticker;
+        this.metrics = new RlmmMetrics(ticker);
         this.store = config.provider()
                 .open(new StoreContext(
                         config.storeValues(), config.retention(), StoreContext.BROKER + config.brokerId(), metrics));
@@ -89,9 +97,9 @@ public final class CataloguePlugin {
         this.loads = new PluginThreads(config.brokerId(), "loader").pool(1, MAX_QUEUED_LOADS);
         this.readers = new PluginThreads(config.brokerId(), "reader").pool(READERS, Integer.MAX_VALUE);
         BoundedReads reads = new BoundedReads(
-                store, versions, readers, () -> BrokerThread.current().readPolicy());
+                store, versions, readers, () -> BrokerThread.current().readPolicy(), ticker);
         this.catalogue = new SegmentCatalogue(reads, config.catalogueSettings(), metrics, loads);
-        this.deletions = new DeletionWrites(watch);
+        this.deletions = new DeletionWrites(watch, ticker);
         this.writes =
                 new WriteQueues(catalogue.writer(), watch::mayWrite, store.maxSegmentsPerCommit(), config, metrics);
         this.gate = new ClusterGate(config.clusterId(), config.lease(), config.bridge(), catalogue::invalidateCache);
@@ -125,7 +133,7 @@ public final class CataloguePlugin {
         // Registering the metrics takes as long as connecting, so answer first.
         Future<?> unused = background.schedule(this::publishMetrics, METRICS_AFTER_MS, TimeUnit.MILLISECONDS);
         long interval = config.duration(RlmmConfig.PURGE_INTERVAL_MS).toMillis();
-        long first = ThreadLocalRandom.current().nextLong(interval) + 1;
+        long first = ticker.jitter().nextLong(interval) + 1;
         schedulePeriodic(
                 "removing records of deleted segments",
                 first,
@@ -188,7 +196,7 @@ public final class CataloguePlugin {
 
     /** Writes a report to the catalogue. Throws nothing; the future completes by a deadline. */
     public CompletableFuture<Void> write(WriteRequest request) {
-        long began = System.nanoTime();
+        long began = ticker.nanoTime();
         TopicIdPartition partition = request.partition();
         if (request.event() instanceof MetadataEvent.AddSegment) {
             metrics.led().uploadStarted(partition);
@@ -204,7 +212,7 @@ public final class CataloguePlugin {
             future = writes.submit(key(partition), request, timeout);
         }
         return future.whenComplete((done, failure) -> {
-            metrics.call(request.call()).record(System.nanoTime() - began);
+            metrics.call(request.call()).record(ticker.nanoTime() - began);
             if (failure != null) {
                 metrics.recordFailure(request.call());
                 return;
@@ -219,7 +227,7 @@ public final class CataloguePlugin {
 
     /** Asks the catalogue if the gate is open. What cannot be answered now throws an exception that Kafka retries. */
     public <T> T read(String call, Function<SegmentCatalogue, T> query) throws RemoteStorageException {
-        long began = System.nanoTime();
+        long began = ticker.nanoTime();
         try {
             Optional<String> closedBecause = gate.closedBecause(began);
             if (closedBecause.isPresent()) {
@@ -245,7 +253,7 @@ public final class CataloguePlugin {
             }
             throw KafkaExceptions.notReady(reason);
         } finally {
-            metrics.call(call).record(System.nanoTime() - began);
+            metrics.call(call).record(ticker.nanoTime() - began);
         }
     }
 

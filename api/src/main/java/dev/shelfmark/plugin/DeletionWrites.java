@@ -4,6 +4,7 @@ import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
 import dev.shelfmark.plugin.writes.WriteRequest;
 import dev.shelfmark.retry.LogThrottle;
+import dev.shelfmark.retry.Ticker;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -23,12 +24,14 @@ public final class DeletionWrites {
     private static final Logger LOG = LoggerFactory.getLogger(DeletionWrites.class);
 
     private final ClusterWatch watch;
+    private final Ticker ticker;
     private final LogThrottle topics = new LogThrottle(Duration.ofDays(1));
     private volatile long silentAtNanos;
     private volatile boolean silent;
 
-    DeletionWrites(ClusterWatch watch) {
+    DeletionWrites(ClusterWatch watch, Ticker ticker) {
         this.watch = watch;
+        this.ticker = ticker;
     }
 
     /**
@@ -45,7 +48,7 @@ public final class DeletionWrites {
         return submit.apply(limit).whenComplete((done, failure) -> {
             if (failure != null) {
                 if (!KafkaExceptions.isRefusal(failure)) {
-                    silentAtNanos = System.nanoTime();
+                    silentAtNanos = ticker.nanoTime();
                     silent = true;
                 }
                 logAbandoned(request.partition(), failure);

@@ -2,6 +2,7 @@ package dev.shelfmark.plugin;
 
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.PartitionKey;
 import java.time.Duration;
 import java.util.Map;
@@ -18,14 +19,20 @@ public final class FollowerPolls {
     private static final Duration LONGEST_POLL = Duration.ofSeconds(5);
 
     private final Map<PartitionKey, Poll> unfinished = new ConcurrentHashMap<>();
+    private final Ticker ticker;
 
     private record Poll(Map<Integer, Long> offsets, int lastEpoch, Deadline end) {}
+
+    /** Creates an instance without polls. */
+    public FollowerPolls(Ticker ticker) {
+        this.ticker = ticker;
+    }
 
     /** Returns the highest offset of an epoch. Asks the catalogue unless the call continues a poll. */
     public Optional<Long> highestOffset(SegmentCatalogue catalogue, PartitionKey key, int epoch) {
         Poll poll = unfinished.remove(key);
         if (poll == null || epoch >= poll.lastEpoch() || poll.end().passed()) {
-            poll = new Poll(catalogue.highestOffsets(key), epoch, Deadline.in(LONGEST_POLL));
+            poll = new Poll(catalogue.highestOffsets(key), epoch, Deadline.in(LONGEST_POLL, ticker));
         }
         Long highest = poll.offsets().get(epoch);
         if (highest == null) {

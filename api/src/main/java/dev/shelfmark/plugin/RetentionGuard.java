@@ -1,6 +1,7 @@
 package dev.shelfmark.plugin;
 
 import dev.shelfmark.kafka.KafkaExceptions;
+import dev.shelfmark.retry.Ticker;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -24,17 +25,19 @@ public final class RetentionGuard {
     private static final long QUIET_NANOS = Duration.ofMinutes(2).toNanos();
 
     private final boolean needed;
+    private final Ticker ticker;
     private final Map<TopicIdPartition, Wait> led = new ConcurrentHashMap<>();
 
     /** The time since this broker leads a partition, and whether it has asked. */
-    private static final class Wait {
-        private final long sinceNanos = System.nanoTime();
+    private final class Wait {
+        private final long sinceNanos = ticker.nanoTime();
         private volatile boolean over;
         private volatile boolean warned;
     }
 
     /** @param kafkaVersion the broker's, such as "4.3.1" */
-    RetentionGuard(String kafkaVersion) {
+    RetentionGuard(String kafkaVersion, Ticker ticker) {
+        this.ticker = ticker;
         needed = kafkaVersion.matches("(3|4\\.[0-3])\\..*");
     }
 
@@ -48,7 +51,7 @@ public final class RetentionGuard {
         } catch (IOException e) {
             LOG.warn("Kafka's version cannot be read, so retention waits as it must before Kafka 4.4", e);
         }
-        return new RetentionGuard(version.getProperty("version", "3.9"));
+        return new RetentionGuard(version.getProperty("version", "3.9"), Ticker.SYSTEM);
     }
 
     public void onBecomeLeader(Collection<TopicIdPartition> partitions) {
@@ -79,7 +82,7 @@ public final class RetentionGuard {
         if (wait == null || wait.over) {
             return;
         }
-        if (!wait.warned && System.nanoTime() - wait.sinceNanos > QUIET_NANOS) {
+        if (!wait.warned && ticker.nanoTime() - wait.sinceNanos > QUIET_NANOS) {
             wait.warned = true;
             LOG.warn(
                     "Retention of the tiered segments of {} waits: this version of Kafka would delete too many before it"

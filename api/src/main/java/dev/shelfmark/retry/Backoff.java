@@ -3,6 +3,7 @@ package dev.shelfmark.retry;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
 
 /**
  * Computes pauses between attempts. Each pause is a random part of a limit that doubles with each attempt ("full
@@ -26,8 +27,12 @@ public record Backoff(Duration first, Duration longest) {
 
     /** Returns a random pause after an attempt: more than zero, at most {@link #limit}. Attempts count from 1. */
     public Duration pause(int attempt) {
-        return Duration.ofNanos(
-                ThreadLocalRandom.current().nextLong(limit(attempt).toNanos()) + 1);
+        return pause(attempt, ThreadLocalRandom.current());
+    }
+
+    /** Same as {@link #pause(int)}, with the given source of jitter. */
+    public Duration pause(int attempt, RandomGenerator jitter) {
+        return Duration.ofNanos(jitter.nextLong(limit(attempt).toNanos()) + 1);
     }
 
     /** Sleeps. Returns false if the thread was interrupted; its interrupt flag is then still set. */

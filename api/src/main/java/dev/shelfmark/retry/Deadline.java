@@ -1,23 +1,26 @@
 package dev.shelfmark.retry;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** A point in time after which a caller gives up, by {@link System#nanoTime}. */
-public record Deadline(long atNanos) {
+/** A point in time after which a caller gives up, by a {@link Ticker}. */
+public record Deadline(long atNanos, Ticker ticker) {
 
-    private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     /** Creates a deadline that passes after a duration from now. */
     public static Deadline in(Duration duration) {
-        return new Deadline(System.nanoTime() + duration.toNanos());
+        return in(duration, Ticker.SYSTEM);
+    }
+
+    /** Same as {@link #in(Duration)}, by the given clock. */
+    public static Deadline in(Duration duration, Ticker ticker) {
+        return new Deadline(ticker.nanoTime() + duration.toNanos(), ticker);
     }
 
     /** Returns the remaining nanoseconds; negative if the deadline has passed. */
     public long nanosLeft() {
-        return atNanos - System.nanoTime();
+        return atNanos - ticker.nanoTime();
     }
 
     /**
@@ -36,7 +39,7 @@ public record Deadline(long atNanos) {
     /** Waits until a condition holds, the deadline passes, or the thread is interrupted. */
     public void await(BooleanSupplier condition) {
         while (!condition.getAsBoolean() && !passed() && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+            ticker.sleep(POLL_INTERVAL);
         }
     }
 }

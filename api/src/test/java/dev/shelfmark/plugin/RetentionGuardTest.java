@@ -3,6 +3,7 @@ package dev.shelfmark.plugin;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.retry.Ticker;
 import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -18,7 +19,7 @@ class RetentionGuardTest {
     @ParameterizedTest
     @ValueSource(strings = {"3.9.2", "4.0.2", "4.3.1"})
     void waitsForTheHighestOffsetInEachTermOfALeader(String version) {
-        RetentionGuard retention = new RetentionGuard(version);
+        RetentionGuard retention = new RetentionGuard(version, Ticker.SYSTEM);
         for (int term = 0; term < 2; term++) {
             retention.onBecomeLeader(Set.of(PARTITION));
             assertThatThrownBy(() -> retention.check(PARTITION)).isInstanceOf(RetriableException.class);
@@ -34,7 +35,7 @@ class RetentionGuardTest {
 
     @Test
     void doesNotWaitWhereKafkaCountsRight() {
-        RetentionGuard retention = new RetentionGuard("4.4.0");
+        RetentionGuard retention = new RetentionGuard("4.4.0", Ticker.SYSTEM);
         retention.onBecomeLeader(Set.of(PARTITION));
         assertThatCode(() -> retention.check(PARTITION)).doesNotThrowAnyException();
     }

@@ -1,5 +1,6 @@
 package dev.shelfmark.plugin.metrics;
 
+import dev.shelfmark.retry.Ticker;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -16,14 +17,20 @@ public final class LatencyHistogram {
     private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final LongAdder count = new LongAdder();
-    private final AtomicLong windowStartNanos = new AtomicLong(System.nanoTime());
+    private final Ticker ticker;
+    private final AtomicLong windowStartNanos;
     private volatile AtomicLongArray current = new AtomicLongArray(BUCKETS);
     private volatile AtomicLongArray previous = new AtomicLongArray(BUCKETS);
 
-    /** Records a call. */
+    LatencyHistogram(Ticker ticker) {
+        this.ticker = ticker;
+        this.windowStartNanos = new AtomicLong(ticker.nanoTime());
+    }
+
+    /** Records a call that took so many nanoseconds. */
     public void record(long nanos) {
         count.increment();
-        rotate(System.nanoTime());
+        rotate(ticker.nanoTime());
         current.incrementAndGet(bucket(nanos));
     }
 
@@ -37,7 +44,7 @@ public final class LatencyHistogram {
      * calls.
      */
     double quantileMs(double share) {
-        rotate(System.nanoTime());
+        rotate(ticker.nanoTime());
         AtomicLongArray newer = current;
         AtomicLongArray older = previous;
         long all = 0;

@@ -1,12 +1,12 @@
 package dev.shelfmark.plugin.metrics;
 
+import dev.shelfmark.retry.Ticker;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
@@ -23,7 +23,7 @@ public final class LedPartitions implements LedPartitionsMXBean {
     private static final long USUAL_UPLOAD_SECONDS = 20;
 
     private final Map<TopicIdPartition, Led> led = new ConcurrentHashMap<>();
-    private final LongSupplier nanos;
+    private final Ticker ticker;
 
     private static final class Led {
         /** -1 until Kafka has listed the partition. */
@@ -32,9 +32,9 @@ public final class LedPartitions implements LedPartitionsMXBean {
         volatile @Nullable Long uploadingSinceNanos;
     }
 
-    /** @param nanos a clock like {@link System#nanoTime()} */
-    public LedPartitions(LongSupplier nanos) {
-        this.nanos = nanos;
+    /** Creates an instance without partitions. */
+    public LedPartitions(Ticker ticker) {
+        this.ticker = ticker;
     }
 
     /** Keeps the figures of partitions that were led before, because Kafka keeps their tasks. */
@@ -50,7 +50,7 @@ public final class LedPartitions implements LedPartitionsMXBean {
     public void uploadStarted(TopicIdPartition partition) {
         Led known = led.get(partition);
         if (known != null && known.uploadingSinceNanos == null) {
-            known.uploadingSinceNanos = nanos.getAsLong();
+            known.uploadingSinceNanos = ticker.nanoTime();
         }
     }
 
@@ -113,7 +113,7 @@ public final class LedPartitions implements LedPartitionsMXBean {
         Map<String, Long> pending = new HashMap<>();
         led.forEach((partition, known) -> {
             Long since = known.uploadingSinceNanos;
-            long seconds = since == null ? 0 : TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong() - since);
+            long seconds = since == null ? 0 : TimeUnit.NANOSECONDS.toSeconds(ticker.nanoTime() - since);
             if (seconds > USUAL_UPLOAD_SECONDS) {
                 pending.put(partition.topicPartition().toString(), seconds);
             }

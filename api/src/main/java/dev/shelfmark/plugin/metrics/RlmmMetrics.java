@@ -1,6 +1,7 @@
 package dev.shelfmark.plugin.metrics;
 
 import dev.shelfmark.catalogue.CatalogueListener;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.StoreListener;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -36,7 +37,8 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     private final Map<String, LatencyHistogram> calls = new ConcurrentHashMap<>();
     private final Map<String, LatencyHistogram> others = new ConcurrentHashMap<>();
     private final Map<String, DoubleAdder> counters = new ConcurrentHashMap<>();
-    private final LedPartitions led = new LedPartitions(System::nanoTime);
+    private final LedPartitions led;
+    private final Ticker ticker;
 
     private final List<Published> published = new ArrayList<>();
     private final List<BiConsumer<Metric, Gauge<?>>> publishers = new ArrayList<>();
@@ -44,6 +46,12 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     private @Nullable Metrics jmx;
     private @Nullable ObjectName ledBean;
     private boolean closed;
+
+    /** Creates metrics that are not published yet. */
+    public RlmmMetrics(Ticker ticker) {
+        this.ticker = ticker;
+        this.led = new LedPartitions(ticker);
+    }
 
     /** Publishes all current and future metrics. Their names have the broker's id, as a JVM may run several brokers. */
     public synchronized void publishAsJmx(int brokerId) {
@@ -132,7 +140,7 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     }
 
     private LatencyHistogram histogram(String what, Map<String, String> tags) {
-        LatencyHistogram times = new LatencyHistogram();
+        LatencyHistogram times = new LatencyHistogram(ticker);
         publish(what + "s-total", what + "s since the start", tags, times::count);
         publish(what + "-latency-p50-ms", "median time of the last minutes", tags, () -> times.quantileMs(0.5));
         publish(what + "-latency-p99-ms", "99th percentile of the last minutes", tags, () -> times.quantileMs(0.99));

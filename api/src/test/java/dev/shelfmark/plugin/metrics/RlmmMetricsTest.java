@@ -2,6 +2,7 @@ package dev.shelfmark.plugin.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.retry.Ticker;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Metrics come into being in the middle of reads and writes. */
 final class RlmmMetricsTest {
 
-    private final RlmmMetrics metrics = new RlmmMetrics();
+    private final RlmmMetrics metrics = new RlmmMetrics(Ticker.SYSTEM);
 
     /** As the broker's own metrics do once they are closed. */
     @Test

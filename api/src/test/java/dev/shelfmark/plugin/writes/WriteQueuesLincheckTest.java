@@ -6,6 +6,7 @@ import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.Segments;
 import dev.shelfmark.plugin.bridge.SwitchableProvider;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreListener;
@@ -46,7 +47,7 @@ public class WriteQueuesLincheckTest {
             () -> true,
             10,
             SwitchableProvider.config(Map.of("cluster.id", CLUSTER, "write.threads", "2")),
-            new RlmmMetrics());
+            new RlmmMetrics(Ticker.SYSTEM));
 
     private final PartitionKey key = new PartitionKey(CLUSTER, UUID.randomUUID(), 0);
 

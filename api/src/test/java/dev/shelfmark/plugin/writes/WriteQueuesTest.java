@@ -13,6 +13,7 @@ import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.plugin.writes.PendingWrites.Write;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
@@ -98,7 +99,7 @@ final class WriteQueuesTest {
         RlmmConfig config = SwitchableProvider.config(Map.of("write.threads", "1"));
         SegmentCatalogue catalogue = new SegmentCatalogue(
                 stuckInReads(), CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run);
-        return new WriteQueues(catalogue.writer(), () -> true, 10, config, new RlmmMetrics());
+        return new WriteQueues(catalogue.writer(), () -> true, 10, config, new RlmmMetrics(Ticker.SYSTEM));
     }
 
     private CatalogueStore stuckInReads() {

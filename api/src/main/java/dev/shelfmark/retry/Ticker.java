@@ -1,0 +1,29 @@
+package dev.shelfmark.retry;
+
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
+
+/** A monotonic clock, and pauses by that clock. Tests and simulations supply their own. */
+@FunctionalInterface
+public interface Ticker {
+
+    /** The clock of the JVM. */
+    Ticker SYSTEM = System::nanoTime;
+
+    /**
+     * Returns nanoseconds since an arbitrary origin. The cache orders events by this value, so a simulated clock must
+     * advance with every call.
+     */
+    long nanoTime();
+
+    /** Sleeps. Returns false if the thread was interrupted; its interrupt flag is then still set. */
+    default boolean sleep(Duration pause) {
+        return Backoff.sleep(pause);
+    }
+
+    /** Returns the calling thread's source of jitter for pauses. A simulation returns a seeded one. */
+    default RandomGenerator jitter() {
+        return ThreadLocalRandom.current();
+    }
+}
