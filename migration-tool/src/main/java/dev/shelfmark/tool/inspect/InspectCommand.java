@@ -8,10 +8,12 @@ import dev.shelfmark.tool.cli.SelectionOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.cli.failure.CommandException;
+import dev.shelfmark.tool.cluster.SourceOfTruthNotice;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +32,23 @@ public abstract class InspectCommand extends ToolCommand {
 
     @Override
     protected final void run() {
-        run(selection.openListing(target()));
+        CatalogueListing listing = selection.openListing(target());
+        sourceOfTruthNotices(listing).forEach(notice -> err().println("note: " + notice));
+        run(listing);
+    }
+
+    /** Returns a notice for each selected cluster whose source of truth is not the catalogue. */
+    protected final List<String> sourceOfTruthNotices(CatalogueListing listing) {
+        String selected = filter().cluster();
+        return listing.clusters().stream()
+                .filter(cluster -> selected == null || selected.equals(cluster.clusterId()))
+                .flatMap(cluster ->
+                        SourceOfTruthNotice.of(
+                                cluster.clusterId(),
+                                Optional.of(cluster),
+                                context().now())
+                                .stream())
+                .toList();
     }
 
     /** Does the work. */

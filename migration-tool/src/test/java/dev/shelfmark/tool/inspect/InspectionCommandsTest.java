@@ -11,6 +11,8 @@ import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
@@ -23,6 +25,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code topics} and {@code segments}. */
 final class InspectionCommandsTest {
@@ -240,5 +244,19 @@ final class InspectionCommandsTest {
                         .lines()
                         .skip(1))
                 .hasSize(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"topics", "segments", "history"})
+    void aCopyOfTheMetadataTopicIsAnnouncedFirstWithItsAge(String command) {
+        assertThat(shell.runConfigured(command).terminal()).doesNotContain("source of truth");
+        long revision = 1;
+        for (ClusterState state : List.of(ClusterState.IMPORTING, ClusterState.BRIDGED)) {
+            shell.cluster(new ClusterRecord(Shell.CLUSTER, state, ++revision, Shell.NOW.minus(HOUR), "bob", ""));
+            assertThat(shell.runConfigured(command).exits(0).terminal().lines())
+                    .first()
+                    .asString()
+                    .contains("metadata topic is the source of truth", "1 h old");
+        }
     }
 }
