@@ -20,6 +20,7 @@ import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.Heartbeats;
 import dev.shelfmark.tool.cluster.StateMeaning;
+import dev.shelfmark.tool.cluster.UploadProgress;
 import dev.shelfmark.tool.inspect.PartitionFacts.RetentionPass;
 import dev.shelfmark.tool.inspect.TopicExplanation.Statement;
 import dev.shelfmark.tool.inspect.TopicExplanation.Subject;

@@ -5,6 +5,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.tool.cluster.UploadProgress;
 import dev.shelfmark.tool.kafka.PartitionLog;
 import java.time.Duration;
 import java.time.Instant;

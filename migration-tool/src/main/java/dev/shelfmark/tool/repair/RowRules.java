@@ -11,7 +11,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.cluster.Coverage;
-import dev.shelfmark.tool.inspect.UploadProgress;
+import dev.shelfmark.tool.cluster.UploadProgress;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.PartitionLog;
 import java.time.Instant;

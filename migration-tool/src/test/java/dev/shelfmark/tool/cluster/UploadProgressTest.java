@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.inspect;
+package dev.shelfmark.tool.cluster;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
@@ -10,8 +10,8 @@ import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.tool.inspect.UploadProgress.Cause;
-import dev.shelfmark.tool.inspect.UploadProgress.Stall;
+import dev.shelfmark.tool.cluster.UploadProgress.Cause;
+import dev.shelfmark.tool.cluster.UploadProgress.Stall;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
 import dev.shelfmark.tool.kafka.PartitionLog;
 import dev.shelfmark.tool.kafka.TopicInfo;

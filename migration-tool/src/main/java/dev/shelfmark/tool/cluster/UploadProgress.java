@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.inspect;
+package dev.shelfmark.tool.cluster;
 
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
@@ -157,24 +157,24 @@ public final class UploadProgress {
     }
 
     /** The timestamp of the first record that is newer than all tiered ones, or -1. Causes no remote read. */
-    long firstWaitingMs(Brokers brokers) {
+    public long firstWaitingMs(Brokers brokers) {
         return log == null || log.newestMs() <= newestTieredMs
                 ? -1
                 : brokers.firstTimestampSince(log.partition(), newestTieredMs + 1);
     }
 
-    boolean recordsWait() {
+    /** Whether the log has records that are not tiered. */
+    public boolean recordsWait() {
         return log != null && log.end() > nextOffset;
     }
 
     /** The bytes that only the brokers have, or -1 if that is not known. */
-    long waitingBytes() {
+    public long waitingBytes() {
         return log == null || log.bytes() < 0 ? -1 : Math.max(0, log.bytes() - tieredLocalBytes);
     }
 
     /** The last attempt to upload the records that wait, or null. */
-    @Nullable
-    SegmentRecord lastAttempt() {
+    public @Nullable SegmentRecord lastAttempt() {
         return lastAttempt;
     }
 }
