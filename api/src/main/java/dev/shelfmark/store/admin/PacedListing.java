@@ -7,6 +7,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -80,6 +81,22 @@ public final class PacedListing implements CatalogueListing {
         return charged(listing.history(key, after, limit));
     }
 
+    @Override
+    public List<Page<SegmentRecord>> firstPages(List<PartitionKey> keys, Kept kept) {
+        awaitTurn("listing of the segments of " + keys.get(0));
+        List<Page<SegmentRecord>> pages = listing.firstPages(keys, kept);
+        // Finding that a partition has no rows costs about as much as a row.
+        charge(pages.stream().mapToInt(page -> Math.max(1, page.items().size())).sum());
+        return pages;
+    }
+
+    @Override
+    public Map<PartitionKey, PartitionHead> heads(List<PartitionKey> keys) {
+        awaitTurn("read of the head of " + keys.get(0));
+        charge(keys.size());
+        return listing.heads(keys);
+    }
+
     private void awaitTurn(String about) {
         long turn = takeTurn();
         for (long left = turn - nanoTime.getAsLong(); left > 0; left = turn - nanoTime.getAsLong()) {
@@ -99,8 +116,12 @@ public final class PacedListing implements CatalogueListing {
     }
 
     /** Charges the rows beyond {@link #ROWS_OF_A_REQUEST}, which the next request then waits for. */
-    private synchronized <T> Page<T> charged(Page<T> page) {
-        nextAt += (long) (Math.max(0, page.items().size() - ROWS_OF_A_REQUEST) * nanosPerRow);
+    private synchronized void charge(int rows) {
+        nextAt += (long) (Math.max(0, rows - ROWS_OF_A_REQUEST) * nanosPerRow);
+    }
+
+    private <T> Page<T> charged(Page<T> page) {
+        charge(page.items().size());
         return page;
     }
 

@@ -13,6 +13,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.PartitionScan;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -205,6 +206,41 @@ public abstract class ListingContract extends StoreContract {
         assertThat(history(partition))
                 .extracting(StateChange::version)
                 .isEqualTo(LongStream.rangeClosed(1, many).boxed().toList());
+
+        new PartitionScan(listing, () -> {}).readAll(List.of(partition.key()), large -> {
+            SegmentRecord deletedMeanwhile = partition.putOne(Segments.deleted(0, 9));
+            assertThat(large.segments(Kept.LIVE)).hasSize(many);
+            assertThat(large.segments(Kept.DELETED))
+                    .as("read after the last live page")
+                    .containsExactly(deletedMeanwhile);
+            assertThat(large.head()).isEqualTo(partition.head());
+        });
+    }
+
+    @Test
+    @DisplayName(
+            "A scan reads in sets what the listings read one by one, also of other clusters and unwritten partitions")
+    void scan() {
+        List<PartitionKey> keys = new ArrayList<>();
+        String other = newCluster();
+        for (int i = 0; i < 24; i++) {
+            TestPartition each = TestPartition.of(store(), i == 20 ? other : cluster);
+            if (i % 4 != 3) {
+                each.apply(each.next(
+                        Map.of(i, 29L), Segments.finished(20, 29), Segments.started(0, i), Segments.deleted(40, 49)));
+            }
+            keys.add(each.key());
+        }
+
+        List<PartitionKey> scanned = new ArrayList<>();
+        new PartitionScan(listing, () -> {}).readAll(keys, each -> {
+            scanned.add(each.key());
+            for (Kept kept : Kept.values()) {
+                assertThat(each.segments(kept)).containsExactlyElementsOf(segments(listing, each.key(), kept, 10));
+            }
+            assertThat(each.head()).isEqualTo(listing.head(each.key()));
+        });
+        assertThat(scanned).isEqualTo(keys);
     }
 
     @Test

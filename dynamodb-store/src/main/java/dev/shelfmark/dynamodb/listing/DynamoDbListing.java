@@ -50,6 +50,7 @@ public final class DynamoDbListing implements CatalogueListing {
 
     private final CatalogueStore store;
     private final DynamoDbTable table;
+    private final ParallelReads parallel = new ParallelReads();
 
     public DynamoDbListing(CatalogueStore store, DynamoDbTable table) {
         this.store = store;
@@ -81,13 +82,13 @@ public final class DynamoDbListing implements CatalogueListing {
                 summaries.add(new Unreadable<>("item " + item.sortKey(), e.getMessage() + advice));
             }
         }
-        Map<String, Item> heads = heads(call, keys);
+        Map<String, Item> heads = headItems(call, keys);
         keys.forEach(key -> summaries.add(summary(key, heads.get(ItemKeys.partition(key)))));
         return new Page<>(summaries, query.next(ItemKeys.SK));
     }
 
     /** Returns the heads that exist, by their partition key. */
-    private Map<String, Item> heads(Call call, List<PartitionKey> partitions) {
+    private Map<String, Item> headItems(Call call, List<PartitionKey> partitions) {
         Map<String, Item> heads = new HashMap<>();
         int reads = 0;
         do {
@@ -126,6 +127,27 @@ public final class DynamoDbListing implements CatalogueListing {
         List<Listed<SegmentRecord>> segments = new ArrayList<>();
         call.page(query).forEach(item -> segments.add(listed(SegmentItem.id(item), item, SegmentItem::parse)));
         return new Page<>(segments, query.next(kept == Kept.LIVE ? ItemKeys.POSITION : ItemKeys.SK));
+    }
+
+    @Override
+    public List<Page<SegmentRecord>> firstPages(List<PartitionKey> keys, Kept kept) {
+        List<PartitionKey> leading = keys.subList(0, Math.min(keys.size(), ParallelReads.THREADS));
+        return parallel.readEach(leading, key -> segments(key, kept, null, MAX_PAGE));
+    }
+
+    @Override
+    public Map<PartitionKey, PartitionHead> heads(List<PartitionKey> keys) {
+        Map<PartitionKey, PartitionHead> heads = new HashMap<>();
+        parallel.readEach(keys, this::headIfReadable).forEach(heads::putAll);
+        return heads;
+    }
+
+    private Map<PartitionKey, PartitionHead> headIfReadable(PartitionKey key) {
+        try {
+            return Map.of(key, head(key));
+        } catch (StoreException.Corrupt | StoreException.PartialCommit reportedWhenReadAlone) {
+            return Map.of();
+        }
     }
 
     private static Query page(String pk, @Nullable String after, int limit) {

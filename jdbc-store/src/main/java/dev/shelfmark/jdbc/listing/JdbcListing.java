@@ -22,9 +22,15 @@ import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +67,58 @@ public final class JdbcListing implements CatalogueListing {
             + SEGMENTS.replace("%s", "null and s.state <> 1") + ") order by start_offset, segment_id limit :limit";
 
     public static final String DELETED = SEGMENTS.replace("%s", "not null");
+
+    /** The partitions that a statement names, each found by one probe of the unique key, whatever the statistics say. */
+    private static final String WANTED = """
+            from unnest(:topicIds, :partitions) with ordinality as wanted (topic_id, partition, ordinal)
+            cross join lateral (
+              select *
+              from <schema>.topic_partition t
+              where t.cluster_id = :clusterId and t.topic_id = wanted.topic_id and t.partition = wanted.partition
+              limit 1
+            ) p
+            """;
+
+    private static final String FIRST_SEGMENTS = """
+            select s.segment_id, s.start_offset, s.end_offset, s.leader_epochs, s.epoch_start_offsets, s.state,
+                   s.max_timestamp_ms, s.size_in_bytes, s.txn_index_empty, s.custom_metadata, s.broker_id,
+                   s.event_timestamp_ms, s.version, s.finished_version
+            from <schema>.segment s
+            where s.partition_id = p.partition_id and s.deleted_at is %s
+            order by s.start_offset, s.segment_id
+            limit :limit
+            """;
+
+    /** The inner order is that of the arrays and needs no sort, so the statement reads nothing beyond its limit. */
+    private static final String FIRST_PAGES = "select * from (select wanted.ordinal, page.* " + WANTED + """
+              cross join lateral (%s) page
+              order by wanted.ordinal
+              limit :rowsOfSet
+            ) pages
+            order by ordinal, start_offset, segment_id
+            """;
+
+    private static final String FIRST_LIVE_PAGES = FIRST_PAGES.replace(
+            "%s",
+            "(" + FIRST_SEGMENTS.replace("%s", "null and s.state = 1") + ") union all ("
+                    + FIRST_SEGMENTS.replace("%s", "null and s.state <> 1") + ")");
+
+    private static final String FIRST_DELETED_PAGES =
+            FIRST_PAGES.replace("%s", FIRST_SEGMENTS.replace("%s", "not null"));
+
+    private static final String HEADS = """
+            select wanted.ordinal, p.version as head_version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
+                   highest.epochs as highest_epochs, highest.offsets as highest_offsets
+            """ + WANTED + """
+            cross join lateral (
+              select array_agg(e.leader_epoch) as epochs, array_agg(e.highest_offset) as offsets
+              from <schema>.epoch_highest_offset e
+              where e.partition_id = p.partition_id and e.version > 0
+            ) highest
+            """;
+
+    /** The most rows of {@link #firstPages}: five full pages, and one row that shows that the last of them has ended. */
+    private static final int ROWS_OF_SET = 5 * (MAX_PAGE + 1) + 1;
 
     /**
      * Commits of a partition do not interleave, so their groups of changes can be read in order. The statement first
@@ -147,11 +205,55 @@ public final class JdbcListing implements CatalogueListing {
     public Page<SegmentRecord> segments(PartitionKey key, Kept kept, @Nullable String after, int limit) {
         return database.run(Request.read("list.segments", key), session -> {
             Sql sql = startingAfter(after, session.sql(kept == Kept.LIVE ? LIVE : DELETED));
-            return page(sql.bind(key), limit, row -> {
-                UUID id = row.getObject("segment_id", UUID.class);
-                return entry(position(row.getLong("start_offset"), id), TextualId.of(id), row, Rows::segment);
-            });
+            return page(sql.bind(key), limit, JdbcListing::segmentEntry);
         });
+    }
+
+    private static Entry<SegmentRecord> segmentEntry(ResultSet row) throws SQLException {
+        UUID id = row.getObject("segment_id", UUID.class);
+        return entry(position(row.getLong("start_offset"), id), TextualId.of(id), row, Rows::segment);
+    }
+
+    @Override
+    public List<Page<SegmentRecord>> firstPages(List<PartitionKey> keys, Kept kept) {
+        return database.run(Request.read("list.segments", keys.get(0).clusterId()), session -> {
+            NavigableMap<Integer, List<Entry<SegmentRecord>>> byOrdinal = new TreeMap<>();
+            bindKeys(session.sql(kept == Kept.LIVE ? FIRST_LIVE_PAGES : FIRST_DELETED_PAGES), keys)
+                    .bind("limit", MAX_PAGE + 1)
+                    .bind("rowsOfSet", ROWS_OF_SET)
+                    .forEach(row -> byOrdinal
+                            .computeIfAbsent(row.getInt("ordinal"), unused -> new ArrayList<>())
+                            .add(segmentEntry(row)));
+            // At the limit, the partition of the last row may be cut short. The next call begins with it.
+            boolean atLimit = byOrdinal.values().stream().mapToInt(List::size).sum() == ROWS_OF_SET;
+            int complete = atLimit ? byOrdinal.lastKey() - 1 : keys.size();
+            return IntStream.rangeClosed(1, complete)
+                    .mapToObj(ordinal -> toPage(byOrdinal.getOrDefault(ordinal, List.of()), MAX_PAGE))
+                    .toList();
+        });
+    }
+
+    @Override
+    public Map<PartitionKey, PartitionHead> heads(List<PartitionKey> keys) {
+        return database.run(Request.read("list.heads", keys.get(0).clusterId()), session -> {
+            Map<PartitionKey, PartitionHead> heads = new HashMap<>();
+            keys.forEach(key -> heads.put(key, PartitionHead.NEW));
+            bindKeys(session.sql(HEADS), keys).forEach(row -> {
+                PartitionKey key = keys.get(row.getInt("ordinal") - 1);
+                try {
+                    heads.put(key, Rows.head(row));
+                } catch (StoreException.Corrupt | IllegalArgumentException reportedWhenReadAlone) {
+                    heads.remove(key);
+                }
+            });
+            return heads;
+        });
+    }
+
+    private static Sql bindKeys(Sql sql, List<PartitionKey> keys) {
+        return sql.bind("clusterId", keys.get(0).clusterId())
+                .bind("topicIds", keys.stream().map(PartitionKey::topicId).toArray(UUID[]::new))
+                .bind("partitions", keys.stream().map(PartitionKey::partition).toArray(Integer[]::new));
     }
 
     @Override
@@ -193,7 +295,10 @@ public final class JdbcListing implements CatalogueListing {
     /** Reads one row more than the page holds, to see whether there is another page. */
     private static <T> Page<T> page(Sql sql, int limit, Sql.RowMapper<Entry<T>> mapper) throws SQLException {
         int size = Math.min(limit, MAX_PAGE);
-        List<Entry<T>> found = sql.bind("limit", size + 1).list(mapper);
+        return toPage(sql.bind("limit", size + 1).list(mapper), size);
+    }
+
+    private static <T> Page<T> toPage(List<Entry<T>> found, int size) {
         List<Listed<T>> items = found.stream().limit(size).map(Entry::item).toList();
         return new Page<>(items, found.size() > size ? found.get(size - 1).position() : null);
     }

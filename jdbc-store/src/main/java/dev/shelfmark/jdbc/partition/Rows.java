@@ -42,7 +42,8 @@ public final class Rows {
                 StateCodes.partitionDeletion(row.getObject("deletion", Integer.class)));
     }
 
-    static PartitionHead head(ResultSet row) throws SQLException {
+    /** Converts a head with its highest offsets. */
+    public static PartitionHead head(ResultSet row) throws SQLException {
         Integer[] epochs = array(row.getArray("highest_epochs"), new Integer[0]);
         Long[] offsets = array(row.getArray("highest_offsets"), new Long[0]);
         TreeMap<Integer, Long> highestOffsets = new TreeMap<>();

@@ -1,0 +1,59 @@
+package dev.shelfmark.dynamodb.listing;
+
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Reads several partitions at once, because a query of DynamoDB cannot span them. Idle threads end by themselves. */
+final class ParallelReads {
+
+    /** Half of the default number of connections. */
+    static final int THREADS = 16;
+
+    private final ThreadPoolExecutor pool = new ThreadPoolExecutor(
+            THREADS, THREADS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ParallelReads::newThread);
+
+    ParallelReads() {
+        pool.allowCoreThreadTimeOut(true);
+    }
+
+    private static Thread newThread(Runnable work) {
+        Thread thread = new Thread(work, "shelfmark-listing");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /**
+     * Returns the results in the order of the keys, or throws the first failure.
+     *
+     * @param read must have a time limit of its own
+     */
+    <T> List<T> readEach(List<PartitionKey> keys, Function<PartitionKey, T> read) {
+        List<Future<T>> reads =
+                keys.stream().map(key -> pool.submit(() -> read.apply(key))).toList();
+        try {
+            List<T> results = new ArrayList<>();
+            for (Future<T> result : reads) {
+                results.add(result.get());
+            }
+            return results;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreException.Unavailable("listing of " + keys.get(0) + ": the thread is interrupted", e);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
+        } finally {
+            reads.forEach(unfinished -> unfinished.cancel(true));
+        }
+    }
+}
