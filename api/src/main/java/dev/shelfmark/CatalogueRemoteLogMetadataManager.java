@@ -8,6 +8,7 @@ import dev.shelfmark.plugin.BrokerThread;
 import dev.shelfmark.plugin.CataloguePlugin;
 import dev.shelfmark.plugin.FollowerPolls;
 import dev.shelfmark.plugin.RetentionGuard;
+import dev.shelfmark.plugin.RetentionPasses;
 import dev.shelfmark.plugin.bridge.Bridge;
 import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.writes.WriteRequest;
@@ -44,6 +45,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
 
     private final FollowerPolls polls = new FollowerPolls(Ticker.SYSTEM);
     private final RetentionGuard retentionGuard = RetentionGuard.forThisBroker();
+    private final RetentionPasses retentionPasses = new RetentionPasses();
     private volatile @Nullable CataloguePlugin plugin;
 
     /** Null unless the broker is in bridge mode. Set before {@link #plugin}, so read it after that. */
@@ -86,8 +88,9 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     public CompletableFuture<Void> updateRemoteLogSegmentMetadata(RemoteLogSegmentMetadataUpdate update) {
         MetadataEvent event =
                 KafkaMapping.event(update).because(BrokerThread.current().deletionReason());
-        return write(new WriteRequest(
+        CompletableFuture<Void> written = write(new WriteRequest(
                 "update", update.topicIdPartition(), event, topic -> topic.updateRemoteLogSegmentMetadata(update)));
+        return retentionPasses.trackUpdate(update, written);
     }
 
     @Override
@@ -138,9 +141,14 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     @Override
     public Iterator<RemoteLogSegmentMetadata> listRemoteLogSegments(TopicIdPartition partition)
             throws RemoteStorageException {
+        retentionPasses.end();
         try {
-            return read(
+            Iterator<RemoteLogSegmentMetadata> segments = read(
                     "list", catalogue -> list(catalogue, partition), topic -> topic.listRemoteLogSegments(partition));
+            if (BrokerThread.current().mayRunRetention()) {
+                retentionPasses.begin(partition);
+            }
+            return segments;
         } catch (ReplicaNotAvailableException e) {
             if (BrokerThread.current() == BrokerThread.METADATA) {
                 plugin().deletions().logAbandoned(partition, e);
@@ -151,7 +159,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
 
     private Iterator<RemoteLogSegmentMetadata> list(SegmentCatalogue catalogue, TopicIdPartition partition) {
         Iterator<RemoteLogSegmentMetadata> segments = catalogue.list(key(partition), as(partition));
-        if (BrokerThread.current() == BrokerThread.RETENTION && segments.hasNext()) {
+        if (BrokerThread.current().mayRunRetention() && segments.hasNext()) {
             retentionGuard.check(partition);
         }
         return plugin().metrics().led().trackSize(partition, segments);
@@ -160,10 +168,11 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     @Override
     public Iterator<RemoteLogSegmentMetadata> listRemoteLogSegments(TopicIdPartition partition, int epoch)
             throws RemoteStorageException {
-        return read(
+        Iterator<RemoteLogSegmentMetadata> segments = read(
                 "list-epoch",
                 catalogue -> catalogue.list(key(partition), epoch, as(partition)),
                 topic -> topic.listRemoteLogSegments(partition, epoch));
+        return retentionPasses.visibleSegments(partition, epoch, segments);
     }
 
     @Override
@@ -183,6 +192,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
                     ? bridge.topic().read(ofTopic)
                     : started.read(call, ofCatalogue);
         } catch (ReplicaNotAvailableException e) {
+            retentionPasses.onReadFailure();
             throw BrokerThread.delayed(e);
         }
     }
@@ -214,6 +224,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
         if (plugin != null) {
             retentionGuard.onResignation(partitions);
             partitions.forEach(partition -> polls.forget(key(partition)));
+            retentionPasses.onStopPartitions(partitions);
             plugin.onStopPartitions(partitions);
         }
         if (bridge != null) {
@@ -224,6 +235,8 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     /** Never blocks or throws: after an exception Kafka would stop the partition's task for good. */
     @Override
     public boolean isReady(TopicIdPartition partition) {
+        // Each of Kafka's tasks begins with this call.
+        retentionPasses.end();
         return plugin != null && (bridge == null ? plugin.isReady(partition) : bridge.isReady(partition));
     }
 

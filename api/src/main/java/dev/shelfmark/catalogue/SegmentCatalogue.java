@@ -109,7 +109,7 @@ public final class SegmentCatalogue {
         }
         PartitionIndex holding = partialIndex(key, new Selection.Holding(offset, true), unused -> {});
         Optional<T> found = holding.lookup(epoch, offset, mapper);
-        if (found.isPresent() || !wasTiered(holding.head(), epoch, offset)) {
+        if (found.isPresent() || !mayHaveBeenTiered(holding.head(), epoch, offset)) {
             return found;
         }
         // The segment was deleted, or its record is lost. Only the whole partition tells: it is refused if it has other
@@ -138,22 +138,38 @@ public final class SegmentCatalogue {
             }
             after = read.last();
             // Kafka asks for each epoch in turn, also for those without transactions, so stop at the epoch's end.
-            if (!wasTiered(page.head(), epoch, Math.max(offset, after.startOffset()))) {
+            if (!mayHaveBeenTiered(page.head(), epoch, Math.max(offset, after.startOffset()))) {
                 return Optional.empty();
             }
         }
     }
 
-    private static boolean wasTiered(PartitionHead head, int epoch, long offset) {
+    private static boolean mayHaveBeenTiered(PartitionHead head, int epoch, long offset) {
         Long highest = head.highestOffsets().get(epoch);
-        return highest != null && offset <= highest;
+        return mayHaveLostHighestOffsets(head) || (highest != null && offset <= highest);
+    }
+
+    /** A partition looks the same until its first upload has finished. Only its segments tell the difference. */
+    private static boolean mayHaveLostHighestOffsets(PartitionHead head) {
+        return head.highestOffsets().isEmpty() && head.liveSegments() > 0;
     }
 
     /** Returns, by epoch, the highest offset that was ever in a finished segment. Deletions do not lower it. */
     public Map<Integer, Long> highestOffsets(PartitionKey key) {
+        if (led.containsKey(key)) {
+            // After too low an answer, a leader counts segments twice and deletes too many. So it does not rely on the
+            // head alone. Its first retention pass loads the partition anyway.
+            return fullIndex(key).highestOffsets();
+        }
         PartitionIndex cached = cachedIndex(key);
-        PartitionIndex index = cached != null ? cached : partialIndex(key, new Selection.HeadOnly(), unused -> {});
-        return index.head().highestOffsets();
+        if (cached != null) {
+            return cached.highestOffsets();
+        }
+        PartitionIndex index = partialIndex(key, new Selection.HeadOnly(), unused -> {});
+        if (mayHaveLostHighestOffsets(index.head())) {
+            index = partialIndex(key, new Selection.All(), unused -> {});
+        }
+        return index.highestOffsets();
     }
 
     /** Returns one of the {@link #highestOffsets}. */

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The kind of broker thread that calls the plugin. Kafka's interface does not say, and different threads call the same
  * method: a lookup comes from remote-log-reader threads, which may wait, and from replica fetchers, which must not.
- * Only the thread's name tells them apart. A thread with an unknown name is treated as one that must not wait.
+ * Only the thread's name tells them apart. A thread with an unknown name gets the most careful treatment: it must
+ * not wait, and it may be running retention.
  */
 public enum BrokerThread {
 
@@ -20,7 +21,7 @@ public enum BrokerThread {
     REMOTE_READER,
 
     /**
-     * {@code kafka-rlm-…}, or a thread of the plugin: copies and deletes segments in the background. Nobody waits for
+     * {@code kafka-rlm-copy-…}, or a thread of the plugin: copies segments in the background. Nobody waits for
      * it.
      */
     TIERING,
@@ -30,8 +31,7 @@ public enum BrokerThread {
 
     /**
      * {@code kafka-rlm-expiration-…}: deletes what retention does not keep. It gets no answers from the cache during an
-     * outage. Kafka moves the log start offset before it deletes, and counts again what it could not delete, so each
-     * pass without the store would give up more of the log than retention allows.
+     * outage, because Kafka would move the log start offset without being able to delete. See {@link RetentionPasses}.
      */
     RETENTION,
 
@@ -77,7 +77,8 @@ public enum BrokerThread {
         return named(Thread.currentThread().getName());
     }
 
-    static BrokerThread named(String name) {
+    /** Returns the kind of a thread with this name. */
+    public static BrokerThread named(String name) {
         if (name.startsWith("remote-log-reader")) {
             return REMOTE_READER;
         }
@@ -90,7 +91,12 @@ public enum BrokerThread {
         if (name.contains("rlm-follower")) {
             return FOLLOWER;
         }
-        return name.contains("rlm-") || name.startsWith("shelfmark-") ? TIERING : OTHER;
+        return name.contains("rlm-copy") || name.startsWith("shelfmark-") ? TIERING : OTHER;
+    }
+
+    /** Whether the guards of retention apply to such a thread. */
+    public boolean mayRunRetention() {
+        return this == RETENTION || this == OTHER;
     }
 
     /** Returns why such a thread deletes segments, or null if that is not known. */
@@ -109,7 +115,7 @@ public enum BrokerThread {
             case RETENTION -> new ReadPolicy(LONG, RETRY_SELDOM, false);
             case REMOTE_READER -> new ReadPolicy(SHORT, RETRY_SOON, true);
             case METADATA -> new ReadPolicy(METADATA_WAIT, RETRY_SELDOM, true);
-            case OTHER -> new ReadPolicy(SHORT, RETRY_SELDOM, true);
+            case OTHER -> new ReadPolicy(SHORT, RETRY_SELDOM, false);
         };
     }
 }

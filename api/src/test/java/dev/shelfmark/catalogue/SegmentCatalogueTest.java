@@ -278,7 +278,9 @@ class SegmentCatalogueTest {
         @Test
         void is_looked_at_although_another_one_can_not_be_read() {
             PartitionKey damaged = new PartitionKey(PARTITION.clusterId(), PARTITION.topicId(), 99);
-            otherBroker.writer().write(damaged, TOPIC, List.of(add(1, 0, 9)), Deadline.in(Duration.ofSeconds(5)));
+            otherBroker
+                    .writer()
+                    .write(damaged, TOPIC, List.of(add(1, 0, 9), finish(1)), Deadline.in(Duration.ofSeconds(5)));
             WatchedStore half = new WatchedStore(database, LONG) {
                 @Override
                 public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {

@@ -27,7 +27,7 @@ class BrokerThreadTest {
         "kafka-rlm-copy-thread-pool-0, TIERING",
         "kafka-rlm-expiration-thread-pool-3, RETENTION",
         "kafka-rlm-follower-thread-pool-1, FOLLOWER",
-        "kafka-rlm-thread-pool-1, TIERING",
+        "kafka-rlm-renamed-pool-1, OTHER",
         "shelfmark-1-loader-1, TIERING",
         "ReplicaFetcherThread-0-2, OTHER",
         "ReplicaAlterLogDirsThread-0, OTHER",
@@ -50,7 +50,7 @@ class BrokerThreadTest {
     void noThreadWaitsForTheStoreForLonger(BrokerThread thread, long silence, long retryAfter) {
         assertThat(thread.readPolicy())
                 .isEqualTo(new ReadPolicy(
-                        Duration.ofMillis(silence), Duration.ofMillis(retryAfter), thread != BrokerThread.RETENTION));
+                        Duration.ofMillis(silence), Duration.ofMillis(retryAfter), !thread.mayRunRetention()));
     }
 
     @Test

@@ -2,9 +2,12 @@ package dev.shelfmark.catalogue.index;
 
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
+import java.util.Collections;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,9 @@ public final class PartitionIndex {
 
     private final int size;
 
+    /** Computed when first needed. */
+    private volatile @Nullable Map<Integer, Long> highestOffsets;
+
     PartitionIndex(PartitionHead head, SegmentChunk[] chunks, int size) {
         this.head = head;
         this.chunks = chunks;
@@ -32,8 +38,23 @@ public final class PartitionIndex {
         }
     }
 
+    /** Returns the head as the store has it. */
     public PartitionHead head() {
         return head;
+    }
+
+    /** Returns the head's highest offsets by epoch, raised to the end of any finished segment that exceeds them. */
+    public Map<Integer, Long> highestOffsets() {
+        Map<Integer, Long> known = highestOffsets;
+        if (known == null) {
+            Map<Integer, Long> highest = new TreeMap<>(head.highestOffsets());
+            for (SegmentChunk chunk : chunks) {
+                chunk.raiseHighestOffsets(highest);
+            }
+            known = Collections.unmodifiableMap(highest);
+            highestOffsets = known;
+        }
+        return known;
     }
 
     /** Returns the number of segments. */

@@ -7,6 +7,7 @@ import dev.shelfmark.store.SegmentState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -157,6 +158,18 @@ final class SegmentChunk {
         return finished(i) && (flags[i] & TXN_INDEX_EMPTY_BIT) == 0;
     }
 
+    /** Raises the given highest offsets, by epoch, to the ends of the finished segments. */
+    void raiseHighestOffsets(Map<Integer, Long> highest) {
+        for (int i = 0; i < size(); i++) {
+            if (finished(i)) {
+                LeaderEpochs epochs = allEpochs(i);
+                for (int position = 0; position < epochs.size(); position++) {
+                    highest.merge(epochs.epoch(position), epochs.endOffset(position, endOffset[i]), Math::max);
+                }
+            }
+        }
+    }
+
     boolean hasId(int i, UUID id) {
         return idHigh[i] == id.getMostSignificantBits() && idLow[i] == id.getLeastSignificantBits();
     }
@@ -220,12 +233,7 @@ final class SegmentChunk {
     }
 
     SegmentRecord segment(int i) {
-        LeaderEpochs epochs = epochs(i);
-        return SegmentRecord.builder(
-                        new UUID(idHigh[i], idLow[i]),
-                        startOffset[i],
-                        endOffset[i],
-                        epochs == null ? LeaderEpochs.of(firstEpoch[i], startOffset[i]) : epochs)
+        return SegmentRecord.builder(new UUID(idHigh[i], idLow[i]), startOffset[i], endOffset[i], allEpochs(i))
                 .state(SegmentState.ofCode(flags[i] & STATE_BITS))
                 .maxTimestampMs(maxTimestampMs[i])
                 .sizeInBytes(sizeInBytes[i])
@@ -249,5 +257,10 @@ final class SegmentChunk {
 
     private @Nullable LeaderEpochs epochs(int i) {
         return leaderEpochs == null ? null : leaderEpochs[i];
+    }
+
+    private LeaderEpochs allEpochs(int i) {
+        LeaderEpochs epochs = epochs(i);
+        return epochs == null ? LeaderEpochs.of(firstEpoch[i], startOffset[i]) : epochs;
     }
 }

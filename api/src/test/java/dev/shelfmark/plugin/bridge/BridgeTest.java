@@ -340,7 +340,7 @@ final class BridgeTest {
         }
         intoTheCatalogue(byAnother);
         move(ClusterState.READY);
-        assertThat(listed()).containsExactly(byAnother.remoteLogSegmentId().id());
+        assertThat(broker.remoteLogSize(partition, 0)).isEqualTo(byAnother.segmentSizeInBytes());
     }
 
     @Test

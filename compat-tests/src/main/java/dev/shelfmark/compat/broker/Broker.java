@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,6 +130,17 @@ public final class Broker {
     /** Sends SIGCONT. */
     public void resume() {
         process().signal("CONT");
+    }
+
+    /** Makes the JVM write a thread dump to the log, and returns the names of the threads in it. */
+    public List<String> threadNames() {
+        process().signal("QUIT");
+        Awaitility.await("the end of the thread dump")
+                .until(() -> !logLines("JNI global refs").isEmpty());
+        return logLines(" prio=").stream()
+                .filter(line -> line.startsWith("\""))
+                .map(line -> line.substring(1, line.lastIndexOf('"')))
+                .toList();
     }
 
     void format(String clusterId) {

@@ -1,6 +1,7 @@
 package dev.shelfmark.compat.dynamodb;
 
 import dev.shelfmark.compat.harness.CorruptibleHarness;
+import dev.shelfmark.compat.harness.DegradableStore;
 import dev.shelfmark.compat.harness.FaultProxy;
 import dev.shelfmark.compat.harness.FaultyStore;
 import dev.shelfmark.compat.harness.StoreBackEnd;
@@ -50,11 +51,13 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
 
         private final StoreProvider provider = new DynamoDbStoreProvider();
         private final DynamoDbServer server;
+        private final WriteLimitingProxy limiting;
         private final DenyingEndpoint denying = new DenyingEndpoint();
         private final String table = "shelfmark-compat-" + UUID.randomUUID();
 
         Harness(DynamoDbServer server) {
             this.server = server;
+            this.limiting = new WriteLimitingProxy(server.endpoint());
         }
 
         @Override
@@ -134,6 +137,18 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
         }
 
         @Override
+        public void loseHighestOffset(PartitionKey key, int epoch) {
+            server.deleteItem(table, "partition#" + key, "HIGHEST#" + epoch);
+        }
+
+        /** DynamoDB has no sessions. */
+        @Override
+        public DegradableStore openDegradable() {
+            return new DegradableStore(
+                    open(Map.of("dynamodb.endpoint", limiting.endpoint().toString())), limiting::inject, () -> true);
+        }
+
+        @Override
         public void corruptHead(PartitionKey key) {
             server.corruptState(table, "partition#" + key, "HEAD", "deletion");
         }
@@ -153,6 +168,7 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
         @Override
         public void close() {
             denying.close();
+            limiting.close();
             server.close();
         }
     }

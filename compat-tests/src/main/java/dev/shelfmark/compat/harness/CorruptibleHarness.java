@@ -28,4 +28,10 @@ public interface CorruptibleHarness extends StoreHarness {
 
     /** Removes a segment's record and leaves its head, as a restore that cuts a commit in half does. */
     void loseSegment(PartitionKey key, UUID segmentId);
+
+    /** Removes the highest offset of a leader epoch, and leaves the head and the segments. */
+    void loseHighestOffset(PartitionKey key, int epoch);
+
+    /** Opens a store into whose writes the test can inject faults. The test closes the store. */
+    DegradableStore openDegradable();
 }

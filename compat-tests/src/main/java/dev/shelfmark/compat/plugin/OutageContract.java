@@ -65,6 +65,7 @@ public abstract class OutageContract extends PluginContract {
         faults.refuse();
         assertThat(readAll(manager, orders)).isEqualTo(right);
         Awaitility.await()
+                .pollInSameThread()
                 .atMost(limit.plus(SLACK))
                 .untilAsserted(() -> assertThatThrownBy(() -> manager.remoteLogSegmentMetadata(orders, 0, 5))
                         .isInstanceOf(RetriableException.class));
@@ -91,6 +92,9 @@ public abstract class OutageContract extends PluginContract {
         Awaitility.await()
                 .atMost(SLACK)
                 .untilAsserted(() -> assertThatThrownBy(retention::call).hasCauseInstanceOf(RetriableException.class));
+        assertThatThrownBy(() -> onThread("pool-7-thread-1", list))
+                .as("a thread that may be retention's under another name")
+                .hasCauseInstanceOf(RetriableException.class);
         assertThat(list.call()).isEqualTo(right);
         faults.heal();
         awaitRecovery(() -> assertThat(retention.call()).isEqualTo(right));

@@ -56,6 +56,11 @@ public final class PostgresDatabase implements AutoCloseable {
         return settings;
     }
 
+    /** Returns the means to make writes of {@link #BROKER} fail. */
+    public PostgresWriteFaults writeFaults() {
+        return new PostgresWriteFaults(server, name, BROKER);
+    }
+
     /** Runs a statement as superuser. */
     public void execute(String sql) {
         server.execute(name, sql);

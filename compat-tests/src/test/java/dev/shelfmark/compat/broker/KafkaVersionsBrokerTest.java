@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.compat.harness.WriteFault;
+import dev.shelfmark.compat.remote.StoragePoint;
+import dev.shelfmark.plugin.BrokerThread;
 import dev.shelfmark.servers.ChildProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +45,7 @@ final class KafkaVersionsBrokerTest {
                 TestCluster cluster = TestCluster.builder()
                         .kafka(release(version))
                         .catalogue(catalogue.brokerProperties())
+                        .brokerConfig(Map.of("rlmm.config.write.timeout.ms", "2000"))
                         .startAfter(catalogue::register)) {
             Broker broker = cluster.broker(1);
             TopicSpec newest = TopicSpec.named("history", 1);
@@ -64,8 +69,8 @@ final class KafkaVersionsBrokerTest {
             try (Ledger ledger = new Ledger(limited, 0)) {
                 tierMore(limited, ledger);
             }
-            limited.configure("retention.bytes", "1");
-            limited.await(0, "shortened", now -> now.start() > 0);
+            retentionIsExactWhileDeletionsFail(catalogue, limited);
+            assertThreadsAreRecognised(broker);
             topic.delete();
             TwoBrokers.eventually(
                     "the remote tier to be empty",
@@ -132,5 +137,45 @@ final class KafkaVersionsBrokerTest {
         topic.awaitTiered(0);
         assertThat(topic.remoteSegments(0)).hasSizeGreaterThan(before);
         ledger.verify();
+    }
+
+    /** First the database fails to record the deletions, then the remote storage fails to carry them out. */
+    private static void retentionIsExactWhileDeletionsFail(JdbcCatalogue catalogue, TieredTopic topic) {
+        Broker broker = topic.leader(0);
+        int retainedBytes = topic.remoteSegments(0).size() * TopicSpec.SEGMENT_BYTES * 2 / 3;
+        broker.storage().failAt(StoragePoint.BEFORE_DELETE);
+        long logStart;
+        WriteFault.Injection lock = catalogue.inject(WriteFault.LOCKED);
+        try (lock) {
+            topic.configure("retention.bytes", Integer.toString(retainedBytes));
+            logStart = topic.await(0, "shortened", now -> now.start() > 0).start();
+            TwoBrokers.eventually(
+                    "a second pass",
+                    () -> assertThat(broker.logLines("due to log-start-offset")).isNotEmpty());
+        }
+        TwoBrokers.eventually(
+                "two more passes to fail",
+                () -> assertThat(broker.logLines("failure injected by a test")).hasSizeGreaterThan(1));
+        broker.storage().release(StoragePoint.BEFORE_DELETE);
+        TwoBrokers.eventually(
+                "the expired segments to be deleted",
+                () -> assertThat(catalogue.records(topic.cluster().clusterId(), topic.id(), 0))
+                        .noneMatch(row -> row.state().live() && row.endOffset() < logStart));
+        assertThat(topic.offsets(0).start()).as("the log start").isEqualTo(logStart);
+
+        topic.configure("retention.bytes", "1");
+        topic.await(0, "shortened again", now -> now.start() > logStart);
+    }
+
+    /** A single broker starts no thread for followers' polls. */
+    private static void assertThreadsAreRecognised(Broker broker) {
+        assertThat(broker.threadNames())
+                .filteredOn(name -> !name.startsWith("shelfmark-"))
+                .map(BrokerThread::named)
+                .contains(
+                        BrokerThread.REMOTE_READER,
+                        BrokerThread.TIERING,
+                        BrokerThread.RETENTION,
+                        BrokerThread.METADATA);
     }
 }

@@ -2,6 +2,7 @@ package dev.shelfmark.compat.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -34,5 +35,26 @@ abstract class LostRecordsScenarios {
                 });
             }
         }
+    }
+
+    /** A leader that is told that nothing is tiered uploads its segments again, and retention counts both copies. */
+    @Test
+    void lostHighestOffsetsCostNoRecord(TwoBrokers brokers) {
+        TieredTopic topic =
+                brokers.create(TopicSpec.named("loses-highest-offsets", 1, 2).with("local.retention.bytes", "-2"));
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            ledger.write(600);
+        }
+        long activeSegment = Collections.max(brokers.broker(1).baseOffsets(topic.partition(0)));
+        topic.await(0, "tiered", now -> now.latestTiered() + 1 == activeSegment);
+        Set<String> objects = topic.remoteSegments(0);
+        topic.configure("retention.bytes", Integer.toString(objects.size() * TopicSpec.SEGMENT_BYTES * 3 / 2));
+
+        brokers.loseHighestOffset(topic);
+        topic.lead(0, 2, List.of(2, 1));
+
+        SingleBroker.stays(
+                "the log start", () -> assertThat(topic.offsets(0).start()).isZero());
+        topic.delete();
     }
 }

@@ -62,6 +62,12 @@ final class TwoBrokers implements AutoCloseable {
         catalogue.loseHead(KafkaMapping.key(cluster.clusterId(), new TopicIdPartition(topic.id(), topic.partition(0))));
     }
 
+    /** Removes the highest offset of the partition's first epoch from the catalogue, by hand. */
+    void loseHighestOffset(TieredTopic topic) {
+        catalogue.loseHighestOffset(
+                KafkaMapping.key(cluster.clusterId(), new TopicIdPartition(topic.id(), topic.partition(0))), 0);
+    }
+
     /** Every record that the catalogue has of a partition, those of deleted segments included. */
     List<SegmentRecord> records(TieredTopic topic) {
         return catalogue.records(cluster.clusterId(), topic.id(), 0);

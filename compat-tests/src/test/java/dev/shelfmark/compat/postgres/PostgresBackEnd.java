@@ -1,6 +1,7 @@
 package dev.shelfmark.compat.postgres;
 
 import dev.shelfmark.compat.harness.CorruptibleHarness;
+import dev.shelfmark.compat.harness.DegradableStore;
 import dev.shelfmark.compat.harness.FaultProxy;
 import dev.shelfmark.compat.harness.FaultyStore;
 import dev.shelfmark.compat.harness.StoreBackEnd;
@@ -160,6 +161,28 @@ public final class PostgresBackEnd implements StoreBackEnd {
         @Override
         public void loseSegment(PartitionKey key, UUID segmentId) {
             database.execute("delete from shelfmark.segment where segment_id = '" + segmentId + "'");
+        }
+
+        @Override
+        public void loseHighestOffset(PartitionKey key, int epoch) {
+            database.execute("delete from shelfmark.epoch_highest_offset where leader_epoch = " + epoch
+                    + " and partition_id in (select partition_id from shelfmark.topic_partition where topic_id = '"
+                    + key.topicId() + "' and partition = " + key.partition() + ")");
+        }
+
+        @Override
+        public DegradableStore openDegradable() {
+            int poolSize = 4;
+            Map<String, String> settings = database.settings(PostgresDatabase.BROKER);
+            settings.put("jdbc.pool.max.size", Integer.toString(poolSize));
+            settings.put("jdbc.statement.timeout.ms", "1000");
+            settings.put("jdbc.lock.timeout.ms", "200");
+            PostgresWriteFaults faults = database.writeFaults();
+            int otherSessions = faults.brokerSessions();
+            return new DegradableStore(
+                    PROVIDER.open(context(settings, A_DAY, StoreListener.NONE)),
+                    faults::inject,
+                    () -> faults.brokerSessions() <= otherSessions + poolSize);
         }
 
         @Override

@@ -1,6 +1,7 @@
 package dev.shelfmark.compat.postgres;
 
 import dev.shelfmark.compat.PluginSuite;
+import dev.shelfmark.compat.plugin.DegradedStoreContract;
 import dev.shelfmark.compat.plugin.FreshnessContract;
 import dev.shelfmark.compat.plugin.GateContract;
 import dev.shelfmark.compat.plugin.ModelContract;
@@ -27,4 +28,7 @@ final class PostgresPluginTest extends PluginSuite {
 
     @Nested
     final class Model extends ModelContract {}
+
+    @Nested
+    final class DegradedStore extends DegradedStoreContract {}
 }

@@ -6,6 +6,7 @@ import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.compat.broker.KafkaDistribution;
 import dev.shelfmark.compat.harness.StoreHarness;
+import dev.shelfmark.compat.harness.WriteFault;
 import dev.shelfmark.compat.store.TestPartition;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Deadline;
@@ -126,6 +127,12 @@ public interface CatalogueServer extends AutoCloseable {
 
     /** Removes a partition's head and leaves its segments, as an incomplete restore might. */
     void loseHead(PartitionKey key);
+
+    /** Removes the highest offset of a leader epoch, and leaves the head and the segments. */
+    void loseHighestOffset(PartitionKey key, int epoch);
+
+    /** Makes brokers' writes of segments fail, while reads go on. */
+    WriteFault.Injection inject(WriteFault fault);
 
     /** Stops the server and removes its data. */
     @Override

@@ -1,7 +1,9 @@
 package dev.shelfmark.compat.broker.catalogue;
 
 import dev.shelfmark.compat.dynamodb.DynamoDbServer;
+import dev.shelfmark.compat.dynamodb.WriteLimitingProxy;
 import dev.shelfmark.compat.harness.FaultProxy;
+import dev.shelfmark.compat.harness.WriteFault;
 import dev.shelfmark.dynamodb.DynamoDbStoreProvider;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreProvider;
@@ -22,7 +24,12 @@ public final class DynamoDbCatalogue implements CatalogueServer {
     /** Simulates outages. Null if clients connect directly. */
     private final @Nullable FaultProxy proxy;
 
-    private DynamoDbCatalogue(DynamoDbServer server, String table, @Nullable FaultProxy proxy) {
+    /** Rejects writes on demand. Null unless started with write faults. */
+    private final @Nullable WriteLimitingProxy limiting;
+
+    private DynamoDbCatalogue(
+            DynamoDbServer server, String table, @Nullable FaultProxy proxy, @Nullable WriteLimitingProxy limiting) {
+        this.limiting = limiting;
         this.server = server;
         this.table = table;
         this.proxy = proxy;
@@ -30,10 +37,20 @@ public final class DynamoDbCatalogue implements CatalogueServer {
 
     /** Starts a server and creates the table, without clusters. The server stops when this JVM exits. */
     public static DynamoDbCatalogue start() {
+        return createTable(DynamoDbServer.start(), null);
+    }
+
+    /** Like {@link #start()}, with one more proxy for {@link #inject}, which slows every request down. */
+    public static DynamoDbCatalogue startWithWriteFaults() {
         DynamoDbServer server = DynamoDbServer.start();
-        URI endpoint = server.endpoint();
+        return createTable(server, new WriteLimitingProxy(server.endpoint()));
+    }
+
+    private static DynamoDbCatalogue createTable(DynamoDbServer server, @Nullable WriteLimitingProxy limiting) {
+        URI endpoint = limiting == null ? server.endpoint() : limiting.endpoint();
         FaultProxy proxy = new FaultProxy(endpoint.getHost(), endpoint.getPort());
-        DynamoDbCatalogue catalogue = new DynamoDbCatalogue(server, "shelfmark-compat-" + UUID.randomUUID(), proxy);
+        DynamoDbCatalogue catalogue =
+                new DynamoDbCatalogue(server, "shelfmark-compat-" + UUID.randomUUID(), proxy, limiting);
         catalogue.migrate(catalogue.ownerSettings());
         return catalogue;
     }
@@ -46,7 +63,7 @@ public final class DynamoDbCatalogue implements CatalogueServer {
      */
     public static DynamoDbCatalogue startEmpty(Path directory, String table, boolean lasting) throws IOException {
         Files.createDirectories(directory);
-        return new DynamoDbCatalogue(DynamoDbServer.startIn(directory, lasting), table, null);
+        return new DynamoDbCatalogue(DynamoDbServer.startIn(directory, lasting), table, null, null);
     }
 
     @Override
@@ -103,6 +120,17 @@ public final class DynamoDbCatalogue implements CatalogueServer {
     }
 
     @Override
+    public void loseHighestOffset(PartitionKey key, int epoch) {
+        server.deleteItem(table, "partition#" + key, "HIGHEST#" + epoch);
+    }
+
+    @Override
+    public WriteFault.Injection inject(WriteFault fault) {
+        return Objects.requireNonNull(limiting, "this catalogue was not started with write faults")
+                .inject(fault);
+    }
+
+    @Override
     public void stop() {
         proxy().refuse();
     }
@@ -120,6 +148,9 @@ public final class DynamoDbCatalogue implements CatalogueServer {
     public void close() {
         if (proxy != null) {
             proxy.close();
+        }
+        if (limiting != null) {
+            limiting.close();
         }
         server.close();
     }

@@ -1,5 +1,7 @@
 package dev.shelfmark.compat.broker.catalogue;
 
+import dev.shelfmark.compat.harness.WriteFault;
+import dev.shelfmark.compat.postgres.PostgresWriteFaults;
 import dev.shelfmark.jdbc.JdbcStoreProvider;
 import dev.shelfmark.servers.LocalPostgres;
 import dev.shelfmark.store.PartitionKey;
@@ -131,6 +133,25 @@ public final class JdbcCatalogue implements CatalogueServer {
                 "delete from shelfmark.epoch_highest_offset where partition_id in"
                         + " (select partition_id from shelfmark.topic_partition where " + which + ");"
                         + " delete from shelfmark.topic_partition where " + which);
+    }
+
+    @Override
+    public void loseHighestOffset(PartitionKey key, int epoch) {
+        server.execute(
+                DATABASE,
+                "delete from shelfmark.epoch_highest_offset where leader_epoch = " + epoch
+                        + " and partition_id in (select partition_id from shelfmark.topic_partition where topic_id = '"
+                        + key.topicId() + "' and partition = " + key.partition() + ")");
+    }
+
+    /** Returns the means to make the first database work only in part. */
+    public PostgresWriteFaults writeFaults() {
+        return new PostgresWriteFaults(server, DATABASE, "broker");
+    }
+
+    @Override
+    public WriteFault.Injection inject(WriteFault fault) {
+        return writeFaults().inject(fault);
     }
 
     @Override

@@ -1,0 +1,118 @@
+package dev.shelfmark.compat.dynamodb;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.shelfmark.compat.harness.WriteFault;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+
+/** Passes requests on to a DynamoDB emulator, and rejects commits with errors that only AWS itself gives. */
+public final class WriteLimitingProxy implements AutoCloseable {
+
+    private static final String ACTION = "X-Amz-Target";
+    private static final List<String> HEADERS = List.of(ACTION, "X-Amz-Date", "Authorization", "Content-Type");
+
+    private final URI emulator;
+    private final HttpServer server;
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private volatile @Nullable WriteFault fault;
+
+    /** Starts a proxy on the loopback interface. */
+    public WriteLimitingProxy(URI emulator) {
+        this.emulator = emulator;
+        try {
+            server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        server.setExecutor(threads);
+        server.createContext("/", this::handle);
+        server.start();
+    }
+
+    /** Returns the address for clients. */
+    public URI endpoint() {
+        return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+    }
+
+    /** Starts to reject every commit. */
+    public WriteFault.Injection inject(WriteFault injected) {
+        fault = injected;
+        return () -> fault = null;
+    }
+
+    private void handle(HttpExchange exchange) throws IOException {
+        byte[] body = exchange.getRequestBody().readAllBytes();
+        boolean commit =
+                String.valueOf(exchange.getRequestHeaders().getFirst(ACTION)).endsWith(".TransactWriteItems");
+        WriteFault active = fault;
+        if (commit && active != null) {
+            respond(exchange, 400, error(active));
+        } else {
+            forward(exchange, body);
+        }
+    }
+
+    private static String error(WriteFault fault) {
+        return switch (fault) {
+            case READ_ONLY, PRIVILEGE_REVOKED -> """
+                    {"__type":"com.amazon.coral.service#AccessDeniedException","Message":"not authorized"}""";
+            case LOCKED -> cancellation("TransactionConflict");
+            case DISK_FULL -> cancellation("ItemCollectionSizeLimitExceeded");
+            case THROTTLED -> cancellation("ThrottlingError");
+        };
+    }
+
+    private static String cancellation(String reason) {
+        return """
+                {"__type":"com.amazonaws.dynamodb.v20120810#TransactionCanceledException",
+                 "Message":"Transaction cancelled","CancellationReasons":[{"Code":"%s"}]}""".formatted(reason);
+    }
+
+    private void forward(HttpExchange exchange, byte[] body) throws IOException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(emulator)
+                .timeout(Duration.ofMinutes(1))
+                .POST(HttpRequest.BodyPublishers.ofByteArray(body));
+        HEADERS.forEach(
+                name -> request.header(name, exchange.getRequestHeaders().getFirst(name)));
+        try {
+            HttpResponse<String> response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            respond(exchange, response.statusCode(), response.body());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            exchange.close();
+        }
+    }
+
+    private static void respond(HttpExchange exchange, int status, String json) throws IOException {
+        byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
+        exchange.getResponseHeaders().add("Content-Type", "application/x-amz-json-1.0");
+        // On a connection that stays open, this server delays each response by 40 ms (Nagle's algorithm).
+        exchange.getResponseHeaders().add("Connection", "close");
+        exchange.sendResponseHeaders(status, bytes.length);
+        try (OutputStream body = exchange.getResponseBody()) {
+            body.write(bytes);
+        }
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+        threads.shutdownNow();
+    }
+}

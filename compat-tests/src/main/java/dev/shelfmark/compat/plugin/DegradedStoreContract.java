@@ -1,0 +1,142 @@
+package dev.shelfmark.compat.plugin;
+
+import static org.apache.kafka.common.utils.Utils.toList;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.shelfmark.CatalogueRemoteLogMetadataManager;
+import dev.shelfmark.compat.harness.CorruptibleHarness;
+import dev.shelfmark.compat.harness.DegradableStore;
+import dev.shelfmark.compat.harness.WriteFault;
+import dev.shelfmark.kafka.KafkaMapping;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The plugin on a database that works only in part. Needs a {@link CorruptibleHarness}. */
+@DisplayName("A database that half works costs no record")
+public abstract class DegradedStoreContract extends PluginContract {
+
+    private static final int SEGMENTS = 8;
+    private static final int RETAINED_SEGMENTS = 5;
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("While writes fail, retention by size gives up no more than its limit says")
+    void retentionWhileWritesFail(WriteFault fault) throws Exception {
+        assertRetentionIsExact(fault, "kafka-rlm-expiration-thread-pool-0");
+    }
+
+    @Test
+    @DisplayName("The same holds if Kafka renames the threads of retention")
+    void retentionOnAnUnknownThread() throws Exception {
+        assertRetentionIsExact(WriteFault.PRIVILEGE_REVOKED, "pool-7-thread-1");
+    }
+
+    private void assertRetentionIsExact(WriteFault fault, String thread) throws Exception {
+        try (CatalogueRemoteLogMetadataManager uploader = broker(2)) {
+            for (int offset = 0; offset < SEGMENTS; offset++) {
+                copy(uploader, started(orders, offset, offset));
+            }
+        }
+        DegradableStore degradable = ((CorruptibleHarness) harness()).openDegradable();
+        CatalogueRemoteLogMetadataManager leader = awaitReady(start(
+                (retention, listener) -> degradable.store(),
+                1,
+                Map.of("write.timeout.ms", "300", "cache.leader.max.staleness.ms", "60000")));
+        leader.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+        assertThat(leader.highestOffsetForEpoch(orders, 0)).contains(SEGMENTS - 1L);
+        RetentionTask retention = new RetentionTask(leader);
+
+        WriteFault.Injection injection = degradable.faults().apply(fault);
+        try (injection) {
+            for (int pass = 0; pass < 2; pass++) {
+                assertThatThrownBy(() -> onThread(thread, () -> retention.run(RETAINED_SEGMENTS)))
+                        .isInstanceOf(ExecutionException.class);
+                assertThat(retention.logStart).isEqualTo(SEGMENTS - RETAINED_SEGMENTS);
+            }
+            assertThat(toList(leader.listRemoteLogSegments(orders, 0)))
+                    .as("what other callers see")
+                    .hasSize(SEGMENTS);
+            Awaitility.await("sessions within the pool").atMost(SLACK).until(degradable.withinPool()::getAsBoolean);
+        }
+
+        for (int retained : List.of(RETAINED_SEGMENTS, RETAINED_SEGMENTS - 1)) {
+            Awaitility.await()
+                    .pollInSameThread()
+                    .atMost(SLACK)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> {
+                        assertThat(onThread(thread, () -> retention.run(retained)))
+                                .isEqualTo(SEGMENTS - retained);
+                        assertThat(toList(leader.listRemoteLogSegments(orders))).hasSize(retained);
+                    });
+        }
+    }
+
+    /** A model of Kafka's retention by size, for segments of one size and one epoch. */
+    private final class RetentionTask {
+        private final CatalogueRemoteLogMetadataManager manager;
+        private volatile long logStart;
+
+        RetentionTask(CatalogueRemoteLogMetadataManager manager) {
+            this.manager = manager;
+        }
+
+        /** Runs one pass and returns the log start offset. */
+        long run(int retainedSegments) throws Exception {
+            long finished = toList(manager.listRemoteLogSegments(orders)).stream()
+                    .filter(segment -> segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED)
+                    .count();
+            long excess = finished - retainedSegments;
+            // Kafka walks the epochs once to add up sizes, and then again to select.
+            toList(manager.listRemoteLogSegments(orders, 0));
+            List<RemoteLogSegmentMetadata> selected = new ArrayList<>();
+            Iterator<RemoteLogSegmentMetadata> segments = manager.listRemoteLogSegments(orders, 0);
+            while (segments.hasNext()) {
+                RemoteLogSegmentMetadata segment = segments.next();
+                if (segment.endOffset() >= logStart) {
+                    if (excess <= 0) {
+                        break;
+                    }
+                    excess--;
+                    logStart = segment.endOffset() + 1;
+                }
+                selected.add(segment);
+            }
+            for (RemoteLogSegmentMetadata segment : selected) {
+                done(manager.updateRemoteLogSegmentMetadata(
+                        update(segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED)));
+                done(manager.updateRemoteLogSegmentMetadata(
+                        update(segment, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED)));
+            }
+            return logStart;
+        }
+    }
+
+    @Test
+    @DisplayName("If the highest offsets are lost, the finished segments answer for them")
+    void lostHighestOffsets() throws Exception {
+        CatalogueRemoteLogMetadataManager leader = broker(1);
+        copy(leader, started(orders, 0, 9));
+        // A store may notice by itself that a part of its last commit is missing.
+        done(leader.addRemoteLogSegmentMetadata(started(orders, 10, 19)));
+        ((CorruptibleHarness) harness()).loseHighestOffset(KafkaMapping.key(cluster, orders), 0);
+
+        CatalogueRemoteLogMetadataManager replica = broker(2);
+        assertThat(onThread("kafka-rlm-follower-thread-pool-0", () -> replica.highestOffsetForEpoch(orders, 0)))
+                .contains(9L);
+        replica.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+        assertThat(replica.highestOffsetForEpoch(orders, 0)).contains(9L);
+    }
+}
