@@ -75,6 +75,7 @@
     <caffeine.version>3.3.1</caffeine.version>
     <flyway.version>13.12.1</flyway.version>
     <hikaricp.version>7.1.0</hikaricp.version>
+    <jdbi.version>3.55.0</jdbi.version>
     <jspecify.version>1.0.1</jspecify.version>
     <postgresql.version>42.7.14</postgresql.version>
 
@@ -306,6 +307,17 @@
         <groupId>org.hamcrest</groupId>
         <artifactId>hamcrest</artifactId>
         <version>${hamcrest.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jdbi</groupId>
+        <artifactId>jdbi3-core</artifactId>
+        <version>${jdbi.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-api</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>

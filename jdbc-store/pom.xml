@@ -22,6 +22,10 @@
       <artifactId>shelfmark-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.jdbi</groupId>
+      <artifactId>jdbi3-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
     </dependency>
@@ -153,6 +157,14 @@
                 <relocation>
                   <pattern>com.zaxxer.hikari</pattern>
                   <shadedPattern>dev.shelfmark.shaded.com.zaxxer.hikari</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.leangen.geantyref</pattern>
+                  <shadedPattern>dev.shelfmark.shaded.io.leangen.geantyref</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.jdbi</pattern>
+                  <shadedPattern>dev.shelfmark.shaded.org.jdbi</shadedPattern>
                 </relocation>
               </relocations>
             </configuration>

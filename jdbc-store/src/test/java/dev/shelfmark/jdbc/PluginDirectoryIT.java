@@ -30,7 +30,13 @@ final class PluginDirectoryIT {
         assertThat(jars())
                 .extracting(jar -> jar.getFileName().toString().replaceFirst("-[0-9].*", ""))
                 .containsExactlyInAnyOrder(
-                        "HikariCP", "caffeine", "postgresql", "shelfmark-api", "shelfmark-jdbc-store");
+                        "HikariCP",
+                        "caffeine",
+                        "geantyref",
+                        "jdbi3-core",
+                        "postgresql",
+                        "shelfmark-api",
+                        "shelfmark-jdbc-store");
     }
 
     @Test

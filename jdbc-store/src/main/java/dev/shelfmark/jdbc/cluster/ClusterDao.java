@@ -2,7 +2,6 @@ package dev.shelfmark.jdbc.cluster;
 
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
-import dev.shelfmark.jdbc.connection.Sql;
 import dev.shelfmark.jdbc.partition.Rows;
 import dev.shelfmark.jdbc.partition.StateCodes;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -93,19 +92,25 @@ public final class ClusterDao {
     public Optional<ClusterRecord> find(String clusterId) {
         return database.run(
                 Request.read("cluster", clusterId),
-                session -> session.sql(FIND).bind("clusterId", clusterId).find(ClusterDao::cluster));
+                session -> session.query(FIND)
+                        .bind("clusterId", clusterId)
+                        .map(session.counting(ClusterDao::cluster))
+                        .findFirst());
     }
 
     public List<ClusterRecord> all() {
         return database.run(
-                Request.read("clusters", ""), session -> session.sql(ALL).list(ClusterDao::cluster));
+                Request.read("clusters", ""),
+                session -> session.query(ALL)
+                        .map(session.counting(ClusterDao::cluster))
+                        .list());
     }
 
     /** Writes a record if the stored one has the previous revision, and returns whether it did. */
     public boolean put(ClusterRecord next) {
         int written = database.update(
                 Request.ownersChange("put.cluster", next.clusterId()),
-                session -> session.sql(next.revision() == 1 ? CREATE : UPDATE)
+                session -> session.update(next.revision() == 1 ? CREATE : UPDATE)
                         .bind("clusterId", next.clusterId())
                         .bind("state", StateCodes.word(next.state()))
                         .bind("revision", next.revision())
@@ -120,7 +125,7 @@ public final class ClusterDao {
         ClusterState acknowledged = beat.acknowledged();
         database.update(
                 Request.change("heartbeat", "broker " + beat.brokerId() + " of cluster " + beat.clusterId()),
-                session -> session.sql(PUT_HEARTBEAT)
+                session -> session.update(PUT_HEARTBEAT)
                         .bind("clusterId", beat.clusterId())
                         .bind("brokerId", beat.brokerId())
                         .bind("incarnation", beat.incarnation())
@@ -137,24 +142,29 @@ public final class ClusterDao {
     public List<BrokerHeartbeat> heartbeats(String clusterId) {
         return database.run(
                 Request.read("heartbeats", clusterId),
-                session -> session.sql(HEARTBEATS).bind("clusterId", clusterId).list(ClusterDao::heartbeat));
+                session -> session.query(HEARTBEATS)
+                        .bind("clusterId", clusterId)
+                        .map(session.counting(ClusterDao::heartbeat))
+                        .list());
     }
 
     public void forgetBroker(String clusterId, int brokerId) {
         database.update(
                 Request.ownersChange("forget.broker", clusterId),
-                session ->
-                        session.sql(FORGET_BROKER).bind("clusterId", clusterId).bind("brokerId", brokerId));
+                session -> session.update(FORGET_BROKER)
+                        .bind("clusterId", clusterId)
+                        .bind("brokerId", brokerId));
     }
 
     /** Deletes a cluster, and reports the number of partitions deleted so far. */
     public void delete(String clusterId, LongConsumer deleted) {
         database.run(Request.ownersChange("delete.cluster", clusterId), session -> {
-            Sql deletePartition = session.sql(DELETE_PARTITION).bind("clusterId", clusterId);
-            for (long partitions = 1; deletePartition.update() > 0; partitions++) {
-                deleted.accept(partitions);
+            long partitions = 0;
+            while (session.update(DELETE_PARTITION).bind("clusterId", clusterId).execute() > 0) {
+                session.countRows(1);
+                deleted.accept(++partitions);
             }
-            return session.sql(DELETE_CLUSTER).bind("clusterId", clusterId).update();
+            return session.update(DELETE_CLUSTER).bind("clusterId", clusterId).execute();
         });
     }
 

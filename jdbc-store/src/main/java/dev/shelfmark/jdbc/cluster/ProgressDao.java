@@ -1,6 +1,7 @@
 package dev.shelfmark.jdbc.cluster;
 
 import dev.shelfmark.jdbc.connection.Database;
+import dev.shelfmark.jdbc.connection.Replication;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.BrokerProgress;
@@ -62,7 +63,10 @@ public final class ProgressDao {
     public Optional<CatalogueProgress> find(String clusterId) {
         return database.run(
                 Request.read("progress", clusterId),
-                session -> session.sql(FIND).bind("clusterId", clusterId).find(ProgressDao::progress));
+                session -> session.query(FIND)
+                        .bind("clusterId", clusterId)
+                        .map(session.counting(ProgressDao::progress))
+                        .findFirst());
     }
 
     /** Reads the current row and all that follow, one for each broker. */
@@ -95,12 +99,12 @@ public final class ProgressDao {
     public boolean putId(Request request, String clusterId, @Nullable String current, String id, Set<String> replaces) {
         int written = database.update(
                 request,
-                session -> session.sql(current == null ? BEGIN : ACCEPT)
+                session -> session.update(current == null ? BEGIN : ACCEPT)
                         .bind("clusterId", clusterId)
                         .bind("current", current)
                         .bind("id", id)
                         .bind("replaces", TextualId.join(replaces))
-                        .replicated());
+                        .addCustomizer(Replication.CHECK));
         return written == 1;
     }
 
@@ -109,25 +113,25 @@ public final class ProgressDao {
         BrokerProgress.Regression regression = progress.regression();
         database.update(
                 Request.change("progress.put", "broker " + progress.brokerId() + " of cluster " + clusterId),
-                session -> session.sql(PUT)
+                session -> session.update(PUT)
                         .bind("clusterId", clusterId)
                         .bind("brokerId", progress.brokerId())
                         .bind("counter", progress.counter())
                         .bind("regressedId", regression.catalogueId())
                         .bind("seenIds", TextualId.join(regression.seenIds()))
                         .bind("reason", regression.reason())
-                        .replicated());
+                        .addCustomizer(Replication.CHECK));
     }
 
     /** Replaces a broker's presence. */
     public void put(String clusterId, int brokerId, Presence presence) {
         database.update(
                 Request.change("progress.presence", "broker " + brokerId + " of cluster " + clusterId),
-                session -> session.sql(PUT_PRESENCE)
+                session -> session.update(PUT_PRESENCE)
                         .bind("clusterId", clusterId)
                         .bind("brokerId", brokerId)
                         .bind("process", presence.process())
                         .bind("askedBy", presence.askedBy())
-                        .replicated());
+                        .addCustomizer(Replication.CHECK));
     }
 }

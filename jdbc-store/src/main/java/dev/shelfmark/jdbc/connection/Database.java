@@ -1,16 +1,18 @@
 package dev.shelfmark.jdbc.connection;
 
 import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Causes;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import javax.sql.DataSource;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
+import org.jdbi.v3.core.JdbiException;
+import org.jdbi.v3.core.statement.Update;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
@@ -27,7 +29,7 @@ public final class Database implements AutoCloseable {
     private final ConnectionPool pool;
     private final JdbcStoreConfig config;
     private final StoreContext context;
-    private final Map<String, Sql.Parsed> statements = new ConcurrentHashMap<>();
+    private final Jdbi jdbi;
     private @Nullable Database patient;
 
     /** How many changes may not be on the standby. Reading them back would not prove that they are. */
@@ -40,6 +42,7 @@ public final class Database implements AutoCloseable {
     public Database(JdbcStoreConfig config, StoreContext context) {
         this.dataSource = new PostgresDataSource(config, context.applicationName());
         this.pool = new ConnectionPool(dataSource, config, context.applicationName());
+        this.jdbi = JdbiFactory.create(pool::borrow, config.schema());
         this.config = config;
         this.context = context;
     }
@@ -66,13 +69,17 @@ public final class Database implements AutoCloseable {
     }
 
     /** Runs a request of one statement, and returns the number of rows that it changed. */
-    public int update(Request request, Function<Session, Sql> statement) {
-        return run(request, session -> statement.apply(session).update());
+    public int update(Request request, Function<Session, Update> statement) {
+        return run(request, session -> {
+            int changed = statement.apply(session).execute();
+            session.countRows(changed);
+            return changed;
+        });
     }
 
     /** Runs a request in one transaction. */
     public <T> T transaction(Request request, Session.Work<T> work) {
-        return run(request, session -> session.transaction(work));
+        return run(request, session -> session.handle().inTransaction(handle -> work.run(session)));
     }
 
     /** Runs a request in autocommit mode. */
@@ -112,7 +119,7 @@ public final class Database implements AutoCloseable {
         long before = uncertain.get();
         try {
             connected(session -> {
-                Replication.await(session.connection());
+                Replication.await(session);
                 return replicated.accumulateAndGet(before, Math::max);
             });
         } catch (SQLException e) {
@@ -128,11 +135,11 @@ public final class Database implements AutoCloseable {
      * the answer may be old. PostgreSQL 14 and newer report these parameters unasked when they change; with older
      * versions the check always passes.
      */
-    private void refuseReadOnly(Request request, Connection connection) throws SQLException {
+    private void refuseReadOnly(Request request, Session session) throws SQLException {
         if (request.changes()) {
             return;
         }
-        PGConnection driver = connection.unwrap(PGConnection.class);
+        PGConnection driver = session.driverConnection();
         if ("on".equals(driver.getParameterStatus("default_transaction_read_only"))
                 || "on".equals(driver.getParameterStatus("in_hot_standby"))) {
             throw new SQLException("the server has become read-only, its answer may be old", SqlErrors.READ_ONLY);
@@ -144,13 +151,13 @@ public final class Database implements AutoCloseable {
         AtomicLong rows = new AtomicLong();
         try {
             return connected(session -> {
-                T result = work.with(session);
+                T result = work.run(session);
                 if (request.owners()) {
-                    // The warning about a transaction's commit is on no statement, so Sql.replicated cannot see it.
-                    Replication.await(session.connection());
+                    // The warning about a transaction's commit is on no statement, so Replication.CHECK cannot see it.
+                    Replication.await(session);
                 }
-                refuseReadOnly(request, session.connection());
-                rows.set(session.rows());
+                refuseReadOnly(request, session);
+                rows.set(session.rowCount());
                 return result;
             });
         } finally {
@@ -161,22 +168,31 @@ public final class Database implements AutoCloseable {
     /**
      * Runs work on a connection, without retrying or translating its failure. Reports a broken connection to the pool
      * before the connection is returned to it.
+     *
+     * @throws SQLException the driver's own exception, also where Jdbi has wrapped it
      */
     public <T> T connected(Session.Work<T> work) throws SQLException {
-        try (Connection connection = pool.borrow()) {
+        try (Handle handle = jdbi.open()) {
             try {
-                return work.with(new Session(connection, this::parsed));
-            } catch (SQLException e) {
-                if (SqlErrors.broken(e)) {
-                    pool.lost(String.valueOf(e.getMessage()).replaceAll("\\.$", ""));
-                }
+                return work.run(new Session(handle));
+            } catch (SQLException | JdbiException e) {
+                discardConnectionsIfBroken(e);
                 throw e;
             }
+        } catch (JdbiException e) {
+            SQLException cause = Causes.first(e, SQLException.class);
+            if (cause == null) {
+                throw e;
+            }
+            throw cause;
         }
     }
 
-    private Sql.Parsed parsed(String text) {
-        return statements.computeIfAbsent(text, unused -> Sql.Parsed.of(text, config.schema()));
+    private void discardConnectionsIfBroken(Exception failure) {
+        SQLException cause = Causes.first(failure, SQLException.class);
+        if (cause != null && SqlErrors.broken(cause)) {
+            pool.lost(String.valueOf(cause.getMessage()).replaceAll("\\.$", ""));
+        }
     }
 
     @Override

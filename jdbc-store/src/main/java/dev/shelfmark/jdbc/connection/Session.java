@@ -1,60 +1,84 @@
 package dev.shelfmark.jdbc.connection;
 
-import java.sql.Connection;
+import dev.shelfmark.store.PartitionKey;
 import java.sql.SQLException;
-import java.util.function.Function;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.mapper.RowMapper;
+import org.jdbi.v3.core.statement.Query;
+import org.jdbi.v3.core.statement.SqlStatement;
+import org.jdbi.v3.core.statement.Update;
+import org.postgresql.PGConnection;
 
-/** The connection of one request, in autocommit mode. It counts the rows that its statements return or change. */
+/**
+ * The Jdbi handle of one request, in autocommit mode, and the number of rows that the request reports to the listener.
+ * Statements are constant texts, with {@code :name} for values and {@code <schema>} for the schema.
+ */
 public final class Session {
 
     /** What a request does with its session. */
     public interface Work<T> {
-        T with(Session session) throws SQLException;
+        /** Runs the statements. {@link Database} translates what the driver or Jdbi throws. */
+        T run(Session session) throws SQLException;
     }
 
-    private final Connection connection;
-    private final Function<String, Sql.Parsed> parser;
-    private long rows;
+    private final Handle handle;
+    private long rowCount;
 
-    Session(Connection connection, Function<String, Sql.Parsed> parser) {
-        this.connection = connection;
-        this.parser = parser;
+    Session(Handle handle) {
+        this.handle = handle;
     }
 
-    /** Begins a statement, from a constant text with {@code :name} for values and {@code <schema>} for the schema. */
-    public Sql sql(String text) {
-        return new Sql(this, parser.apply(text));
+    /** Creates a statement that returns rows. */
+    public Query query(String sql) {
+        return handle.createQuery(sql);
     }
 
-    /** Runs the work in a transaction, which is rolled back if the work throws. */
-    public <T> T transaction(Work<T> work) throws SQLException {
-        connection.setAutoCommit(false);
-        T result;
-        try {
-            result = work.with(this);
-        } catch (SQLException | RuntimeException e) {
-            try {
-                connection.rollback();
-            } catch (SQLException broken) {
-                e.addSuppressed(broken);
-            }
-            throw e;
-        }
-        connection.commit();
-        connection.setAutoCommit(true);
-        return result;
+    /** Creates a query, and binds {@code :clusterId}, {@code :topicId} and {@code :partition}. */
+    public Query query(String sql, PartitionKey key) {
+        return bindKey(query(sql), key);
     }
 
-    public Connection connection() {
-        return connection;
+    /** Creates a statement that returns no rows. */
+    public Update update(String sql) {
+        return handle.createUpdate(sql);
     }
 
-    long rows() {
-        return rows;
+    /** Creates an update, and binds {@code :clusterId}, {@code :topicId} and {@code :partition}. */
+    public Update update(String sql, PartitionKey key) {
+        return bindKey(update(sql), key);
     }
 
-    /** Sets the number of rows that the listener is told, for a statement whose result does not show it. */
-    public void rows(long rows) {
-        this.rows = rows;
+    private static <S extends SqlStatement<S>> S bindKey(S statement, PartitionKey key) {
+        return statement
+                .bind("clusterId", key.clusterId())
+                .bind("topicId", key.topicId())
+                .bind("partition", key.partition());
+    }
+
+    /** Returns a mapper that also counts each row for the listener. */
+    public <T> RowMapper<T> counting(RowReader<T> reader) {
+        return (row, context) -> {
+            countRows(1);
+            return reader.read(row);
+        };
+    }
+
+    /** Adds to the number of rows that the request has read or changed. */
+    public void countRows(long rows) {
+        rowCount += rows;
+    }
+
+    long rowCount() {
+        return rowCount;
+    }
+
+    /** Returns the handle, for control of the transaction. */
+    public Handle handle() {
+        return handle;
+    }
+
+    /** Returns the driver's connection, for what JDBC does not have, such as COPY. */
+    public PGConnection driverConnection() throws SQLException {
+        return handle.getConnection().unwrap(PGConnection.class);
     }
 }

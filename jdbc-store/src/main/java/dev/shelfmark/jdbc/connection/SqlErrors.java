@@ -58,8 +58,9 @@ public final class SqlErrors {
     }
 
     /** Whether the server ended a statement because it took, or waited, too long. */
-    public static boolean timedOut(SQLException failure) {
-        return STATEMENT_TIMED_OUT.equals(failure.getSQLState()) || LOCK_TIMED_OUT.equals(failure.getSQLState());
+    public static boolean timedOut(Exception failure) {
+        SQLException cause = Causes.first(failure, SQLException.class);
+        return cause != null && Set.of(STATEMENT_TIMED_OUT, LOCK_TIMED_OUT).contains(state(cause));
     }
 
     /**

@@ -3,7 +3,8 @@ package dev.shelfmark.jdbc.listing;
 import dev.shelfmark.jdbc.cluster.ClusterDao;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
-import dev.shelfmark.jdbc.connection.Sql;
+import dev.shelfmark.jdbc.connection.RowReader;
+import dev.shelfmark.jdbc.connection.Session;
 import dev.shelfmark.jdbc.partition.Rows;
 import dev.shelfmark.jdbc.schema.StartupChecks;
 import dev.shelfmark.store.CatalogueStore;
@@ -27,10 +28,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,8 +195,8 @@ public final class JdbcListing implements CatalogueListing {
     @Override
     public Page<PartitionSummary> partitions(String clusterId, @Nullable String after, int limit) {
         return database.run(Request.read("list.partitions", clusterId), session -> {
-            Sql sql = startingAfter(after, session.sql(PARTITIONS)).bind("clusterId", clusterId);
-            return page(sql, limit, row -> {
+            Query query = startingAfter(after, session.query(PARTITIONS)).bind("clusterId", clusterId);
+            return page(session, query, limit, row -> {
                 UUID topicId = row.getObject("topic_id", UUID.class);
                 int partition = row.getInt("partition");
                 return entry(position(partition, topicId), TextualId.of(topicId) + "-" + partition, row, Rows::summary);
@@ -204,8 +207,8 @@ public final class JdbcListing implements CatalogueListing {
     @Override
     public Page<SegmentRecord> segments(PartitionKey key, Kept kept, @Nullable String after, int limit) {
         return database.run(Request.read("list.segments", key), session -> {
-            Sql sql = startingAfter(after, session.sql(kept == Kept.LIVE ? LIVE : DELETED));
-            return page(sql.bind(key), limit, JdbcListing::segmentEntry);
+            Query query = startingAfter(after, session.query(kept == Kept.LIVE ? LIVE : DELETED, key));
+            return page(session, query, limit, JdbcListing::segmentEntry);
         });
     }
 
@@ -218,12 +221,13 @@ public final class JdbcListing implements CatalogueListing {
     public List<Page<SegmentRecord>> firstPages(List<PartitionKey> keys, Kept kept) {
         return database.run(Request.read("list.segments", keys.get(0).clusterId()), session -> {
             NavigableMap<Integer, List<Entry<SegmentRecord>>> byOrdinal = new TreeMap<>();
-            bindKeys(session.sql(kept == Kept.LIVE ? FIRST_LIVE_PAGES : FIRST_DELETED_PAGES), keys)
+            bindKeys(session.query(kept == Kept.LIVE ? FIRST_LIVE_PAGES : FIRST_DELETED_PAGES), keys)
                     .bind("limit", MAX_PAGE + 1)
                     .bind("rowsOfSet", ROWS_OF_SET)
-                    .forEach(row -> byOrdinal
-                            .computeIfAbsent(row.getInt("ordinal"), unused -> new ArrayList<>())
-                            .add(segmentEntry(row)));
+                    .map(session.counting(row -> Map.entry(row.getInt("ordinal"), segmentEntry(row))))
+                    .forEach(found -> byOrdinal
+                            .computeIfAbsent(found.getKey(), unused -> new ArrayList<>())
+                            .add(found.getValue()));
             // At the limit, the partition of the last row may be cut short. The next call begins with it.
             boolean atLimit = byOrdinal.values().stream().mapToInt(List::size).sum() == ROWS_OF_SET;
             int complete = atLimit ? byOrdinal.lastKey() - 1 : keys.size();
@@ -238,20 +242,24 @@ public final class JdbcListing implements CatalogueListing {
         return database.run(Request.read("list.heads", keys.get(0).clusterId()), session -> {
             Map<PartitionKey, PartitionHead> heads = new HashMap<>();
             keys.forEach(key -> heads.put(key, PartitionHead.NEW));
-            bindKeys(session.sql(HEADS), keys).forEach(row -> {
-                PartitionKey key = keys.get(row.getInt("ordinal") - 1);
-                try {
-                    heads.put(key, Rows.head(row));
-                } catch (StoreException.Corrupt | IllegalArgumentException reportedWhenReadAlone) {
-                    heads.remove(key);
-                }
-            });
+            bindKeys(session.query(HEADS), keys)
+                    .map(session.counting(row -> Map.entry(keys.get(row.getInt("ordinal") - 1), readableHead(row))))
+                    .forEach(found -> heads.compute(
+                            found.getKey(), (key, absent) -> found.getValue().orElse(null)));
             return heads;
         });
     }
 
-    private static Sql bindKeys(Sql sql, List<PartitionKey> keys) {
-        return sql.bind("clusterId", keys.get(0).clusterId())
+    private static Optional<PartitionHead> readableHead(ResultSet row) throws SQLException {
+        try {
+            return Optional.of(Rows.head(row));
+        } catch (StoreException.Corrupt | IllegalArgumentException reportedWhenReadAlone) {
+            return Optional.empty();
+        }
+    }
+
+    private static Query bindKeys(Query query, List<PartitionKey> keys) {
+        return query.bind("clusterId", keys.get(0).clusterId())
                 .bind("topicIds", keys.stream().map(PartitionKey::topicId).toArray(UUID[]::new))
                 .bind("partitions", keys.stream().map(PartitionKey::partition).toArray(Integer[]::new));
     }
@@ -260,8 +268,8 @@ public final class JdbcListing implements CatalogueListing {
     public Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit) {
         long afterVersion = after == null ? 0 : Long.parseLong(after);
         return database.run(Request.read("list.history", key), session -> {
-            Sql sql = session.sql(HISTORY).bind(key).bind("afterVersion", afterVersion);
-            return page(sql, limit, row -> {
+            Query query = session.query(HISTORY, key).bind("afterVersion", afterVersion);
+            return page(session, query, limit, row -> {
                 String version = Long.toString(row.getLong("version"));
                 return entry(version, version, row, Rows::change);
             });
@@ -272,30 +280,31 @@ public final class JdbcListing implements CatalogueListing {
         return number + "/" + id;
     }
 
-    private static Sql startingAfter(@Nullable String position, Sql sql) {
+    private static Query startingAfter(@Nullable String position, Query query) {
         String[] parts = (position == null ? START : position).split("/", 2);
         if (parts.length < 2) {
             throw new IllegalArgumentException("'" + position + "' is not a position of this store's listings");
         }
-        return sql.bind("afterNumber", Long.parseLong(parts[0])).bind("afterId", UUID.fromString(parts[1]));
+        return query.bind("afterNumber", Long.parseLong(parts[0])).bind("afterId", UUID.fromString(parts[1]));
     }
 
     /** A row and its position in the listing, which is known even if the row is unreadable. */
     private record Entry<T>(String position, Listed<T> item) {}
 
-    private static <T> Entry<T> entry(String position, String id, ResultSet row, Sql.RowMapper<T> mapper)
+    private static <T> Entry<T> entry(String position, String id, ResultSet row, RowReader<T> reader)
             throws SQLException {
         try {
-            return new Entry<>(position, new Found<>(mapper.map(row)));
+            return new Entry<>(position, new Found<>(reader.read(row)));
         } catch (StoreException.Corrupt | IllegalArgumentException e) {
             return new Entry<>(position, new Unreadable<>(id, String.valueOf(e.getMessage())));
         }
     }
 
     /** Reads one row more than the page holds, to see whether there is another page. */
-    private static <T> Page<T> page(Sql sql, int limit, Sql.RowMapper<Entry<T>> mapper) throws SQLException {
+    private static <T> Page<T> page(Session session, Query query, int limit, RowReader<Entry<T>> reader) {
         int size = Math.min(limit, MAX_PAGE);
-        return toPage(sql.bind("limit", size + 1).list(mapper), size);
+        return toPage(
+                query.bind("limit", size + 1).map(session.counting(reader)).list(), size);
     }
 
     private static <T> Page<T> toPage(List<Entry<T>> found, int size) {

@@ -32,6 +32,6 @@ public record UnreadableRows(Database database, CatalogueListing listing) {
         }
         database.update(
                 Request.ownersChange("discard", key),
-                session -> session.sql(DISCARD).bind(key).bind("segmentIds", ids.toArray(UUID[]::new)));
+                session -> session.update(DISCARD, key).bind("segmentIds", ids.toArray(UUID[]::new)));
     }
 }

@@ -17,7 +17,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Predicate;
-import org.postgresql.PGConnection;
+import org.jdbi.v3.core.statement.Query;
+import org.jdbi.v3.core.statement.SqlStatement;
+import org.jdbi.v3.core.statement.Update;
 
 /** Writes loads of different partitions, within the caller's transaction. */
 final class BulkStep {
@@ -90,40 +92,43 @@ final class BulkStep {
         deleteSegments(loads);
         copySegments(loads);
         raiseHighestOffsets(loads);
-        partitions(PUT_PROGRESS, loads)
-                .ints("sources", PartitionLoad::source)
-                .longs("nextOffsets", load -> load.nextOffset())
-                .sql()
-                .update();
+        putProgress(loads);
         return LoadResult.LOADED;
     }
 
-    private Columns<PartitionLoad> partitions(String statement, List<PartitionLoad> loads) {
-        return Columns.arrays(session.sql(statement).bind("clusterId", clusterId), loads)
+    private void putProgress(List<PartitionLoad> loads) {
+        Update update = session.update(PUT_PROGRESS);
+        bindKeys(update, loads).ints("sources", PartitionLoad::source).longs("nextOffsets", PartitionLoad::nextOffset);
+        update.execute();
+    }
+
+    private Columns<PartitionLoad> bindKeys(SqlStatement<?> statement, List<PartitionLoad> loads) {
+        statement.bind("clusterId", clusterId);
+        return Columns.arrays(statement, loads)
                 .ids("topicIds", load -> load.key().topicId())
                 .ints("partitions", load -> load.key().partition());
     }
 
     /** Skips the partitions that are not at their expected version. */
-    private void writeHeads(String statement, List<PartitionLoad> all, Predicate<PartitionLoad> which)
-            throws SQLException {
+    private void writeHeads(String statement, List<PartitionLoad> all, Predicate<PartitionLoad> which) {
         List<PartitionLoad> loads = all.stream().filter(which).toList();
         if (loads.isEmpty()) {
             return;
         }
-        partitions(statement, loads)
+        Query query = session.query(statement);
+        bindKeys(query, loads)
                 .texts("topicNames", load -> load.head().topicName())
                 .longs("versions", load -> load.head().version())
                 .longs("liveSegments", load -> load.head().liveSegments())
                 .longs("maxOffsetSpans", load -> load.head().maxOffsetSpan())
                 .ints("deletions", load -> StateCodes.code(load.head().deletion()))
-                .longs("expectedVersions", PartitionLoad::expectedVersion)
-                .sql()
-                .forEach(row -> ids.put(Rows.key(clusterId, row), row.getLong("id")));
+                .longs("expectedVersions", PartitionLoad::expectedVersion);
+        query.map((row, context) -> Map.entry(Rows.key(clusterId, row), row.getLong("id")))
+                .forEach(head -> ids.put(head.getKey(), head.getValue()));
     }
 
     /** Deletes the segments to remove, and those to replace, because COPY can only insert. */
-    private void deleteSegments(List<PartitionLoad> loads) throws SQLException {
+    private void deleteSegments(List<PartitionLoad> loads) {
         record Deleted(long partitionId, UUID segmentId) {}
         List<Deleted> rows = new ArrayList<>();
         for (PartitionLoad load : loads) {
@@ -131,16 +136,16 @@ final class BulkStep {
             load.removed().forEach(segmentId -> rows.add(new Deleted(id(load), segmentId)));
         }
         if (!rows.isEmpty()) {
-            Columns.arrays(session.sql(DELETE_SEGMENTS), rows)
+            Update update = session.update(DELETE_SEGMENTS);
+            Columns.arrays(update, rows)
                     .longs("partitionIds", Deleted::partitionId)
-                    .ids("segmentIds", Deleted::segmentId)
-                    .sql()
-                    .update();
+                    .ids("segmentIds", Deleted::segmentId);
+            update.execute();
         }
     }
 
     private void copySegments(List<PartitionLoad> loads) throws SQLException {
-        try (SegmentCopy copy = new SegmentCopy(session.connection().unwrap(PGConnection.class), schema)) {
+        try (SegmentCopy copy = new SegmentCopy(session.driverConnection(), schema)) {
             for (PartitionLoad load : loads) {
                 long id = id(load);
                 for (SegmentRecord segment : load.written()) {
@@ -151,20 +156,20 @@ final class BulkStep {
         }
     }
 
-    private void raiseHighestOffsets(List<PartitionLoad> loads) throws SQLException {
+    private void raiseHighestOffsets(List<PartitionLoad> loads) {
         record Raised(PartitionLoad load, int epoch, long offset) {}
         List<Raised> rows = new ArrayList<>();
         for (PartitionLoad load : loads) {
             load.head().highestOffsets().forEach((epoch, offset) -> rows.add(new Raised(load, epoch, offset)));
         }
         if (!rows.isEmpty()) {
-            Columns.arrays(session.sql(RAISE_HIGHEST), rows)
+            Update update = session.update(RAISE_HIGHEST);
+            Columns.arrays(update, rows)
                     .longs("partitionIds", row -> id(row.load()))
                     .ints("epochs", Raised::epoch)
                     .longs("offsets", Raised::offset)
-                    .longs("versions", row -> row.load().head().version())
-                    .sql()
-                    .update();
+                    .longs("versions", row -> row.load().head().version());
+            update.execute();
         }
     }
 

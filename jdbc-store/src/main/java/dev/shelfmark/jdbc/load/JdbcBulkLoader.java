@@ -3,7 +3,6 @@ package dev.shelfmark.jdbc.load;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.connection.Session;
-import dev.shelfmark.jdbc.connection.Sql;
 import dev.shelfmark.jdbc.partition.Rows;
 import dev.shelfmark.jdbc.partition.StateCodes;
 import dev.shelfmark.store.PartitionKey;
@@ -18,7 +17,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jdbi.v3.core.statement.SqlStatement;
 
 /** Bulk loading on PostgreSQL. A step is one transaction for any number of partitions; COPY writes the segments. */
 public final class JdbcBulkLoader implements BulkLoader {
@@ -103,7 +102,10 @@ public final class JdbcBulkLoader implements BulkLoader {
     public LoadClaim claim(String holder) {
         Optional<LoadClaim> claim = database.run(
                 Request.ownersChange("claim", clusterId),
-                session -> sql(session, CLAIM).bind("holder", holder).find(this::claimInForce));
+                session -> bindClaim(session.query(CLAIM))
+                        .bind("holder", holder)
+                        .map(session.counting(this::claimInForce))
+                        .findOne());
         return claim.orElseThrow(() -> new StoreException.Unavailable(
                 "the claim on the import of " + clusterId + " changed hands just now: try again", null));
     }
@@ -114,18 +116,18 @@ public final class JdbcBulkLoader implements BulkLoader {
                 : new LoadClaim.Held(row.getString("holder"), Rows.instant(row, "until"));
     }
 
-    private Sql sql(Session session, String text) {
-        return session.sql(text)
-                .bind("clusterId", clusterId)
-                .bind("token", token)
-                .bind("termMillis", term.toMillis());
+    private <S extends SqlStatement<S>> S bindClaim(S statement) {
+        return statement.bind("clusterId", clusterId).bind("token", token).bind("termMillis", term.toMillis());
     }
 
     @Override
     public boolean empty() {
         return database.run(
                 Request.read("import.empty", clusterId),
-                session -> sql(session, EMPTY).one(row -> row.getBoolean(1)));
+                session -> session.query(EMPTY)
+                        .bind("clusterId", clusterId)
+                        .map(session.counting(row -> row.getBoolean(1)))
+                        .one());
     }
 
     @Override
@@ -135,26 +137,28 @@ public final class JdbcBulkLoader implements BulkLoader {
 
     /** Reads the checkpoints by source, which needs no claim. */
     public static Map<Integer, Checkpoint> checkpoints(Database database, String clusterId) {
-        return database.run(Request.read("import.checkpoints", clusterId), session -> {
-            Map<Integer, Checkpoint> found = new TreeMap<>();
-            session.sql(CHECKPOINTS)
-                    .bind("clusterId", clusterId)
-                    .forEach(row -> found.put(
-                            row.getInt("source"),
-                            new Checkpoint(row.getString("source_id"), row.getLong("next_offset"))));
-            return found;
-        });
+        Map<Integer, Checkpoint> found = database.run(
+                Request.read("import.checkpoints", clusterId),
+                session -> session.query(CHECKPOINTS)
+                        .bind("clusterId", clusterId)
+                        .map(session.counting(JdbcBulkLoader::checkpointBySource))
+                        .collectToMap(Map.Entry::getKey, Map.Entry::getValue));
+        return new TreeMap<>(found);
+    }
+
+    private static Map.Entry<Integer, Checkpoint> checkpointBySource(ResultSet row) throws SQLException {
+        return Map.entry(row.getInt("source"), new Checkpoint(row.getString("source_id"), row.getLong("next_offset")));
     }
 
     @Override
     public Map<PartitionKey, Long> progress(int source) {
-        return database.run(Request.read("import.progress", clusterId), session -> {
-            Map<PartitionKey, Long> found = new HashMap<>();
-            sql(session, PROGRESS)
-                    .bind("source", source)
-                    .forEach(row -> found.put(Rows.key(clusterId, row), row.getLong("next_offset")));
-            return found;
-        });
+        return database.run(
+                Request.read("import.progress", clusterId),
+                session -> session.query(PROGRESS)
+                        .bind("clusterId", clusterId)
+                        .bind("source", source)
+                        .map(session.counting(row -> Map.entry(Rows.key(clusterId, row), row.getLong("next_offset"))))
+                        .collectToMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     @Override
@@ -202,11 +206,12 @@ public final class JdbcBulkLoader implements BulkLoader {
     @Override
     public LoadResult checkpoint(int source, Checkpoint checkpoint) {
         return change("import.checkpoint", 1, session -> {
-            sql(session, PUT_CHECKPOINT)
+            session.update(PUT_CHECKPOINT)
+                    .bind("clusterId", clusterId)
                     .bind("source", source)
                     .bind("sourceId", checkpoint.sourceId())
                     .bind("nextOffset", checkpoint.nextOffset())
-                    .update();
+                    .execute();
             return LoadResult.LOADED;
         });
     }
@@ -227,21 +232,25 @@ public final class JdbcBulkLoader implements BulkLoader {
         return database.transaction(Request.ownersChange(operation, clusterId), session -> {
             LoadResult result = permitted(session);
             if (result == LoadResult.LOADED) {
-                result = work.with(session);
+                result = work.run(session);
             }
-            if (result != LoadResult.LOADED) {
-                session.connection().rollback();
+            if (result == LoadResult.LOADED) {
+                session.countRows(rows);
+            } else {
+                session.handle().rollback();
             }
-            session.rows(result == LoadResult.LOADED ? rows : 0);
             return result;
         });
     }
 
-    private LoadResult permitted(Session session) throws SQLException {
-        if (sql(session, RENEW).update() == 0) {
+    private LoadResult permitted(Session session) {
+        if (bindClaim(session.update(RENEW)).execute() == 0) {
             return LoadResult.CLAIM_LOST;
         }
-        Optional<String> state = sql(session, LOCK_STATE).find(row -> row.getString(1));
+        Optional<String> state = session.query(LOCK_STATE)
+                .bind("clusterId", clusterId)
+                .mapTo(String.class)
+                .findOne();
         return state.equals(Optional.of(StateCodes.word(during))) ? LoadResult.LOADED : LoadResult.NOT_IMPORTING;
     }
 
@@ -250,7 +259,8 @@ public final class JdbcBulkLoader implements BulkLoader {
         if (!closed) {
             closed = true;
 
-            database.update(Request.ownersChange("import.release", clusterId), session -> sql(session, RELEASE));
+            database.update(
+                    Request.ownersChange("import.release", clusterId), session -> bindClaim(session.update(RELEASE)));
         }
     }
 }

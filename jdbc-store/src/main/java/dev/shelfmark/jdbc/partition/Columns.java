@@ -1,48 +1,66 @@
 package dev.shelfmark.jdbc.partition;
 
-import dev.shelfmark.jdbc.connection.Sql;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import org.jdbi.v3.core.statement.SqlStatement;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Binds a list of objects to a statement, as one array per column, so that the statement's text does not depend on
- * their number.
- *
- * @param single whether to bind the plain values of the only row instead of arrays
- */
-public record Columns<T>(Sql sql, List<T> rows, boolean single) {
+/** Binds the fields of objects to the parameters of a statement, one parameter per column. */
+public abstract class Columns<T> {
 
-    public static <T> Columns<T> arrays(Sql sql, List<T> rows) {
-        return new Columns<>(sql, rows, false);
+    private Columns() {}
+
+    /** Binds one array per column, so that the statement's text does not depend on the number of rows. */
+    public static <T> Columns<T> arrays(SqlStatement<?> statement, List<T> rows) {
+        return new Columns<>() {
+            @Override
+            Columns<T> bind(
+                    String name, Function<T, ? extends @Nullable Object> field, IntFunction<Object[]> newArray) {
+                statement.bind(name, rows.stream().map(field).toArray(newArray));
+                return this;
+            }
+        };
     }
 
-    public Columns<T> longs(String name, Function<T, Long> value) {
-        return bind(name, value, Long[]::new);
+    /** Binds the plain values of one row. */
+    static <T> Columns<T> values(SqlStatement<?> statement, T row) {
+        return new Columns<>() {
+            @Override
+            Columns<T> bind(
+                    String name, Function<T, ? extends @Nullable Object> field, IntFunction<Object[]> newArray) {
+                statement.bind(name, field.apply(row));
+                return this;
+            }
+        };
     }
 
-    public Columns<T> ints(String name, Function<T, @Nullable Integer> value) {
-        return bind(name, value, Integer[]::new);
+    /** Binds a column of type {@code bigint}. */
+    public Columns<T> longs(String name, Function<T, Long> field) {
+        return bind(name, field, Long[]::new);
     }
 
-    public Columns<T> flags(String name, Function<T, Boolean> value) {
-        return bind(name, value, Boolean[]::new);
+    /** Binds a column of type {@code int}. */
+    public Columns<T> ints(String name, Function<T, @Nullable Integer> field) {
+        return bind(name, field, Integer[]::new);
     }
 
-    public Columns<T> texts(String name, Function<T, @Nullable String> value) {
-        return bind(name, value, String[]::new);
+    /** Binds a column of type {@code boolean}. */
+    public Columns<T> flags(String name, Function<T, Boolean> field) {
+        return bind(name, field, Boolean[]::new);
     }
 
-    public Columns<T> ids(String name, Function<T, @Nullable UUID> value) {
-        return bind(name, value, UUID[]::new);
+    /** Binds a column of type {@code text}. */
+    public Columns<T> texts(String name, Function<T, @Nullable String> field) {
+        return bind(name, field, String[]::new);
     }
 
-    private Columns<T> bind(String name, Function<T, ? extends @Nullable Object> value, IntFunction<Object[]> array) {
-        sql.bind(
-                name,
-                single ? value.apply(rows.get(0)) : rows.stream().map(value).toArray(array));
-        return this;
+    /** Binds a column of type {@code uuid}. */
+    public Columns<T> ids(String name, Function<T, @Nullable UUID> field) {
+        return bind(name, field, UUID[]::new);
     }
+
+    abstract Columns<T> bind(
+            String name, Function<T, ? extends @Nullable Object> field, IntFunction<Object[]> newArray);
 }

@@ -1,8 +1,9 @@
 package dev.shelfmark.jdbc.partition;
 
 import dev.shelfmark.jdbc.connection.Database;
+import dev.shelfmark.jdbc.connection.Replication;
 import dev.shelfmark.jdbc.connection.Request;
-import dev.shelfmark.jdbc.connection.Sql;
+import dev.shelfmark.jdbc.connection.Session;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
@@ -16,6 +17,7 @@ import java.util.HexFormat;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -177,19 +179,36 @@ public final class CommitDao {
         commit.requireAtMost(MAX_SEGMENTS, key);
         int history = commit.changes().isEmpty() || historyMillis == 0 ? 0 : 1;
         long rows = 1L + segments + commit.head().highestOffsets().size() + history;
-        boolean single = single(commit);
         return database.run(Request.change("commit", key), session -> {
-            Sql sql = session.sql(single ? COMMIT_ONE : COMMIT).bind(key).bind("historyMillis", historyMillis);
-            bindHead(sql, commit);
-            bindSegments(new Columns<>(sql, commit.segments(), single));
-            bindChanges(new Columns<>(sql, commit.changes(), single));
-            boolean applied = sql.replicated().one(row -> row.getBoolean(1));
-            session.rows(applied ? rows : 0);
-            return applied ? new CommitResult.Committed() : new CommitResult.VersionConflict();
+            Query statement = statementWithRows(session, key, commit).bind("historyMillis", historyMillis);
+            bindHead(statement, commit);
+            boolean applied = statement
+                    .addCustomizer(Replication.CHECK)
+                    .map((row, context) -> row.getBoolean(1))
+                    .one();
+            if (!applied) {
+                return new CommitResult.VersionConflict();
+            }
+            session.countRows(rows);
+            return new CommitResult.Committed();
         });
     }
 
-    private static boolean single(PartitionCommit commit) {
+    /** Chooses the statement, and binds the segments and their changes. */
+    private static Query statementWithRows(Session session, PartitionKey key, PartitionCommit commit) {
+        if (isSingleChange(commit)) {
+            Query statement = session.query(COMMIT_ONE, key);
+            bindSegments(Columns.values(statement, commit.segments().get(0)));
+            bindChanges(Columns.values(statement, commit.changes().get(0)));
+            return statement;
+        }
+        Query statement = session.query(COMMIT, key);
+        bindSegments(Columns.arrays(statement, commit.segments()));
+        bindChanges(Columns.arrays(statement, commit.changes()));
+        return statement;
+    }
+
+    private static boolean isSingleChange(PartitionCommit commit) {
         return commit.expectedVersion() > 0
                 && commit.segments().size() == 1
                 && commit.changes().size() == 1
@@ -197,10 +216,11 @@ public final class CommitDao {
                 && change.segmentId().equals(commit.segments().get(0).segmentId());
     }
 
-    private static void bindHead(Sql sql, PartitionCommit commit) {
+    private static void bindHead(Query statement, PartitionCommit commit) {
         PartitionHead head = commit.head();
         UUID[] newSegments = commit.newSegments().toArray(UUID[]::new);
-        sql.bind("expectedVersion", commit.expectedVersion())
+        statement
+                .bind("expectedVersion", commit.expectedVersion())
                 .bind("newSegments", newSegments)
                 .bind("isNew", newSegments.length > 0)
                 .bind("version", head.version())

@@ -2,8 +2,8 @@ package dev.shelfmark.jdbc.partition;
 
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
+import dev.shelfmark.jdbc.connection.RowReader;
 import dev.shelfmark.jdbc.connection.Session;
-import dev.shelfmark.jdbc.connection.Sql;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -11,13 +11,11 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jdbi.v3.core.statement.Query;
 
 /**
  * Reads one partition. Each read is a single statement: one round trip and, at PostgreSQL's default isolation level,
@@ -118,6 +116,9 @@ public final class PartitionDao {
             ) p
             """;
 
+    /** Rows per round trip within a transaction. In autocommit mode, the driver fetches all rows at once. */
+    private static final int FETCH_SIZE = 1_000;
+
     /** Below every version, because versions begin at 1. */
     private static final long ANY_VERSION = 0;
 
@@ -130,21 +131,21 @@ public final class PartitionDao {
     }
 
     /** The statement for a selection, with the operation's name for the listener. */
-    private record Query(String operation, String text, Map<String, Object> values) {}
+    private record Select(String operation, String text, Map<String, Object> values) {}
 
-    private static Query query(Selection selection) {
+    private static Select selectFor(Selection selection) {
         if (selection instanceof Selection.HeadOnly) {
-            return new Query("read.head", HEAD, Map.of());
+            return new Select("read.head", HEAD, Map.of());
         } else if (selection instanceof Selection.All) {
-            return new Query("read.all", ALL, Map.of());
+            return new Select("read.all", ALL, Map.of());
         } else if (selection instanceof Selection.ChangedSince changed) {
-            return new Query("read.changes", CHANGES, Map.of("since", changed.version()));
+            return new Select("read.changes", CHANGES, Map.of("since", changed.version()));
         } else if (selection instanceof Selection.ById byId) {
             UUID[] ids = byId.segmentIds().toArray(UUID[]::new);
-            return new Query("read.ids", BY_ID, Map.of("segmentIds", ids));
+            return new Select("read.ids", BY_ID, Map.of("segmentIds", ids));
         } else if (selection instanceof Selection.Holding holding) {
             long offset = Math.max(-1, holding.offset());
-            return new Query(
+            return new Select(
                     "read.holding", holding.finishedOnly() ? FINISHED_HOLDING : HOLDING, Map.of("offset", offset));
         } else if (selection instanceof Selection.WithTxnIndex page) {
             Selection.Position after = page.after() == null ? START : page.after();
@@ -153,34 +154,33 @@ public final class PartitionDao {
                     "afterOffset", after.startOffset(),
                     "afterId", after.segmentId(),
                     "limit", page.limit());
-            return new Query("read.txn-index", WITH_TXN_INDEX, values);
+            return new Select("read.txn-index", WITH_TXN_INDEX, values);
         }
         throw new IllegalArgumentException("unknown selection " + selection);
     }
 
     public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
-        Query query = query(selection);
-        Request request = Request.read(query.operation(), key);
-        Session.Work<PartitionHead> work = session -> {
-            Sql sql = session.sql(query.text()).bind(key).bind("since", ANY_VERSION);
-            query.values().forEach(sql::bind);
-            AtomicReference<PartitionHead> head = new AtomicReference<>();
-            sql.forEach(row -> {
-                if (row.getObject("head_version") != null) {
-                    head.set(checked(row, Rows::head));
-                } else {
+        Select select = selectFor(selection);
+        Request request = Request.read(select.operation(), key);
+        Session.Work<PartitionHead> work = session -> session.query(select.text(), key)
+                .bind("since", ANY_VERSION)
+                .bindMap(select.values())
+                .setFetchSize(FETCH_SIZE)
+                .reduceResultSet(PartitionHead.NEW, (head, row, context) -> {
+                    session.countRows(1);
+                    if (row.getObject("head_version") != null) {
+                        return checked(row, Rows::head);
+                    }
                     segments.accept(checked(row, Rows::segment));
-                }
-            });
-            return Objects.requireNonNullElse(head.get(), PartitionHead.NEW);
-        };
+                    return head;
+                });
         // Without a transaction, the driver would hold all rows of the partition in memory.
         return selection instanceof Selection.All ? database.transaction(request, work) : database.run(request, work);
     }
 
-    private static <T> T checked(ResultSet row, Sql.RowMapper<T> mapper) throws SQLException {
+    private static <T> T checked(ResultSet row, RowReader<T> reader) throws SQLException {
         try {
-            return mapper.map(row);
+            return reader.read(row);
         } catch (IllegalArgumentException e) {
             throw new StoreException.Corrupt(
                     "a row of the catalogue is inconsistent: " + e.getMessage() + "; run 'shelfmark check'", e);
@@ -189,13 +189,12 @@ public final class PartitionDao {
 
     public Map<PartitionKey, Long> versions(String clusterId, List<PartitionKey> keys) {
         return database.run(Request.read("read.versions", clusterId), session -> {
-            Map<PartitionKey, Long> found = new HashMap<>();
-            Columns.arrays(session.sql(VERSIONS).bind("clusterId", clusterId), keys)
+            Query query = session.query(VERSIONS).bind("clusterId", clusterId);
+            Columns.arrays(query, keys)
                     .ids("topicIds", PartitionKey::topicId)
-                    .ints("partitions", PartitionKey::partition)
-                    .sql()
-                    .forEach(row -> found.put(keys.get(row.getInt(1) - 1), row.getLong(2)));
-            return found;
+                    .ints("partitions", PartitionKey::partition);
+            return query.map(session.counting(row -> Map.entry(keys.get(row.getInt(1) - 1), row.getLong(2))))
+                    .collectToMap(Map.Entry::getKey, Map.Entry::getValue);
         });
     }
 }

@@ -65,7 +65,7 @@ public final class PurgeDao {
         // Declared as a read, because an unknown outcome does no harm: the next purge deletes whatever is left.
         return database.update(
                 Request.read("purge", clusterId),
-                session -> session.sql(PURGE)
+                session -> session.update(PURGE)
                         .bind("clusterId", clusterId)
                         .bind("retentionMillis", retentionMillis)
                         .bind("limit", limit));
@@ -80,6 +80,6 @@ public final class PurgeDao {
     private int purgeHistory(String statement, int limit) {
         return database.update(
                 Request.read("purge.history", ""),
-                session -> session.sql(statement).bind("limit", limit));
+                session -> session.update(statement).bind("limit", limit));
     }
 }

@@ -5,14 +5,15 @@ import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.connection.SchemaName;
 import dev.shelfmark.jdbc.connection.Session;
-import dev.shelfmark.jdbc.connection.Sql;
 import dev.shelfmark.jdbc.connection.SqlErrors;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jdbi.v3.core.statement.StatementContext;
+import org.jdbi.v3.core.statement.StatementCustomizer;
 
 /**
  * Grants the rights that brokers and auditors need, and no more. Brokers get no DDL, DELETE only for purges, and cannot
@@ -82,24 +83,37 @@ public final class Grants {
         });
     }
 
-    private static boolean grant(Session session, SchemaName schema, List<String> grants, String role)
-            throws SQLException {
-        Sql rights = session.sql(RIGHTS).bind("schemaName", schema.name()).bind("auditName", schema.audit());
-        List<String> before = rights.list(row -> row.getString(1));
-        String quoted =
-                session.sql("select quote_ident(:role)").bind("role", role).one(row -> row.getString(1));
-        try (Statement statement = session.connection().createStatement()) {
-            for (String grant : grants) {
-                statement.execute(grant.replace("<schema>", schema.quoted())
-                        .replace("<audit>", schema.auditQuoted())
-                        .replace("<role>", quoted));
-                for (SQLWarning told = statement.getWarnings(); told != null; told = told.getNextWarning()) {
-                    if (NOT_GRANTED.equals(told.getSQLState())) {
-                        throw new SQLException(told.getMessage(), SqlErrors.NO_RIGHT);
-                    }
+    private static boolean grant(Session session, SchemaName schema, List<String> grants, String role) {
+        List<String> before = accessControlLists(session, schema);
+        String quoted = session.query("select quote_ident(:role)")
+                .bind("role", role)
+                .mapTo(String.class)
+                .one();
+        for (String grant : grants) {
+            session.update(grant.replace("<audit>", schema.auditQuoted()).replace("<role>", quoted))
+                    .addCustomizer(new RequireGranted())
+                    .execute();
+        }
+        return !accessControlLists(session, schema).equals(before);
+    }
+
+    private static List<String> accessControlLists(Session session, SchemaName schema) {
+        return session.query(RIGHTS)
+                .bind("schemaName", schema.name())
+                .bind("auditName", schema.audit())
+                .mapTo(String.class)
+                .list();
+    }
+
+    /** Fails a grant that had no effect, of which PostgreSQL only warns. */
+    private static final class RequireGranted implements StatementCustomizer {
+        @Override
+        public void afterExecution(PreparedStatement grant, StatementContext context) throws SQLException {
+            for (SQLWarning warning = grant.getWarnings(); warning != null; warning = warning.getNextWarning()) {
+                if (NOT_GRANTED.equals(warning.getSQLState())) {
+                    throw new SQLException(warning.getMessage(), SqlErrors.NO_RIGHT);
                 }
             }
         }
-        return !rights.list(row -> row.getString(1)).equals(before);
     }
 }

@@ -15,6 +15,7 @@ import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 import org.flywaydb.core.api.MigrationInfo;
 import org.flywaydb.core.api.exception.FlywayValidateException;
+import org.jdbi.v3.core.JdbiException;
 
 /**
  * Migrates the schema with Flyway, which uses its own migrations, history table and class loader here. It never repairs
@@ -85,7 +86,7 @@ public final class SchemaMigrator {
     public List<String> migrate() {
         return guarded(Request.ownersChange("migration", schema.name()), lock -> {
             // The pool rolls this transaction back when it gets the connection back, which releases the lock.
-            lock.connection().setAutoCommit(false);
+            lock.handle().begin();
             awaitOthers(lock);
             int found = database.connected(this::found);
             if (found > version.supported()) {
@@ -98,15 +99,15 @@ public final class SchemaMigrator {
         });
     }
 
-    private void awaitOthers(Session lock) throws SQLException {
+    private void awaitOthers(Session lock) {
         String timeout =
                 database.config().duration(JdbcStoreConfig.MIGRATION_TIMEOUT).toMillis() + "ms";
         try {
-            lock.sql(LOCK)
+            lock.update(LOCK)
                     .bind("timeout", timeout)
                     .bind("schemaName", schema.name())
-                    .forEach(row -> {});
-        } catch (SQLException e) {
+                    .execute();
+        } catch (JdbiException e) {
             if (SqlErrors.timedOut(e)) {
                 throw new StoreException.Unavailable(
                         "another migration of the schema " + schema.name() + " ran for longer than "
@@ -130,9 +131,11 @@ public final class SchemaMigrator {
     }
 
     /** Returns the current version, or 0 if there are no tables. Refuses a schema that contains other tables. */
-    private int found(Session session) throws SQLException {
-        List<String> tables =
-                session.sql(EXISTING_TABLES).bind("schemaName", schema.name()).list(row -> row.getString(1));
+    private int found(Session session) {
+        List<String> tables = session.query(EXISTING_TABLES)
+                .bind("schemaName", schema.name())
+                .mapTo(String.class)
+                .list();
         if (tables.contains(HISTORY)) {
             int found = StartupChecks.version(session);
             if (found == version.supported()) {

@@ -8,6 +8,7 @@ import dev.shelfmark.jdbc.connection.Session;
 import dev.shelfmark.store.StoreException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,8 +60,10 @@ public final class StartupChecks {
     }
 
     /** Returns the schema version, or 0 for none. Needs only the right to read the migration history. */
-    static int version(Session session) throws SQLException {
-        return session.sql(VERSION).one(row -> row.getInt(1));
+    static int version(Session session) {
+        return session.query(VERSION)
+                .map(session.counting(row -> row.getInt(1)))
+                .one();
     }
 
     /** Throws unless this build can work with the schema's version. */
@@ -71,23 +74,29 @@ public final class StartupChecks {
     /** Also throws unless this role sees every row. */
     public void requireReadable() {
         requireVersion();
-        database.run(VERIFY, session -> {
-            session.sql(HIDDEN).bind("schemaName", schema.name()).forEach(row -> refuseHidden(row.getString(1)));
-            return true;
-        });
+        Optional<String> hidden = database.run(
+                VERIFY,
+                session -> session.query(HIDDEN)
+                        .bind("schemaName", schema.name())
+                        .map(session.counting(row -> Optional.ofNullable(row.getString(1))))
+                        .one());
+        hidden.ifPresent(this::refuseHidden);
     }
 
     /** Also throws unless this role has a broker's rights on a primary. Warns about risky settings. */
     public void requireWritable(boolean broker) {
         requireVersion();
-        database.run(VERIFY, session -> {
-            session.sql(SERVER)
-                    .bind("schemaName", schema.name())
-                    .bind("tables", needed(Grants.Right::table))
-                    .bind("privileges", needed(Grants.Right::privilege))
-                    .forEach(server -> check(server, broker));
-            return true;
-        });
+        database.run(
+                VERIFY,
+                session -> session.query(SERVER)
+                        .bind("schemaName", schema.name())
+                        .bind("tables", needed(Grants.Right::table))
+                        .bind("privileges", needed(Grants.Right::privilege))
+                        .map(session.counting(server -> {
+                            check(server, broker);
+                            return true;
+                        }))
+                        .one());
     }
 
     /** As a text, because the driver would load twenty classes for an array before the broker's first answer. */

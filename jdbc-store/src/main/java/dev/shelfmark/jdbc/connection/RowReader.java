@@ -1,0 +1,12 @@
+package dev.shelfmark.jdbc.connection;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+
+/** Converts a row of a result. {@link Session#counting} makes a mapper for Jdbi of it. */
+@FunctionalInterface
+public interface RowReader<T> {
+
+    /** Converts the current row. */
+    T read(ResultSet row) throws SQLException;
+}
