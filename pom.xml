@@ -83,10 +83,12 @@
     <guava.version>33.7.2-jre</guava.version>
     <jackson-annotations.version>2.21</jackson-annotations.version>
     <jackson.version>2.21.7</jackson.version>
+    <jmustache.version>1.16</jmustache.version>
     <picocli.version>4.7.7</picocli.version>
 
     <!-- In tests -->
     <archunit.version>1.5.0</archunit.version>
+    <selenium.version>4.55.0</selenium.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <!-- For Kafka's own tests. -->
@@ -231,6 +233,11 @@
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
         <version>${commons-io.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.samskivert</groupId>
+        <artifactId>jmustache</artifactId>
+        <version>${jmustache.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

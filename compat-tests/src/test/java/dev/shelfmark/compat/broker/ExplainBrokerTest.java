@@ -44,7 +44,7 @@ final class ExplainBrokerTest {
             ShelfmarkCommand.in(directory, single.catalogue().auditorSettings(), bootstrapServers);
 
             TieredTopic orders = written(cluster, TopicSpec.named("orders", 1).with("retention.ms", "604800000"), 200);
-            says("explain orders", "CLOSED: the cluster is not registered");
+            says("explain orders", "is not registered in this catalogue");
             single.catalogue().register(cluster.clusterId());
 
             written(cluster, TopicSpec.named("off", 1).with("remote.storage.enable", "false"), 5);
@@ -63,7 +63,7 @@ final class ExplainBrokerTest {
 
     private void deletions(TieredTopic orders) {
         orders.cluster().admin().deleteRecords(Map.of(orders.partition(0), RecordsToDelete.beforeOffset(100)));
-        says("history --topic orders --state delete_segment_finished --broker 1", "delete-records or an earlier");
+        says("history --topic orders --state delete_segment_finished --broker 1", "delete-records, an earlier");
         orders.delete();
         says("history --topic orders --state delete_segment_finished", "topic deletion");
         says("topics --columns topic,status", "orders deleted");

@@ -3,11 +3,16 @@ package dev.shelfmark.compat.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.ShelfmarkCommand;
+import dev.shelfmark.compat.store.CountingListener;
 import dev.shelfmark.jdbc.JdbcStoreProvider;
 import dev.shelfmark.servers.PostgresServer;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.PartitionScan;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.cli.console.Formats;
 import java.io.IOException;
@@ -19,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -143,12 +149,56 @@ final class AuditAtScaleTest {
         assertThat(check.exit()).isZero();
 
         Result report = run("report", "--file", directory.resolve("report.html").toString());
-        assertThat(report.err()).contains("0 anomalies");
+        assertThat(report.err()).contains("0 findings");
         assertThat(Files.size(directory.resolve("report.html"))).isLessThan(10_000_000);
 
         Path listing = listing(segments.out());
         Result compared = run("check", "--bucket", directory.toString(), "--inventory", listing.toString());
         assertThat(compared.exit()).as(compared.err()).isZero();
+    }
+
+    @Test
+    void statementsFollowRowsNotPartitions() {
+        database.execute("""
+                insert into shelfmark.topic_partition
+                  (cluster_id, topic_id, partition, topic_name, version, live_segments, max_offset_span)
+                select 'wide', gen_random_uuid(), 0, 'deleted-' || t, 1, 0, 0 from generate_series(1, 10000) t""");
+        CountingListener counted = new CountingListener();
+        JdbcStoreProvider provider = new JdbcStoreProvider();
+        StoreContext auditor = new StoreContext(
+                provider.configDef().parse(database.settings(PostgresDatabase.AUDITOR)),
+                Retention.NONE,
+                "test",
+                counted);
+        try (CatalogueListing listing = provider.open(auditor).listing()) {
+            List<PartitionKey> wide = keys(listing, "wide");
+            List<PartitionKey> deep = keys(listing, "c");
+            assertThat(counted.costOf(() -> scan(listing, wide.subList(0, 1_000)))
+                            .requests())
+                    .isEqualTo(3);
+            assertThat(counted.costOf(() -> scan(listing, wide)).requests()).isEqualTo(30);
+            assertThat(counted.costOf(() -> assertThat(scan(listing, deep)).isEqualTo(SEGMENTS))
+                            .requests())
+                    .isLessThan(SEGMENTS / 300);
+        }
+    }
+
+    private static List<PartitionKey> keys(CatalogueListing listing, String cluster) {
+        List<PartitionKey> keys = new ArrayList<>();
+        listing.partitions(cluster).forEach(partition -> keys.add(partition.key()));
+        return keys;
+    }
+
+    /** Reads everything of these partitions, and returns the number of segments. */
+    private static long scan(CatalogueListing listing, List<PartitionKey> keys) {
+        AtomicLong segments = new AtomicLong();
+        new PartitionScan(listing, () -> {}).readAll(keys, partition -> {
+            for (Kept kept : Kept.values()) {
+                partition.segments(kept).forEach(segment -> segments.incrementAndGet());
+            }
+            assertThat(partition.head().version()).isPositive();
+        });
+        return segments.get();
     }
 
     /** Builds a bucket's listing from the keys that {@code segments} printed. */

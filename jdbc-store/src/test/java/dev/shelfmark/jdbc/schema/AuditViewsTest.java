@@ -129,8 +129,8 @@ final class AuditViewsTest {
                 .element(0)
                 .satisfies(row -> assertThat(row)
                         .containsEntry("topic_id", TextualId.of(ordersId))
-                        .containsEntry("segments", "5")
-                        .containsEntry("size", "320 MB"));
+                        .containsEntry("segments", "3")
+                        .containsEntry("size", "192 MB"));
         assertThat(answers.get("How much was uploaded on each of the last days?"))
                 .singleElement()
                 .satisfies(row -> assertThat(row).containsEntry("segments", "1").containsEntry("bytes", "67108864"));

@@ -4,7 +4,9 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.tool.cli.console.Formats;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Tells the reader of an audit that the catalogue is not what the brokers work from, so that its rows prove nothing. */
 public final class SourceOfTruthNotice {
@@ -42,5 +44,17 @@ public final class SourceOfTruthNotice {
                 Optional.of("Cluster " + clusterId + " has been in the state restoring since " + since
                         + ". No broker uses the catalogue, and its rows may be incomplete.");
         };
+    }
+
+    /**
+     * Returns the notices of registered clusters.
+     *
+     * @param only the id of the one cluster to look at; null for all
+     */
+    public static List<String> ofAll(List<ClusterRecord> clusters, @Nullable String only, Instant now) {
+        return clusters.stream()
+                .filter(cluster -> only == null || only.equals(cluster.clusterId()))
+                .flatMap(cluster -> of(cluster.clusterId(), Optional.of(cluster), now).stream())
+                .toList();
     }
 }

@@ -1,16 +1,14 @@
 package dev.shelfmark.tool.inspect;
 
+import com.google.common.collect.Iterables;
 import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.store.DeletionReason;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StateChange.OfPartition;
 import dev.shelfmark.store.StateChange.OfSegment;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.tool.cli.BrokerOptions;
@@ -23,9 +21,7 @@ import dev.shelfmark.tool.cluster.Actor;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.TopicInfo;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,7 +42,7 @@ import picocli.CommandLine.Option;
                     + " by the store's clock and reported by the broker's, by which broker, to which state, and why a segment was deleted.",
             "Brokers keep the history for rlmm.config.history.retention.ms; an import records none. A missing version "
                     + "is a change that was not recorded. Offsets are shown while the store has the segment's record.",
-            "Needs an auditor's rights. With --bootstrap-server it tells retention from delete-records, by the topic's"
+            "Needs an auditor's privileges. With --bootstrap-server it tells retention from delete-records, by the topic's"
                     + " present settings."
         },
         footer = {
@@ -67,11 +63,14 @@ public final class HistoryCommand extends InspectCommand {
             Column.of("changedAt", row -> instant(row.change.eventTimestampMs()), Form.TIME, Form.WIDE),
             Column.of("brokerId", row -> broker(row.change.brokerId())),
             Column.of("segmentId", row -> row.change instanceof OfSegment of ? TextualId.of(of.segmentId()) : null),
-            Column.of("startOffset", row -> row.segment == null ? null : row.segment.startOffset(), Form.WIDE),
-            Column.of("endOffset", row -> row.segment == null ? null : row.segment.endOffset(), Form.WIDE),
+            Column.titled("startOffset", "START", row -> row.segment == null ? null : row.segment.startOffset()),
+            Column.titled("endOffset", "END", row -> row.segment == null ? null : row.segment.endOffset()),
             Column.of("from", row -> from(row.change), Form.WIDE),
             Column.of("to", row -> to(row.change)),
-            Column.of("why", row -> row.change instanceof OfSegment of ? why(of, row.segment, row.topic) : null));
+            Column.of(
+                    "why",
+                    row -> row.change instanceof OfSegment of ? ChangeReason.of(of, row.segment, row.topic) : null,
+                    Form.NOTE));
 
     private record Row(
             PartitionSummary partition,
@@ -81,7 +80,7 @@ public final class HistoryCommand extends InspectCommand {
             @Nullable TopicInfo topic) {}
 
     /** The number of changes whose segments are read in one request. */
-    private static final int TOGETHER = 500;
+    private static final int BATCH_SIZE = 500;
 
     @Option(
             names = "--segment",
@@ -116,26 +115,20 @@ public final class HistoryCommand extends InspectCommand {
     private final OutputOption output = new OutputOption();
 
     @Override
-    protected void run(CatalogueListing listing) {
+    protected void run(CatalogueReader reader) {
         if (broker != null && !broker.matches("[0-9]+|repair")) {
             throw CommandException.usage("--broker must be a broker's id, or 'repair'");
         }
         try (Brokers cluster = brokers.connect(context(), null);
                 Table<Row> rows = output.table(COLUMNS, out())) {
+            noteIfUnregistered(cluster);
             Map<Uuid, TopicInfo> topics = cluster == null ? Map.of() : cluster.topics();
-            for (PartitionSummary partition : partitions(listing)) {
+            for (PartitionSummary partition : reader.partitions(filter())) {
                 TopicInfo topic = topics.get(KafkaMapping.uuid(partition.key().topicId()));
-                List<RecordedChange> passed = new ArrayList<>();
-                for (RecordedChange change : watched(listing.history(partition.key()), partition.key())) {
-                    if (selected(change)) {
-                        passed.add(change);
-                    }
-                    if (passed.size() == TOGETHER) {
-                        print(rows, partition, passed, listing, topic);
-                        passed.clear();
-                    }
+                Iterable<RecordedChange> changes = Iterables.filter(reader.history(partition.key()), this::isSelected);
+                for (List<RecordedChange> batch : Iterables.partition(changes, BATCH_SIZE)) {
+                    print(rows, partition, batch, reader, topic);
                 }
-                print(rows, partition, passed, listing, topic);
             }
             progress().end();
             if (rows.rows() == 0) {
@@ -146,7 +139,7 @@ public final class HistoryCommand extends InspectCommand {
         }
     }
 
-    private boolean selected(RecordedChange recorded) {
+    private boolean isSelected(RecordedChange recorded) {
         StateChange change = recorded.change();
         return (segmentId == null || segmentId.equals(segmentId(recorded)))
                 && (states.isEmpty() || states.contains(to(change)))
@@ -159,16 +152,13 @@ public final class HistoryCommand extends InspectCommand {
             Table<Row> rows,
             PartitionSummary partition,
             List<RecordedChange> changes,
-            CatalogueListing listing,
+            CatalogueReader reader,
             @Nullable TopicInfo topic) {
         Set<UUID> ids = changes.stream()
                 .map(HistoryCommand::segmentId)
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
-        Map<UUID, SegmentRecord> segments = new HashMap<>();
-        if (!ids.isEmpty()) {
-            listing.read(partition.key(), new Selection.ById(ids), record -> segments.put(record.segmentId(), record));
-        }
+        Map<UUID, SegmentRecord> segments = reader.segmentsById(partition.key(), ids);
         for (RecordedChange each : changes) {
             rows.add(new Row(partition, each.recordedAt(), each.change(), segments.get(segmentId(each)), topic));
         }
@@ -176,31 +166,6 @@ public final class HistoryCommand extends InspectCommand {
 
     private static @Nullable UUID segmentId(RecordedChange recorded) {
         return recorded.change() instanceof OfSegment change ? change.segmentId() : null;
-    }
-
-    /** Returns null for an ordinary upload, and if the reason is not known. */
-    private static @Nullable String why(OfSegment change, @Nullable SegmentRecord segment, @Nullable TopicInfo topic) {
-        if (Actor.isRepair(change.brokerId())) {
-            return "repair";
-        } else if (change.to() == SegmentState.COPY_SEGMENT_STARTED
-                || change.to() == SegmentState.COPY_SEGMENT_FINISHED) {
-            return null;
-        } else if (change.reason() == DeletionReason.TOPIC_DELETION) {
-            return topic == null ? "topic deletion" : "tiering turned off";
-        } else if (change.from() == SegmentState.COPY_SEGMENT_STARTED
-                || (segment != null && segment.finishedVersion() == 0)) {
-            return change.reason() == null ? "failed upload" : "replaced upload";
-        } else if (change.reason() == null) {
-            return null;
-        } else if (segment == null || topic == null) {
-            return "retention or delete-records";
-        } else if (topic.retentionMs() >= 0
-                && change.eventTimestampMs() - segment.maxTimestampMs() >= topic.retentionMs()) {
-            return "retention.ms";
-        }
-        return topic.retentionBytes() < 0
-                ? "delete-records or an earlier retention"
-                : "retention.bytes or delete-records";
     }
 
     private static @Nullable Object broker(int id) {

@@ -1,21 +1,15 @@
 package dev.shelfmark.tool.inspect;
 
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.Pages;
-import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.cli.PartitionFilter;
 import dev.shelfmark.tool.cli.SelectionOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cluster.SourceOfTruthNotice;
+import dev.shelfmark.tool.kafka.Brokers;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
@@ -28,72 +22,42 @@ public abstract class InspectCommand extends ToolCommand {
     @Mixin
     private final SelectionOptions selection = new SelectionOptions();
 
-    private long requests;
-
     @Override
     protected final void run() {
         CatalogueListing listing = selection.openListing(target());
-        sourceOfTruthNotices(listing).forEach(notice -> err().println("note: " + notice));
-        run(listing);
+        SourceOfTruthNotice.ofAll(
+                        listing.clusters(), filter().cluster(), context().now())
+                .forEach(this::printNote);
+        CatalogueReader reader = new CatalogueReader(listing, context(), progress());
+        run(reader);
+        if (reader.unreadableRows() > 0) {
+            throw CommandException.refused("the result is incomplete, because "
+                    + Formats.count(reader.unreadableRows(), "row") + " cannot be read; run 'shelfmark check'");
+        }
     }
 
-    /** Returns a notice for each selected cluster whose source of truth is not the catalogue. */
-    protected final List<String> sourceOfTruthNotices(CatalogueListing listing) {
-        String selected = filter().cluster();
-        return listing.clusters().stream()
-                .filter(cluster -> selected == null || selected.equals(cluster.clusterId()))
-                .flatMap(cluster ->
-                        SourceOfTruthNotice.of(
-                                cluster.clusterId(),
-                                Optional.of(cluster),
-                                context().now())
-                                .stream())
-                .toList();
-    }
+    /** Does the work. If the reader meets unreadable rows, the command fails afterwards. */
+    protected abstract void run(CatalogueReader reader);
 
-    /** Does the work. */
-    protected abstract void run(CatalogueListing listing);
-
+    /** Returns the filter that the options describe. */
     protected final PartitionFilter filter() {
         return selection.filter();
     }
 
-    /**
-     * Returns the selected partitions by topic and number.
-     *
-     * @throws CommandException if there are partitions, but none matches
-     */
-    protected final List<PartitionSummary> partitions(CatalogueListing listing) {
-        List<PartitionSummary> selected = new ArrayList<>();
-        Set<String> names = new TreeSet<>();
-        PartitionFilter filter = filter();
-        for (String id : filter.clusters(listing)) {
-            for (PartitionSummary partition : watched(listing.partitions(id), "cluster " + id)) {
-                names.add(partition.topicName());
-                if (filter.passes(partition.key(), partition.topicName())) {
-                    selected.add(partition);
-                }
-            }
+    /** Prints and returns a notice if brokers are named and the catalogue does not know their cluster. */
+    protected final Optional<String> noteIfUnregistered(@Nullable Brokers brokers) {
+        if (brokers == null
+                || target().administration().cluster(brokers.clusterId()).isPresent()) {
+            return Optional.empty();
         }
-        if (selected.isEmpty() && !names.isEmpty()) {
-            throw filter.noMatch(names);
-        }
-        selected.sort(Comparator.comparing(PartitionSummary::topicName)
-                .thenComparing(partition ->
-                        partition.key().clusterId() + partition.key().topicId())
-                .thenComparing(partition -> partition.key().partition()));
-        return selected;
+        Optional<String> notice = SourceOfTruthNotice.of(
+                brokers.clusterId(), Optional.empty(), context().now());
+        notice.ifPresent(this::printNote);
+        return notice;
     }
 
-    /** Returns the readable rows. Warns about the others, shows progress, and fails when the command is stopped. */
-    protected final <T> Pages<T> watched(Pages<T> pages, Object place) {
-        Pages<T> readable = pages.onUnreadable(row ->
-                progress().line("warning: row " + row.id() + " of " + place + " can't be read: " + row.reason()));
-        return readable.beforeEachPage(() -> {
-            context().requireRunning();
-            requests++;
-            progress().soFar(() -> "read " + Formats.count(requests) + " pages, now of " + place);
-        });
+    final void printNote(String note) {
+        err().println("note: " + note);
     }
 
     /** Converts a timestamp of Kafka, which is negative if it is not known. */

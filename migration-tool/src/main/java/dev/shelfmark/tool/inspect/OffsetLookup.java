@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 /** Explains a lookup. The brokers' index decides which segments answer; this class says why others do not. */
 final class OffsetLookup {
 
-    /** @param answer whether a broker would read from the segment */
+    /** A segment that holds the offset; {@code answer} says whether a broker would read from it. */
     record Candidate(SegmentRecord segment, boolean answer, String why) {}
 
     private OffsetLookup() {}
 
-    /** @param epoch the offset's leader epoch, or null for the one that each candidate has there */
+    /** Returns the segments that hold an offset, the answer first. Without an epoch, each is tried with its own. */
     static List<Candidate> ofOffset(CatalogueListing listing, PartitionKey key, long offset, @Nullable Integer epoch) {
         List<SegmentRecord> holding = new ArrayList<>();
         PartitionHead head = listing.read(key, new Selection.Holding(offset), holding::add);
@@ -33,12 +33,12 @@ final class OffsetLookup {
         holding.forEach(editor::put);
         PartitionIndex index = editor.index(head);
         return holding.stream()
-                .map(segment -> judge(segment, index, offset, epoch == null ? epochFrom(segment, offset) : epoch))
+                .map(segment -> evaluate(segment, index, offset, epoch == null ? epochFrom(segment, offset) : epoch))
                 .sorted(Comparator.comparing(Candidate::answer).reversed())
                 .toList();
     }
 
-    private static Candidate judge(SegmentRecord segment, PartitionIndex index, long offset, int epoch) {
+    private static Candidate evaluate(SegmentRecord segment, PartitionIndex index, long offset, int epoch) {
         if (index.lookup(epoch, offset, Function.identity())
                 .map(SegmentRecord::segmentId)
                 .equals(Optional.of(segment.segmentId()))) {

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.inspect;
 
+import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -7,8 +8,6 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.tool.cluster.UploadProgress;
 import dev.shelfmark.tool.kafka.PartitionLog;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,56 +23,19 @@ record PartitionFacts(
         int number, @Nullable PartitionLog log, List<SegmentRecord> live, UploadProgress uploads, boolean damaged) {
 
     static PartitionFacts read(CatalogueListing listing, PartitionKey key, @Nullable PartitionLog log) {
-        var head = listing.head(key);
-        UploadProgress uploads = new UploadProgress(head, log);
-        List<SegmentRecord> live = new ArrayList<>();
-        listing.segments(key, Kept.LIVE).forEach(live::add);
-        live.forEach(uploads::add);
-        listing.segments(key, Kept.DELETED).forEach(uploads::add);
+        PartitionHead head = listing.head(key);
+        List<SegmentRecord> rows = new ArrayList<>();
+        listing.segments(key, Kept.LIVE).forEach(rows::add);
+        List<SegmentRecord> live = List.copyOf(rows);
+        listing.segments(key, Kept.DELETED).forEach(rows::add);
         // A commit between the reads changes the count too.
         boolean damaged =
                 head.liveSegments() != live.size() && listing.head(key).version() == head.version();
-        return new PartitionFacts(key.partition(), log, live, uploads, damaged);
+        return new PartitionFacts(key.partition(), log, live, new UploadProgress(head, rows, log), damaged);
     }
 
-    /**
-     * What a pass of Kafka's retention deletes from the remote storage.
-     *
-     * @param oldestKept null if it keeps no segment
-     * @param bytesToGrow by how much the log must grow until {@code retention.bytes} deletes that one; -1 without a limit
-     */
-    record RetentionPass(
-            int partition,
-            int segments,
-            long bytes,
-            long keptBytes,
-            @Nullable SegmentRecord oldestKept,
-            long bytesToGrow) {}
-
-    /**
-     * Computes a pass as Kafka makes it: from the lowest offset up to the first segment that must stay. A limit that is
-     * null is the topic's own, or none if that is not known.
-     */
-    RetentionPass retention(@Nullable Duration time, @Nullable Long size, Instant now) {
-        long limitMs =
-                time != null ? time.toMillis() : log == null ? -1 : log.topic().retentionMs();
-        long limitBytes = size != null ? size : log == null ? -1 : log.topic().retentionBytes();
-        List<SegmentRecord> finished = live.stream()
-                .filter(segment -> segment.state() == SegmentState.COPY_SEGMENT_FINISHED)
-                .toList();
-        long total = finished.stream().mapToLong(SegmentRecord::sizeInBytes).sum();
-        long kept = total;
-        for (int deleted = 0; deleted < finished.size(); deleted++) {
-            SegmentRecord segment = finished.get(deleted);
-            // Kafka counts the records that are not tiered too, and never leaves less than the limit.
-            long toGrow = limitBytes - (kept - segment.sizeInBytes() + Math.max(0, uploads.waitingBytes()));
-            boolean tooBig = limitBytes >= 0 && toGrow <= 0;
-            boolean tooOld = limitMs >= 0 && segment.maxTimestampMs() <= now.toEpochMilli() - limitMs;
-            if (!tooBig && !tooOld && (log == null || segment.endOffset() >= log.start())) {
-                return new RetentionPass(number, deleted, total - kept, kept, segment, limitBytes < 0 ? -1 : toGrow);
-            }
-            kept -= segment.sizeInBytes();
-        }
-        return new RetentionPass(number, finished.size(), total, 0, null, -1);
+    /** Returns the live segments in a state, by start offset. */
+    List<SegmentRecord> segmentsIn(SegmentState state) {
+        return live.stream().filter(segment -> segment.state() == state).toList();
     }
 }

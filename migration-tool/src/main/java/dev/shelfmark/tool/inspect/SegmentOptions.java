@@ -1,13 +1,11 @@
 package dev.shelfmark.tool.inspect;
 
+import com.google.common.collect.Iterables;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -19,8 +17,8 @@ final class SegmentOptions {
             paramLabel = "STATE",
             split = ",",
             description =
-                    "Only segments in these states: ${COMPLETION-CANDIDATES}. The default is all but DELETE_SEGMENT_FINISHED,"
-                            + " of which the store keeps records for a while.")
+                    "Only segments in these states: ${COMPLETION-CANDIDATES}. By default 'topics' counts COPY_SEGMENT_FINISHED,"
+                            + " and 'segments' shows all but DELETE_SEGMENT_FINISHED, whose rows are kept for a while.")
     private Set<SegmentState> states = EnumSet.noneOf(SegmentState.class);
 
     @Option(
@@ -48,19 +46,17 @@ final class SegmentOptions {
         return !states.isEmpty() || since != null || until != null || olderThan != null;
     }
 
-    /** Passes on the selected segments of a partition: live ones first, so that one deleted meanwhile is not missed. */
-    void read(Function<Kept, Iterable<SegmentRecord>> rows, Consumer<SegmentRecord> readable) {
-        Consumer<SegmentRecord> selected = segment -> {
-            if ((states.isEmpty() || states.contains(segment.state()))
-                    && (since == null || segment.eventTimestampMs() >= since.toEpochMilli())
-                    && (until == null || segment.eventTimestampMs() < until.toEpochMilli())
-                    && (olderThan == null || segment.maxTimestampMs() < olderThan.toEpochMilli())) {
-                readable.accept(segment);
-            }
-        };
-        rows.apply(Kept.LIVE).forEach(selected);
-        if (states.contains(SegmentState.DELETE_SEGMENT_FINISHED)) {
-            rows.apply(Kept.DELETED).forEach(selected);
-        }
+    /** Returns the states that {@code --state} names, or else the command's default. */
+    Set<SegmentState> statesOr(Set<SegmentState> byDefault) {
+        return states.isEmpty() ? byDefault : states;
+    }
+
+    /** Returns the segments that the options about times select. */
+    Iterable<SegmentRecord> selectByTime(Iterable<SegmentRecord> segments) {
+        return Iterables.filter(
+                segments,
+                segment -> (since == null || segment.eventTimestampMs() >= since.toEpochMilli())
+                        && (until == null || segment.eventTimestampMs() < until.toEpochMilli())
+                        && (olderThan == null || segment.maxTimestampMs() < olderThan.toEpochMilli()));
     }
 }

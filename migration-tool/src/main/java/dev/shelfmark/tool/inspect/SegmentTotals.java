@@ -9,36 +9,41 @@ import org.jspecify.annotations.Nullable;
 /** Totals of segments, in memory of fixed size. */
 public final class SegmentTotals {
 
-    private final long grownSinceMs;
-    private final long[] byState = new long[SegmentState.values().length];
+    /** The state of the segments that sizes and counts include, here as in the audit views and the metrics. */
+    public static final SegmentState COUNTED_STATE = SegmentState.COPY_SEGMENT_FINISHED;
+
+    private final long newSinceMs;
+
     private long segments;
     private long bytes;
     private long startOffset = Long.MAX_VALUE;
     private long endOffset = -1;
     private long oldestMs = Long.MAX_VALUE;
     private long newestMs = -1;
-    private long grownBytes;
+    private long newBytes;
 
-    /** @param now segments that finished in the 24 hours before it count as growth */
+    /** Starts at zero. Segments that finished in the 24 hours before {@code now} count as new. */
     public SegmentTotals(Instant now) {
-        this.grownSinceMs = now.minus(Duration.ofDays(1)).toEpochMilli();
+        this.newSinceMs = now.minus(Duration.ofDays(1)).toEpochMilli();
     }
 
+    /** Counts a segment, in whatever state. */
     public void add(SegmentRecord segment) {
         segments++;
         bytes += segment.sizeInBytes();
-        byState[segment.state().code()]++;
+
         startOffset = Math.min(startOffset, segment.startOffset());
         endOffset = Math.max(endOffset, segment.endOffset());
         if (segment.maxTimestampMs() >= 0) {
             oldestMs = Math.min(oldestMs, segment.maxTimestampMs());
             newestMs = Math.max(newestMs, segment.maxTimestampMs());
         }
-        if (segment.state() == SegmentState.COPY_SEGMENT_FINISHED && segment.eventTimestampMs() >= grownSinceMs) {
-            grownBytes += segment.sizeInBytes();
+        if (segment.state() == SegmentState.COPY_SEGMENT_FINISHED && segment.eventTimestampMs() >= newSinceMs) {
+            newBytes += segment.sizeInBytes();
         }
     }
 
+    /** The number of segments. */
     public long segments() {
         return segments;
     }
@@ -46,10 +51,6 @@ public final class SegmentTotals {
     /** The total size of the log segment files, in bytes. */
     public long bytes() {
         return bytes;
-    }
-
-    public long in(SegmentState state) {
-        return byState[state.code()];
     }
 
     /** The lowest start offset, or null if there are no segments. */
@@ -72,7 +73,8 @@ public final class SegmentTotals {
         return newestMs < 0 ? null : Instant.ofEpochMilli(newestMs);
     }
 
-    public long grownBytes() {
-        return grownBytes;
+    /** The part of {@link #bytes} that was uploaded in the last 24 hours. It is no net growth. */
+    public long newBytes() {
+        return newBytes;
     }
 }

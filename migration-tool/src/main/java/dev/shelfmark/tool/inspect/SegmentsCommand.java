@@ -1,10 +1,10 @@
 package dev.shelfmark.tool.inspect;
 
-import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
@@ -20,8 +20,9 @@ import dev.shelfmark.tool.inspect.OffsetLookup.Candidate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +36,7 @@ import picocli.CommandLine.Option;
                     + " in the remote storage.",
             "With --offset or --timestamp it shows which segment a broker would read, and why not the others. The exit code"
                     + " is then 1 if none answers.",
-            "Needs an auditor's rights; contacts no broker."
+            "Needs an auditor's privileges; contacts no broker."
         },
         footer = {
             "",
@@ -46,6 +47,29 @@ import picocli.CommandLine.Option;
             "  shelfmark segments --config auditor.properties --older-than 90d --output csv"
         })
 public final class SegmentsCommand extends InspectCommand {
+
+    private static final List<Column<Row>> COLUMNS = List.of(
+            Column.of("cluster", row -> row.key.clusterId(), Form.GROUP),
+            Column.of("topic", Row::topic, Form.GROUP),
+            Column.of("topicId", row -> TextualId.of(row.key.topicId()), Form.GROUP, Form.WIDE),
+            Column.of("partition", row -> row.key.partition()),
+            Column.of("segmentId", row -> TextualId.of(row.segment.segmentId())),
+            Column.of("startOffset", row -> row.segment.startOffset()),
+            Column.of("endOffset", row -> row.segment.endOffset()),
+            Column.of("state", row -> row.segment.state()),
+            Column.titled("sizeInBytes", "SIZE", row -> row.segment.sizeInBytes(), Form.BYTES),
+            Column.of("maxTimestamp", row -> instant(row.segment.maxTimestampMs()), Form.TIME, Form.WIDE),
+            Column.of("leaderEpochs", row -> epochs(row.segment), Form.WIDE),
+            Column.of("txnIndexEmpty", row -> row.segment.txnIndexEmpty(), Form.WIDE),
+            Column.of("customMetadataSize", Row::customMetadataSize, Form.BYTES, Form.WIDE),
+            Column.of("customMetadata", Row::customMetadata, Form.WIDE),
+            Column.of("brokerId", row -> row.segment.brokerId(), Form.WIDE),
+            Column.of("changedAt", row -> Instant.ofEpochMilli(row.segment.eventTimestampMs()), Form.TIME),
+            Column.of("version", row -> row.segment.version(), Form.WIDE),
+            Column.of("finishedVersion", row -> row.segment.finishedVersion(), Form.WIDE),
+            Column.of("answer", row -> row.candidate == null ? null : row.candidate.answer(), Form.WIDE),
+            Column.of("why", row -> row.candidate == null ? null : row.candidate.why(), Form.NOTE),
+            Column.of("objectKeys", Row::objectKeys, Form.NOTE));
 
     @Option(names = "--offset", paramLabel = "OFFSET", description = "Look up this offset, as a broker does.")
     private @Nullable Long offset;
@@ -64,7 +88,7 @@ public final class SegmentsCommand extends InspectCommand {
             paramLabel = "NAME",
             description =
                     "Show the keys of the objects, as this storage plugin names them: aiven, or a layout from a jar in lib/.")
-    void layout(String name) {
+    void setLayout(String name) {
         layout = SegmentLayout.named(name);
     }
 
@@ -87,35 +111,54 @@ public final class SegmentsCommand extends InspectCommand {
     private boolean showCustomMetadata;
 
     @Override
-    protected void run(CatalogueListing listing) {
-        boolean lookup = offset != null || timestamp != null;
+    protected void run(CatalogueReader reader) {
+        validate();
+        try (Table<Row> rows = output.table(COLUMNS, out())) {
+            if (isLookup()) {
+                printLookup(reader, rows);
+            } else {
+                printSegments(reader, rows);
+            }
+        }
+    }
+
+    private boolean isLookup() {
+        return offset != null || timestamp != null;
+    }
+
+    private void validate() {
         if ((offset != null && offset < 0) || (epoch != null && epoch < 0)) {
             throw CommandException.usage("--offset and --epoch must be 0 or more");
         } else if (epoch != null && (offset == null || timestamp != null)) {
             throw CommandException.usage("--epoch needs --offset, and excludes --timestamp");
-        } else if (lookup && segments.given()) {
+        } else if (isLookup() && segments.given()) {
             throw CommandException.usage("--offset and --timestamp exclude --state, --since, --until and --older-than");
         }
+    }
+
+    private void printSegments(CatalogueReader reader, Table<Row> rows) {
+        Set<SegmentState> states =
+                segments.statesOr(EnumSet.complementOf(EnumSet.of(SegmentState.DELETE_SEGMENT_FINISHED)));
+        reader.readSegments(
+                reader.partitions(filter()),
+                states,
+                (partition, found) ->
+                        segments.selectByTime(found).forEach(segment -> rows.add(row(partition, segment, null))));
+        progress().end();
+        rows.complete();
+    }
+
+    private void printLookup(CatalogueReader reader, Table<Row> rows) {
         boolean answered = false;
-        try (Table<Row> rows = output.table(columns(), out())) {
-            for (PartitionSummary partition : partitions(listing)) {
-                PartitionKey key = partition.key();
-                String topic = partition.topicName();
-                if (lookup) {
-                    for (Candidate found : lookUp(listing, partition)) {
-                        rows.add(new Row(key, topic, found.segment(), found));
-                        answered |= found.answer();
-                    }
-                } else {
-                    segments.read(
-                            kept -> watched(listing.segments(key, kept), key),
-                            segment -> rows.add(new Row(key, topic, segment, null)));
-                }
+        for (PartitionSummary partition : reader.partitions(filter())) {
+            for (Candidate found : lookUp(reader.listing(), partition)) {
+                rows.add(row(partition, found.segment(), found));
+                answered |= found.answer();
             }
-            progress().end();
-            rows.complete();
         }
-        if (lookup && !answered) {
+        progress().end();
+        rows.complete();
+        if (!answered && reader.unreadableRows() == 0) {
             throw CommandException.refused("no segment answers; 'shelfmark explain' tells what is tiered");
         }
     }
@@ -135,43 +178,43 @@ public final class SegmentsCommand extends InspectCommand {
             PartitionKey key,
             String topic,
             SegmentRecord segment,
-            @Nullable Candidate candidate) {
+            @Nullable Candidate candidate,
+            @Nullable String customMetadata,
+            @Nullable List<String> objectKeys) {
+
         @Nullable
-        Object metadata(Function<CustomMetadata, Object> part) {
-            return segment.customMetadata() == null ? null : part.apply(segment.customMetadata());
+        Integer customMetadataSize() {
+            return segment.customMetadata() == null
+                    ? null
+                    : segment.customMetadata().size();
         }
     }
 
-    private List<Column<Row>> columns() {
-        Function<CustomMetadata, Object> base64 = bytes -> Base64.getEncoder().encodeToString(bytes.bytes());
-        return List.of(
-                Column.of("cluster", row -> row.key.clusterId(), Form.GROUP),
-                Column.of("topic", Row::topic, Form.GROUP),
-                Column.of("topicId", row -> TextualId.of(row.key.topicId()), Form.GROUP, Form.WIDE),
-                Column.of("partition", row -> row.key.partition()),
-                Column.of("segmentId", row -> TextualId.of(row.segment.segmentId())),
-                Column.of("startOffset", row -> row.segment.startOffset()),
-                Column.of("endOffset", row -> row.segment.endOffset()),
-                Column.of("state", row -> row.segment.state()),
-                Column.titled("sizeInBytes", "SIZE", row -> row.segment.sizeInBytes(), Form.BYTES),
-                Column.of("maxTimestamp", row -> instant(row.segment.maxTimestampMs()), Form.TIME, Form.WIDE),
-                Column.of("leaderEpochs", row -> epochs(row.segment), Form.WIDE),
-                Column.of("txnIndexEmpty", row -> row.segment.txnIndexEmpty(), Form.WIDE),
-                Column.of("customMetadataSize", row -> row.metadata(CustomMetadata::size), Form.BYTES, Form.WIDE),
-                Column.of("customMetadata", row -> showCustomMetadata ? row.metadata(base64) : null, Form.WIDE),
-                Column.of("brokerId", row -> row.segment.brokerId(), Form.WIDE),
-                Column.of("changedAt", row -> Instant.ofEpochMilli(row.segment.eventTimestampMs()), Form.TIME),
-                Column.of("version", row -> row.segment.version(), Form.WIDE),
-                Column.of("finishedVersion", row -> row.segment.finishedVersion(), Form.WIDE),
-                Column.of("answer", row -> row.candidate == null ? null : row.candidate.answer(), Form.WIDE),
-                Column.of("why", row -> row.candidate == null ? null : row.candidate.why(), Form.NOTE),
-                Column.of("objectKeys", row -> layout == null ? null : keys(layout, row), Form.NOTE));
+    private Row row(PartitionSummary partition, SegmentRecord segment, @Nullable Candidate candidate) {
+        return new Row(
+                partition.key(),
+                partition.topicName(),
+                segment,
+                candidate,
+                customMetadata(segment),
+                objectKeys(partition, segment));
     }
 
-    private List<String> keys(SegmentLayout names, Row row) {
-        SegmentName name = new SegmentName(row.key.topicId(), row.key.partition(), row.segment.segmentId());
-        String common = prefix + names.segmentPrefix(row.topic, name, row.segment.startOffset());
-        return names.required().stream().map(common::concat).toList();
+    private @Nullable String customMetadata(SegmentRecord segment) {
+        if (!showCustomMetadata || segment.customMetadata() == null) {
+            return null;
+        }
+        return Base64.getEncoder().encodeToString(segment.customMetadata().bytes());
+    }
+
+    private @Nullable List<String> objectKeys(PartitionSummary partition, SegmentRecord segment) {
+        if (layout == null) {
+            return null;
+        }
+        SegmentName name =
+                new SegmentName(partition.key().topicId(), partition.key().partition(), segment.segmentId());
+        String common = prefix + layout.segmentPrefix(partition.topicName(), name, segment.startOffset());
+        return layout.required().stream().map(common::concat).toList();
     }
 
     /** A leader epoch: {@code 3:1000-1499} as text, an object in JSON. */

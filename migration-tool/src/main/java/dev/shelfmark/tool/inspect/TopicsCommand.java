@@ -1,19 +1,15 @@
 package dev.shelfmark.tool.inspect;
 
-import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PartitionSummary;
-import dev.shelfmark.tool.bucket.AivenCustomMetadata;
 import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.bucket.BucketOptions;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.Column.Form;
+import dev.shelfmark.tool.cli.console.Formats;
 import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.Brokers;
@@ -21,13 +17,13 @@ import dev.shelfmark.tool.kafka.TopicStatus;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.UUID;
-import org.apache.kafka.common.Uuid;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,11 +33,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "topics",
         description = {
-            "Shows for each topic how many segments and bytes it has in the remote storage, of which time, and how much"
-                    + " it grew in 24 hours. A name that was used again shows once for each topic id.",
-            "SIZE is that of Kafka's log segments. STORED is that of the objects, with indexes and compression; it"
-                    + " needs --bucket or --aiven-remote-size.",
-            "Needs an auditor's rights. With --bootstrap-server it tells deleted topics from empty ones."
+            "Shows for each topic how many finished segments and bytes it has in the remote storage, of which time, and"
+                    + " how much of it is new. A name that was used again shows once for each topic id.",
+            "SIZE is that of Kafka's log segments. STORED is that of their objects, with indexes and compression; it"
+                    + " needs --bucket or --aiven-remote-size. All figures follow the filters.",
+            "Needs an auditor's privileges. With --bootstrap-server it tells deleted topics from empty ones."
         },
         footer = {
             "",
@@ -52,6 +48,25 @@ import picocli.CommandLine.Option;
 public final class TopicsCommand extends InspectCommand {
 
     private static final double GIB = 1024.0 * 1024 * 1024;
+
+    private static final List<Column<Row>> COLUMNS = List.of(
+            Column.of("cluster", row -> row.key.clusterId()),
+            Column.of("topic", row -> row.topic),
+            Column.of("topicId", row -> TextualId.of(row.key.topicId()), Form.WIDE),
+            Column.of("partitions", row -> row.partitions, Form.COUNT, Form.WIDE),
+            Column.of("partition", row -> row.ifByPartition(row.key.partition())),
+            Column.of("segments", row -> row.totals.segments(), Form.COUNT),
+            Column.titled("bytes", "SIZE", row -> row.totals.bytes(), Form.BYTES),
+            Column.titled("storedBytes", "STORED", Row::storedBytes, Form.BYTES),
+            Column.titled("costPerMonth", "COST", Row::cost),
+            Column.of("startOffset", row -> row.ifByPartition(row.totals.startOffset()), Form.WIDE),
+            Column.of("endOffset", row -> row.ifByPartition(row.totals.endOffset()), Form.WIDE),
+            Column.of("oldest", row -> row.totals.oldest(), Form.DATE),
+            Column.of("newest", row -> row.totals.newest(), Form.DATE, Form.WIDE),
+            Column.titled("newBytes", "NEW IN 24H", row -> row.totals.newBytes(), Form.BYTES),
+            Column.of("status", Row::status),
+            // The name of newBytes in 0.1.0.
+            Column.titled("grownBytes", "NEW (OLD NAME)", row -> row.totals.newBytes(), Form.BYTES, Form.WIDE));
 
     @Option(names = "--by-partition", description = "Show a row for each partition.")
     private boolean byPartition;
@@ -80,140 +95,142 @@ public final class TopicsCommand extends InspectCommand {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    private final class Row {
-        final PartitionKey key;
-        final String topic;
-        final SegmentTotals totals = new SegmentTotals(context().now());
-        long partitions;
-        long storedBytes;
-        boolean lacksRemoteSize;
-
-        @Nullable
-        String status = "empty or deleted";
-
-        Row(PartitionKey key, String topic) {
-            this.key = key;
-            this.topic = topic;
-        }
-
-        void add(SegmentRecord segment) {
-            totals.add(segment);
-            // An upload gets its custom metadata only when it finishes.
-            if (aivenRemoteSize && segment.state() == SegmentState.COPY_SEGMENT_FINISHED) {
-                CustomMetadata metadata = segment.customMetadata();
-                OptionalLong size = metadata == null ? OptionalLong.empty() : AivenCustomMetadata.remoteSize(metadata);
-                storedBytes += size.orElse(0);
-                lacksRemoteSize |= size.isEmpty();
-            }
-        }
-
-        boolean storedKnown() {
-            return bucket.given() || (aivenRemoteSize && !lacksRemoteSize);
-        }
-
-        BigDecimal cost(double perGib) {
-            double billedGib = (storedKnown() ? storedBytes : totals.bytes()) / GIB;
-            return BigDecimal.valueOf(billedGib * perGib).setScale(2, RoundingMode.HALF_UP);
-        }
-    }
-
     @Override
-    protected void run(CatalogueListing listing) {
+    protected void run(CatalogueReader reader) {
         if (price != null && !(price >= 0 && Double.isFinite(price))) {
             throw CommandException.usage("--price must be 0 or more");
         } else if (bucket.given() && aivenRemoteSize) {
             throw CommandException.usage("--bucket and --aiven-remote-size exclude each other");
         }
-        List<Row> rows = read(listing);
-        if (bucket.given()) {
-            measureObjects(rows);
-        }
-        progress().end();
+        output.require(COLUMNS);
         try (Brokers cluster = brokers.connect(context(), null)) {
-            if (cluster != null) {
-                markDeleted(rows, cluster);
+            noteIfUnregistered(cluster);
+            List<PartitionSummary> partitions = reader.partitions(filter());
+            TopicPresence presence = TopicPresence.ask(cluster, partitions);
+            if (bucket.given()) {
+                printWithBucket(reader, partitions, presence);
+            } else if (aivenRemoteSize) {
+                printWithCustomMetadata(reader, partitions, presence);
+            } else {
+                output.print(COLUMNS, sumUp(reader, partitions, presence, StoredSizes.UNKNOWN), out());
             }
         }
-        output.print(columns(), rows, out());
-        long unknown = rows.stream().filter(row -> row.lacksRemoteSize).count();
+    }
+
+    private void printWithCustomMetadata(
+            CatalogueReader reader, List<PartitionSummary> partitions, TopicPresence presence) {
+        List<Row> rows = sumUp(reader, partitions, presence, StoredSizes.FROM_CUSTOM_METADATA);
+        output.print(COLUMNS, rows, out());
+        long unknown = rows.stream().filter(row -> row.storedBytes() == null).count();
         if (unknown > 0) {
-            err().println("note: " + unknown + " rows have segments without REMOTE_SIZE; --bucket finds their size");
+            printNote("segments without REMOTE_SIZE leave STORED unknown in " + Formats.count(unknown, "row")
+                    + "; --bucket finds their size");
+        }
+    }
+
+    private void printWithBucket(CatalogueReader reader, List<PartitionSummary> partitions, TopicPresence presence) {
+        try (Bucket opened = bucket.open();
+                BucketSizes sizes = new BucketSizes(bucket.workDirectory())) {
+            opened.list(segment -> {
+                context().requireRunning();
+                progress().soFar(() -> "listing " + opened + ": " + segment.name());
+                sizes.add(segment);
+            });
+            if (sizes.isEmpty()) {
+                throw CommandException.usage(opened + " has no segment; correct --bucket, --prefix or --layout");
+            }
+            List<Row> rows = sumUp(reader, partitions, presence, sizes);
+            output.print(COLUMNS, rows, out());
+            long uncounted = sizes.totalOf(partitions)
+                    - rows.stream().mapToLong(row -> row.knownStoredBytes).sum();
+            if (uncounted > 0 && !segments.given()) {
+                printNote("these partitions have another " + Formats.bytes(uncounted)
+                        + " in objects of no finished segment; 'shelfmark check --bucket' tells what they are");
+            }
         }
     }
 
     /** Returns the rows, the biggest first. */
-    private List<Row> read(CatalogueListing listing) {
+    private List<Row> sumUp(
+            CatalogueReader reader, List<PartitionSummary> partitions, TopicPresence presence, StoredSizes sizes) {
         Map<PartitionKey, Row> rows = new LinkedHashMap<>();
-        for (PartitionSummary partition : partitions(listing)) {
+        reader.readSegments(partitions, segments.statesOr(Set.of(SegmentTotals.COUNTED_STATE)), (partition, found) -> {
             PartitionKey key = partition.key();
-            Row row = rows.computeIfAbsent(
-                    byPartition ? key : new PartitionKey(key.clusterId(), key.topicId(), 0),
-                    unused -> new Row(key, partition.topicName()));
-            row.partitions++;
-            row.status = partition.liveSegments() > 0 ? null : row.status;
-            segments.read(kept -> watched(listing.segments(key, kept), key), row::add);
-        }
+            PartitionKey group = byPartition ? key : new PartitionKey(key.clusterId(), key.topicId(), 0);
+            rows.computeIfAbsent(group, unused -> new Row(partition, presence.of(key)))
+                    .add(partition, segments.selectByTime(found), sizes.of(key));
+        });
+        progress().end();
         return rows.values().stream()
                 .sorted(Comparator.comparingLong((Row row) -> -row.totals.bytes()))
                 .toList();
     }
 
-    private void measureObjects(List<Row> rows) {
-        Map<String, Long> sizes = new HashMap<>();
-        try (Bucket opened = bucket.open()) {
-            opened.list(segment -> {
-                progress().soFar(() -> "listing " + opened + ": " + segment.name());
-                sizes.merge(group(segment.name().topicId(), segment.name().partition()), segment.size(), Long::sum);
-            });
-            if (sizes.isEmpty()) {
-                throw CommandException.usage(opened + " has no segment; correct --bucket, --prefix or --layout");
+    private boolean asksForStoredSize() {
+        return bucket.given() || aivenRemoteSize;
+    }
+
+    /** The totals of a topic, or of a partition. */
+    private final class Row {
+
+        private final PartitionKey key;
+        private final String topic;
+        private final Optional<TopicStatus.Presence> presence;
+        private final SegmentTotals totals = new SegmentTotals(context().now());
+        private long partitions;
+        private long liveSegments;
+        private long knownStoredBytes;
+        private long unknownStoredSizes;
+
+        Row(PartitionSummary first, Optional<TopicStatus.Presence> presence) {
+            this.key = first.key();
+            this.topic = first.topicName();
+            this.presence = presence;
+        }
+
+        void add(
+                PartitionSummary partition,
+                Iterable<SegmentRecord> selected,
+                Function<SegmentRecord, OptionalLong> storedSize) {
+            partitions++;
+            liveSegments += partition.liveSegments();
+            for (SegmentRecord segment : selected) {
+                totals.add(segment);
+                storedSize
+                        .apply(segment)
+                        .ifPresentOrElse(bytes -> knownStoredBytes += bytes, () -> unknownStoredSizes++);
             }
         }
-        rows.forEach(row -> row.storedBytes = sizes.getOrDefault(group(row.key.topicId(), row.key.partition()), 0L));
-    }
 
-    private String group(UUID topicId, int partition) {
-        return topicId + (byPartition ? "-" + partition : "");
-    }
-
-    /** Kafka does not report a topic's deletion to the catalogue, so only the brokers know. */
-    private static void markDeleted(List<Row> rows, Brokers cluster) {
-        String clusterId = cluster.clusterId();
-        List<Row> own = rows.stream()
-                .filter(row -> row.key.clusterId().equals(clusterId))
-                .toList();
-        Map<Uuid, String> names = new HashMap<>();
-        own.forEach(row -> names.put(KafkaMapping.uuid(row.key.topicId()), row.topic));
-        Map<Uuid, TopicStatus> statuses = cluster.topicStatuses(names);
-        for (Row row : own) {
-            TopicStatus status = statuses.get(KafkaMapping.uuid(row.key.topicId()));
-            if (status != null) {
-                row.status = switch (status.presence()) {
-                    case GONE -> "deleted";
-                    case HIDDEN -> "hidden from this login";
-                    case PRESENT -> null;
-                };
-            }
+        @Nullable
+        Object ifByPartition(@Nullable Object value) {
+            return byPartition ? value : null;
         }
-    }
 
-    private List<Column<Row>> columns() {
-        return List.of(
-                Column.of("cluster", row -> row.key.clusterId()),
-                Column.of("topic", row -> row.topic),
-                Column.of("topicId", row -> TextualId.of(row.key.topicId()), Form.WIDE),
-                Column.of("partitions", row -> row.partitions, Form.COUNT, Form.WIDE),
-                Column.of("partition", row -> byPartition ? row.key.partition() : null),
-                Column.of("segments", row -> row.totals.segments(), Form.COUNT),
-                Column.titled("bytes", "SIZE", row -> row.totals.bytes(), Form.BYTES),
-                Column.titled("storedBytes", "STORED", row -> row.storedKnown() ? row.storedBytes : null, Form.BYTES),
-                Column.titled(
-                        "costPerMonth", "COST", row -> price == null || row.lacksRemoteSize ? null : row.cost(price)),
-                Column.of("startOffset", row -> byPartition ? row.totals.startOffset() : null, Form.WIDE),
-                Column.of("endOffset", row -> byPartition ? row.totals.endOffset() : null, Form.WIDE),
-                Column.of("oldest", row -> row.totals.oldest(), Form.DATE),
-                Column.of("newest", row -> row.totals.newest(), Form.DATE, Form.WIDE),
-                Column.titled("grownBytes", "GROWN IN 24H", row -> row.totals.grownBytes(), Form.BYTES),
-                Column.of("status", row -> row.status));
+        @Nullable
+        Long storedBytes() {
+            return asksForStoredSize() && unknownStoredSizes == 0 ? knownStoredBytes : null;
+        }
+
+        @Nullable
+        BigDecimal cost() {
+            Long billedBytes = asksForStoredSize() ? storedBytes() : Long.valueOf(totals.bytes());
+            if (price == null || billedBytes == null) {
+                return null;
+            }
+            return BigDecimal.valueOf(billedBytes / GIB * price).setScale(2, RoundingMode.HALF_UP);
+        }
+
+        @Nullable
+        String status() {
+            if (presence.isEmpty()) {
+                return liveSegments == 0 ? "empty or deleted" : null;
+            }
+            return switch (presence.get()) {
+                case GONE -> "deleted";
+                case HIDDEN -> "hidden from this login";
+                case PRESENT -> null;
+            };
+        }
     }
 }

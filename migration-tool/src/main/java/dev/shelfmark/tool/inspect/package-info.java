@@ -1,4 +1,4 @@
-/** The commands that answer questions about the catalogue. They need an auditor's rights and change nothing. */
+/** The commands that answer questions about the catalogue. They need an auditor's privileges and change nothing. */
 @NullMarked
 package dev.shelfmark.tool.inspect;
 

@@ -17,6 +17,16 @@ public record TopicInfo(String name, Config config) {
         return Boolean.parseBoolean(text(TopicConfig.REMOTE_LOG_COPY_DISABLE_CONFIG));
     }
 
+    /** Returns whether leaders upload the topic's closed segments. */
+    public boolean uploadsEnabled() {
+        return tiered() && !copyDisabled();
+    }
+
+    /** Returns whether a replica that is out of sync may become the leader. */
+    public boolean allowsUncleanElection() {
+        return Boolean.parseBoolean(text(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG));
+    }
+
     /** How long a closed segment may stay on the brokers before it is uploaded; -1 if that depends on its size only. */
     public long copyLagMs() {
         String lag = text(TopicConfig.REMOTE_COPY_LAG_MS_CONFIG);

@@ -20,7 +20,7 @@ public final class CheckOptions {
             paramLabel = "AGE",
             defaultValue = "10m",
             description = "Uploads count as stalled if none ends for so long. The default is ${DEFAULT-VALUE}.")
-    Duration stalledAfter = UploadProgress.PATIENCE;
+    Duration stalledAfter = UploadProgress.DEFAULT_STALLED_AFTER;
 
     @Option(
             names = "--purge-after",

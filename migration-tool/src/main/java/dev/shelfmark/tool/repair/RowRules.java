@@ -145,11 +145,11 @@ final class RowRules {
         if (!evidence.topic().standing().exists() || findings.stream().anyMatch(Finding::needsRecovery)) {
             return;
         }
-        UploadProgress uploads = new UploadProgress(evidence.rows().head(), log);
-        evidence.rows().all().forEach(uploads::add);
+        UploadProgress uploads =
+                new UploadProgress(evidence.rows().head(), evidence.rows().all(), log);
         uploads.stall(evidence.now(), evidence.options().stalledAfter, brokers).ifPresent(stall -> {
             Set<String> attempts = evidence.rows().in(SegmentState.COPY_SEGMENT_STARTED).stream()
-                    .filter(uploads::awaited)
+                    .filter(uploads::isPendingAttempt)
                     .map(row -> TextualId.of(row.segmentId()))
                     .collect(Collectors.toSet());
             String left = attempts.size() > 1 ? "; " + Formats.count(attempts.size()) + " attempts are unfinished" : "";

@@ -9,6 +9,7 @@ import dev.shelfmark.tool.cli.Workers;
 import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.inspect.CatalogueReader;
 import dev.shelfmark.tool.inspect.InspectCommand;
 import dev.shelfmark.tool.kafka.Brokers;
 import java.util.List;
@@ -67,7 +68,8 @@ abstract class SurveyCommand extends InspectCommand {
     abstract boolean run(List<ConsistencyChecker> surveys, @Nullable Bucket bucket);
 
     @Override
-    protected final void run(CatalogueListing listing) {
+    protected final void run(CatalogueReader reader) {
+        CatalogueListing listing = reader.listing();
         if (requests < 1 || requests > S3Bucket.MOST_CONNECTIONS) {
             throw CommandException.usage("--requests must be from 1 to " + S3Bucket.MOST_CONNECTIONS);
         }
@@ -84,7 +86,7 @@ abstract class SurveyCommand extends InspectCommand {
                     && surveys.stream()
                             .allMatch(survey -> survey.topics().selected().isEmpty())) {
                 // The walk fails with the topics that there are, if there are any.
-                partitions(listing);
+                reader.partitions(filter(), List.of());
                 throw CommandException.refused("no partition matches " + filter());
             }
             boolean well = bucketOptions.given() ? runWithBucket(single(surveys)) : run(surveys, null);

@@ -4,28 +4,32 @@ import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
- * A map of a partition along its offsets, with a fixed number of stretches of equal width. Segments are added by start
- * offset. When one ends beyond the last stretch, neighbours are merged and the width doubles, so the memory needed does
+ * A map of a partition along its offsets, with a fixed, even number of cells of equal width. Segments are added by start
+ * offset. When one ends beyond the last cell, neighbours are merged and the width doubles, so the memory needed does
  * not depend on the number of segments.
  */
 final class CoverageMap {
 
-    static final int READABLE = 1;
+    static final int FINISHED = 1;
     static final int COPYING = 2;
     static final int DELETING = 4;
     static final int GAP = 8;
 
-    private static final int STRETCHES = 192;
-
-    private final int[] marks = new int[STRETCHES];
-    private final int[] epochs = new int[STRETCHES];
+    private final int[] marks;
+    private final int[] epochs;
     private long origin = -1;
     private long width = 1;
-    private long readableTo = -1;
+    private long finishedTo = -1;
     private long end = -1;
+
+    CoverageMap(int cells) {
+        this.marks = new int[cells];
+        this.epochs = new int[cells];
+    }
 
     void add(SegmentRecord segment) {
         if (origin < 0) {
@@ -38,16 +42,16 @@ final class CoverageMap {
             mark(segment.startOffset(), segment.endOffset(), mark, held.lastEpoch());
             return;
         }
-        if (readableTo >= 0 && segment.startOffset() > readableTo + 1) {
-            mark(readableTo + 1, segment.startOffset() - 1, GAP, 0);
+        if (finishedTo >= 0 && segment.startOffset() > finishedTo + 1) {
+            mark(finishedTo + 1, segment.startOffset() - 1, GAP, 0);
         }
-        readableTo = Math.max(readableTo, segment.endOffset());
-        segment.epochRanges().forEach(range -> mark(range.start(), range.end(), READABLE, range.epoch()));
+        finishedTo = Math.max(finishedTo, segment.endOffset());
+        segment.epochRanges().forEach(range -> mark(range.start(), range.end(), FINISHED, range.epoch()));
     }
 
     private void mark(long from, long to, int mark, int epoch) {
-        while ((to - origin) / width >= STRETCHES) {
-            fold();
+        while ((to - origin) / width >= marks.length) {
+            mergeNeighbours();
         }
         for (int i = (int) ((from - origin) / width); i <= (int) ((to - origin) / width); i++) {
             marks[i] |= mark;
@@ -55,21 +59,33 @@ final class CoverageMap {
         }
     }
 
-    private void fold() {
-        for (int i = 0; i < STRETCHES; i++) {
-            boolean there = 2 * i + 1 < STRETCHES;
-            marks[i] = there ? marks[2 * i] | marks[2 * i + 1] : 0;
-            epochs[i] = there ? Math.max(epochs[2 * i], epochs[2 * i + 1]) : 0;
+    private void mergeNeighbours() {
+        int half = marks.length / 2;
+        for (int i = 0; i < half; i++) {
+            marks[i] = marks[2 * i] | marks[2 * i + 1];
+            epochs[i] = Math.max(epochs[2 * i], epochs[2 * i + 1]);
         }
+        Arrays.fill(marks, half, marks.length, 0);
+        Arrays.fill(epochs, half, epochs.length, 0);
         width *= 2;
     }
 
-    /** The number of offsets per stretch. */
+    /** The lowest offset, or -1 without segments. */
+    long start() {
+        return origin;
+    }
+
+    /** The highest offset, or -1 without segments. */
+    long end() {
+        return end;
+    }
+
+    /** The number of offsets per cell. */
     long width() {
         return width;
     }
 
-    /** The map from the lowest to the highest offset, as runs of equal stretches: their number, marks and epoch. */
+    /** The map from the lowest to the highest offset, as runs of equal cells: their number, marks and epoch. */
     List<List<Integer>> runs() {
         List<List<Integer>> runs = new ArrayList<>();
         int used = origin < 0 ? 0 : (int) ((end - origin) / width) + 1;

@@ -1,19 +1,25 @@
 package dev.shelfmark.tool.report;
 
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.PartitionSummary;
-import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ResultFile;
+import dev.shelfmark.tool.cli.console.Formats;
+import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.cluster.SourceOfTruthNotice;
+import dev.shelfmark.tool.inspect.CatalogueReader;
 import dev.shelfmark.tool.inspect.InspectCommand;
+import dev.shelfmark.tool.inspect.TopicPresence;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.repair.CheckOptions;
 import dev.shelfmark.tool.repair.ConsistencyChecker;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,10 +28,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "report",
         description = {
-            "Writes one self-contained HTML file about the catalogue: totals, growth, the biggest topics, every "
-                    + "partition as a map along its offsets by leader epoch and state, and the anomalies that 'check' "
-                    + "finds, with their explanation. It needs no network to be read.",
-            "Needs an auditor's rights; contacts brokers only with --bootstrap-server."
+            "Writes one self-contained HTML file about the catalogue: totals, uploads by day, the biggest topics, every "
+                    + "partition as a map along its offsets by leader epoch and state, and the findings of 'check', "
+                    + "with their explanation. It needs no network to be read.",
+            "Needs an auditor's privileges; contacts brokers only with --bootstrap-server. The exit code is 1 if"
+                    + " something could not be examined; findings do not change it."
         },
         footer = {"", "Example:", "  shelfmark report --config auditor.properties --file tiered.html"})
 public final class ReportCommand extends InspectCommand {
@@ -44,33 +51,60 @@ public final class ReportCommand extends InspectCommand {
     private final CheckOptions options = new CheckOptions();
 
     @Override
-    protected void run(CatalogueListing listing) {
+    protected void run(CatalogueReader reader) {
         ResultFile result = new ResultFile("--file", file);
-        ReportPage page = new ReportPage(context().now());
-        findings(listing, page);
-        List<PartitionSummary> all = partitions(listing);
-        for (PartitionSummary partition : all) {
-            page.partition(partition, watched(listing.segments(partition.key(), Kept.LIVE), partition.key()));
+        try (Brokers brokers = brokerOptions.connect(context(), null)) {
+            ReportPage page = readPage(reader, brokers);
+            progress().end();
+            result.write(page::writeTo);
+            err().println("wrote " + file + ": " + Formats.count(page.figures().partitions(), "partition") + ", "
+                    + Formats.count(page.findings().count(), "finding"));
         }
-        progress().end();
-        result.write(out -> out.write(page.html(filter()).getBytes(StandardCharsets.UTF_8)));
-        err().printf(Locale.ROOT, "wrote %s: %,d partitions, %,d anomalies%n", file, all.size(), page.anomalyCount());
     }
 
-    private void findings(CatalogueListing listing, ReportPage page) {
-        StoreAdministration administration = target().administration();
-        try (Brokers brokers = brokerOptions.connect(context(), null)) {
-            for (String cluster : filter().clusters(listing)) {
-                Brokers own = brokers != null && brokers.clusterId().equals(cluster) ? brokers : null;
-                ConsistencyChecker survey = new ConsistencyChecker(
-                        new ConsistencyChecker.Sources(cluster, filter(), listing, administration, own),
-                        options,
-                        context(),
-                        progress());
-                survey.check(findings -> findings.forEach(page::anomaly))
-                        .doubts()
-                        .forEach(doubt -> err().println("warning: " + doubt));
+    private ReportPage readPage(CatalogueReader reader, @Nullable Brokers brokers) {
+        Instant now = context().now();
+        CatalogueListing listing = reader.listing();
+        List<String> warnings = new ArrayList<>(SourceOfTruthNotice.ofAll(listing.clusters(), filter().cluster(), now));
+        noteIfUnregistered(brokers).ifPresent(warnings::add);
+
+        List<String> clusters = filter().clusters(listing);
+        ReportFindings findings = new ReportFindings();
+        for (String cluster : clusters) {
+            ConsistencyChecker.Run summary =
+                    checker(cluster, listing, brokers).check(found -> found.forEach(findings::add));
+            for (String warning : summary.doubts()) {
+                err().println("warning: " + warning);
+                warnings.add("Not everything was examined: " + warning + ".");
+            }
+            if (!summary.doubts().isEmpty()) {
+                exitWith(ExitCode.REFUSED.code());
             }
         }
+
+        List<PartitionSummary> partitions = reader.partitions(filter(), findings.partitions());
+        ReportFigures figures =
+                new ReportFigures(now, partitions.size(), TopicPresence.ask(brokers, partitions), findings);
+        reader.readSegments(
+                partitions, EnumSet.complementOf(EnumSet.of(SegmentState.DELETE_SEGMENT_FINISHED)), figures::add);
+        if (reader.unreadableRows() > 0) {
+            warnings.add("The figures are incomplete: " + Formats.count(reader.unreadableRows(), "row")
+                    + " cannot be read.");
+        }
+        return new ReportPage(scope(clusters), now, warnings, figures, findings);
+    }
+
+    private ConsistencyChecker checker(String cluster, CatalogueListing listing, @Nullable Brokers brokers) {
+        Brokers own = brokers != null && brokers.clusterId().equals(cluster) ? brokers : null;
+        return new ConsistencyChecker(
+                new ConsistencyChecker.Sources(cluster, filter(), listing, target().administration(), own),
+                options,
+                context(),
+                progress());
+    }
+
+    private String scope(List<String> clusters) {
+        String scope = "Cluster " + String.join(" and ", clusters);
+        return filter().isPartial() ? scope + ", only " + filter() : scope;
     }
 }

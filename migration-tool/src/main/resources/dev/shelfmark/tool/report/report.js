@@ -1,17 +1,22 @@
 (() => {
   const PAGE = 100;
   const SVG = "http://www.w3.org/2000/svg";
-  const READABLE = 1, COPYING = 2, DELETING = 4, GAP = 8;
+  const FINISHED = 1, COPYING = 2, DELETING = 4, GAP = 8;
   const byId = id => document.getElementById(id);
-  const filter = byId("filter"), wrong = byId("wrong"), order = byId("order"), maps = byId("maps"), more = byId("more"), shown = byId("shown");
+  const filter = byId("filter"), withFindings = byId("with-findings"), order = byId("order"), maps = byId("maps"), more = byId("more"), shown = byId("shown");
 
-  const collator = new Intl.Collator("en", {numeric: true});
+  // They come ordered by name, and sorting is stable.
+  const PARTITIONS = TOPICS.flatMap(([[cluster, topic, topicId, deleted], partitions]) =>
+    partitions.map(([partition, segments, bytes, findings, start, end, width, runs]) =>
+      ({cluster, topic, topicId, deleted, partition, segments, bytes, findings, start, end, width, runs})));
+
+  const count = (number, noun) => number.toLocaleString("en") + " " + noun + (number === 1 ? "" : "s");
   const name = row => row.topic + "-" + row.partition;
   const orders = {
-    name: (a, b) => collator.compare(name(a), name(b)),
+    name: () => 0,
     bytes: (a, b) => b.bytes - a.bytes,
     segments: (a, b) => b.segments - a.segments,
-    anomalies: (a, b) => b.anomalies - a.anomalies || orders.name(a, b)
+    findings: (a, b) => b.findings - a.findings
   };
   let rows = [];
   let limit = PAGE;
@@ -38,15 +43,16 @@
 
   const draw = (svg, row) => {
     let x = 0;
-    const origin = row.start === "" ? 0n : BigInt(row.start), width = BigInt(row.width);
-    for (const [stretches, marks, epoch] of row.runs) {
-      const from = origin + BigInt(x) * width, to = from + BigInt(stretches) * width - 1n;
+    const origin = BigInt(row.start), width = BigInt(row.width);
+    for (const [cells, marks, epoch] of row.runs) {
+      const from = origin + BigInt(x) * width, to = from + BigInt(cells) * width - 1n;
       const where = "offsets " + from + " to " + to + ", epoch " + epoch;
-      if (marks & READABLE) svg.append(rect(x, 0, stretches, 20, epoch % 2 ? "odd" : "even", "readable: " + where));
-      if (marks & COPYING) svg.append(rect(x, 0, stretches, 10, "copying", "upload under way: " + where));
-      if (marks & DELETING) svg.append(rect(x, 10, stretches, 10, "deleting", "deletion under way: " + where));
-      if (marks & GAP) svg.append(rect(x, 8, Math.max(stretches, 1), 4, "gap", "gap: " + where));
-      x += stretches;
+      if (marks & FINISHED && row.deleted) svg.append(rect(x, 0, cells, 20, "deleted", "left by a deleted topic: " + where));
+      else if (marks & FINISHED) svg.append(rect(x, 0, cells, 20, epoch % 2 ? "odd" : "even", "uploaded: " + where));
+      if (marks & COPYING) svg.append(rect(x, 0, cells, 10, "copying", "unfinished upload: " + where));
+      if (marks & DELETING) svg.append(rect(x, 10, cells, 10, "deleting", "unfinished deletion: " + where));
+      if (marks & GAP) svg.append(rect(x, 8, Math.max(cells, 1), 4, "gap", "gap: " + where));
+      x += cells;
     }
     svg.setAttribute("viewBox", "0 0 " + Math.max(x, 1) + " 20");
   };
@@ -70,27 +76,28 @@
   const item = row => {
     const li = document.createElement("li");
     li.tabIndex = -1;
-    const title = element("div", "name", name(row));
+    const title = element("div", "name", name(row) + (row.deleted ? " (deleted)" : ""));
     title.append(element("small", "", row.topicId));
     const map = document.createElement("div");
     const svg = document.createElementNS(SVG, "svg");
     svg.setAttribute("preserveAspectRatio", "none");
     svg.setAttribute("role", "img");
     svg.setAttribute("aria-label", row.segments
-      ? name(row) + ": offsets " + row.start + " to " + row.end + ", " + row.segments + " segments"
+      ? name(row) + ": offsets " + row.start + " to " + row.end + ", " + count(row.segments, "segment")
       : name(row) + ": no segments");
     svg.row = row;
     undrawn.observe(svg);
     const ends = element("div", "ends", "");
-    ends.append(element("span", "", row.start), element("span", "", row.end));
+    if (row.runs.length) ends.append(element("span", "", row.start), element("span", "", row.end));
     map.append(svg, ends);
-    const facts = element("div", "facts", row.segments.toLocaleString("en") + " segments, " + size(row.bytes));
-    if (row.anomalies) facts.append(document.createElement("br"), element("b", "", row.anomalies + (row.anomalies === 1 ? " anomaly" : " anomalies")));
+    const facts = element("div", "facts", count(row.segments, "segment") + ", " + size(row.bytes));
+    if (row.findings) facts.append(document.createElement("br"), element("b", "", count(row.findings, "finding")));
     li.append(title, map, facts);
     return li;
   };
 
   const render = () => {
+    undrawn.disconnect();
     maps.replaceChildren(...rows.slice(0, limit).map(item));
     if (maps.firstChild) maps.firstChild.tabIndex = 0;
     more.hidden = rows.length <= limit;
@@ -99,7 +106,7 @@
 
   const choose = () => {
     const words = filter.value.trim().toLowerCase().split(/\s+/).filter(Boolean);
-    rows = PARTITIONS.filter(row => (!wrong.checked || row.anomalies)
+    rows = PARTITIONS.filter(row => (!withFindings.checked || row.findings)
       && words.every(word => (name(row) + " " + row.topicId + " " + row.cluster).toLowerCase().includes(word)));
     rows.sort(orders[order.value]);
     limit = PAGE;
@@ -116,7 +123,7 @@
   };
 
   filter.addEventListener("input", choose);
-  wrong.addEventListener("change", choose);
+  withFindings.addEventListener("change", choose);
   order.addEventListener("change", choose);
   more.addEventListener("click", () => {
     const first = limit;

@@ -51,8 +51,8 @@ final class UploadProgressTest {
         row(21, COPY_SEGMENT_STARTED, 11);
 
         Stall hangs = stall(log(2, 100)).orElseThrow();
-        assertThat(hangs.detail()).endsWith("hangs on broker 2");
-        assertThat(hangs.advice()).contains("restart it or move the leader");
+        assertThat(hangs.detail()).endsWith("hangs on broker 2, or its copy task has died");
+        assertThat(hangs.advice()).contains("restart it or move the leader", "OutOfMemoryError");
         assertThat(stall(null).map(Stall::cause)).contains(Cause.HANGS);
         assertThat(stall(log(3, 100)).orElseThrow().detail()).endsWith("broker 3 begins no upload");
         assertThat(stall(log(-1, -1)).orElseThrow().detail()).endsWith("has no leader");
@@ -94,6 +94,49 @@ final class UploadProgressTest {
         assertThat(stall(log(2, 3 * GIB))).as("within remote.copy.lag.ms").isEmpty();
     }
 
+    @Test
+    void anOpenTransactionIsTheOnlyCauseNamedUnlessWholeSegmentsLieBeforeIt() {
+        assertThat(stall(new PartitionLog(PARTITION, topic, 2, 0, 21, 25, 71, 3 * GIB, ago(60)))
+                        .orElseThrow()
+                        .advice())
+                .contains("kafka-transactions.sh")
+                .doesNotContain("restart");
+        assertThat(stall(new PartitionLog(PARTITION, topic, 2, 0, 21, 70, 71, 3 * GIB, ago(60)))
+                        .orElseThrow()
+                        .advice())
+                .contains("restart")
+                .doesNotContain("transaction");
+    }
+
+    @Test
+    void aBacklogIsNoStallBeforeItsFirstRecordHasWaitedLongEnough() {
+        PartitionLog log = new PartitionLog(PARTITION, topic, 2, 0, 21, 71, 71, 3 * GIB, ago(0));
+        brokers.timestamps.put(PARTITION, new TreeSet<>(Set.of(ago(5))));
+        assertThat(stall(log)).isEmpty();
+        brokers.timestamps.put(PARTITION, new TreeSet<>(Set.of(ago(11))));
+        assertThat(stall(log)).isPresent();
+    }
+
+    @Test
+    void afterAnUncleanElectionAnUploadBelowTheHighestOffsetCanHang() {
+        rows.add(SegmentRecord.builder(UUID.randomUUID(), 10, 12, LeaderEpochs.of(1, 10))
+                .state(COPY_SEGMENT_STARTED)
+                .brokerId(2)
+                .eventTimestampMs(ago(11))
+                .version(rows.size())
+                .build());
+        assertThat(stall(null).map(Stall::cause)).contains(Cause.HANGS);
+    }
+
+    @Test
+    void afterAnUncleanElectionRecordsBelowTheHighestOffsetCanWait() {
+        assertThat(stall(new PartitionLog(PARTITION, topic, 2, 0, 10, 15, 15, 3 * GIB, ago(60)))
+                        .map(Stall::cause))
+                .contains(Cause.NOT_STARTED);
+        assertThat(stall(new PartitionLog(PARTITION, topic, 2, 0, 10, 15, 15, 100, ago(60))))
+                .isEmpty();
+    }
+
     private void row(long offset, SegmentState state, long minutesAgo) {
         rows.add(SegmentRecord.builder(
                         UUID.randomUUID(), offset, offset, LeaderEpochs.of(new TreeMap<>(Map.of(0, offset))))
@@ -116,8 +159,7 @@ final class UploadProgressTest {
     private Optional<Stall> stall(@Nullable PartitionLog log) {
         PartitionHead head =
                 new PartitionHead(1, "orders", 21, 0, PartitionDeletion.NONE, new TreeMap<>(Map.of(0, 20L)));
-        UploadProgress progress = new UploadProgress(head, log);
-        rows.forEach(progress::add);
-        return progress.stall(NOW, UploadProgress.PATIENCE, brokers);
+        UploadProgress progress = new UploadProgress(head, rows, log);
+        return progress.stall(NOW, UploadProgress.DEFAULT_STALLED_AFTER, brokers);
     }
 }

@@ -32,6 +32,9 @@ final class ExplainCommandTest {
     private static final long NOW = Shell.NOW.toEpochMilli();
 
     private final Shell shell;
+    private long localBytes = 65 * MIB;
+    private long newestMs = NOW;
+    private String setting = "unclean.leader.election.enable=false";
 
     ExplainCommandTest(@TempDir Path directory) throws IOException {
         shell = new Shell(directory);
@@ -61,8 +64,8 @@ final class ExplainCommandTest {
     void aPreviewDeletesWhatKafkaWould() {
         partition(0, 20);
         assertThat(explain("--retention 7d")).contains("would delete 128.0 MiB");
-        assertThat(explain("--output csv --retention-bytes " + 129 * MIB)).endsWith("0,1,67108864,134217728,100");
-        assertThat(explain("--output csv --retention-bytes " + (129 * MIB + 1))).endsWith("0,0,0,201326592,0");
+        assertThat(explain("--output csv --retention-bytes " + 129 * MIB)).contains("0,1,67108864,134217728,100,true");
+        assertThat(explain("--output csv --retention-bytes " + (129 * MIB + 1))).contains("0,0,0,201326592,0,true");
     }
 
     @Test
@@ -77,7 +80,9 @@ final class ExplainCommandTest {
         partition(0, 40);
         heartbeat(Shell.NOW.minusSeconds(600));
         assertThat(explain(""))
-                .contains("CLOSED on broker 1", "are due for deletion")
+                .contains(
+                        "Broker 1 leads partitions of this topic and has sent no heartbeat since",
+                        "are due for deletion")
                 .doesNotContain("active segment");
     }
 
@@ -99,6 +104,48 @@ final class ExplainCommandTest {
                 .contains("192.0 MiB in 3 segments", "The brokers were not asked");
         assertThat(shell.runConfigured("explain ordres").exits(1).err())
                 .contains("add --bootstrap-server", "did you mean 'orders'?");
+    }
+
+    @Test
+    void aCopyOfTheMetadataTopicIsAnnouncedFirstAndProvesNothing() {
+        partition(0, 40);
+        shell.registered(ClusterState.BRIDGED);
+        assertThat(explain(""))
+                .startsWith("source Kafka's metadata topic is the source of truth")
+                .doesNotContain("CLOSED", "due for deletion", "not tiered");
+        assertThat(explain("--retention 7d --output csv")).contains(",false,", "source of truth");
+        assertThat(shell.runConfigured("explain newer").exits(1).err())
+                .contains("source of truth")
+                .doesNotContain("ever uploaded");
+    }
+
+    @Test
+    void anUnknownLocalSizeMakesAPreviewBySizeALowerBound() {
+        localBytes = -1;
+        partition(0, 20);
+        assertThat(explain("--retention-bytes " + 128 * MIB)).contains("would delete at least 64.0 MiB");
+        assertThat(explain("--output json --retention-bytes " + 128 * MIB))
+                .contains("\"exact\" : false", "size on disk is not known");
+        assertThat(explain("--output json --retention 7d")).contains("\"exact\" : true");
+    }
+
+    @Test
+    void aLocalRecordFromTheFutureIsTheCauseAndNoRollByTimeIsPromised() {
+        newestMs = NOW + 365 * DAY;
+        partition(0, 20);
+        assertThat(explain(""))
+                .contains("2027-05-03 10:15:30 UTC, in the future")
+                .doesNotContain("rolls after", "Set segment.ms");
+    }
+
+    @Test
+    void uncleanElectionsAreNoted() {
+        partition(0, 20);
+        assertThat(explain("")).doesNotContain("unclean");
+        setting = "unclean.leader.election.enable=true";
+        shell.brokers.logs.clear();
+        partition(1, 20);
+        assertThat(explain("")).contains("unclean.leader.election.enable is true");
     }
 
     private String explain(String options) {
@@ -134,11 +181,15 @@ final class ExplainCommandTest {
             start += 100;
         }
         TopicInfo topic = MemoryBrokers.tiered(
-                "orders", "retention.ms=" + 30 * DAY, "segment.bytes=" + 64 * MIB, "local.retention.ms=" + DAY);
+                "orders",
+                "retention.ms=" + 30 * DAY,
+                "segment.bytes=" + 64 * MIB,
+                "local.retention.ms=" + DAY,
+                setting);
         TopicPartition partition = new TopicPartition("orders", number);
         shell.brokers.logs.put(
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), partition),
-                new PartitionLog(partition, topic, 1, 0, 200, 310, 310, 65 * MIB, NOW));
+                new PartitionLog(partition, topic, 1, 0, 200, 310, 310, localBytes, newestMs));
         shell.brokers.timestamps.put(partition, new TreeSet<>(Set.of(NOW - 4 * DAY, NOW)));
     }
 }

@@ -129,7 +129,8 @@ final class HistoryCommandTest {
                 new UpdateSegment(
                         second.segmentId(), DELETE_SEGMENT_STARTED, null, 5, MOMENT_MS, DeletionReason.EXPIRATION),
                 new UpdateSegment(second.segmentId(), DELETE_SEGMENT_FINISHED, null, Actor.REPAIR, MOMENT_MS));
-        assertThat(why("--broker 5")).containsExactly("retention or delete-records", "replaced upload");
+        assertThat(why("--broker 5"))
+                .containsExactly("\"retention, delete-records or an unclean election\"", "replaced upload");
         assertThat(why("--broker repair")).containsExactly("repair");
 
         shell.topic(orders.topicId(), "orders", 3_600_000);
@@ -143,6 +144,12 @@ final class HistoryCommandTest {
                 .out()
                 .lines()
                 .skip(1);
+    }
+
+    @Test
+    void theTableShowsOffsets() {
+        fill();
+        assertThat(shell.runConfigured("history --topic orders").out()).containsPattern(id(second) + " +100 +199 ");
     }
 
     @Test

@@ -86,9 +86,9 @@ final class InspectionCommandsTest {
         assertThat(result.out().lines().skip(1))
                 .anySatisfy(line -> assertThat(line)
                         .startsWith(Shell.CLUSTER + ",orders,"
-                                + TextualId.of(orders.key().topicId()) + ",2,,4," + 4 * mib64
+                                + TextualId.of(orders.key().topicId()) + ",2,,3," + 3 * mib64
                                 + ",,,,,2026-04-03T10:14:30Z,2026-05-03T09:14:30Z," + mib64))
-                .anySatisfy(line -> assertThat(line).contains(",payments,", ",1,,1," + mib64))
+                .anySatisfy(line -> assertThat(line).contains(",payments,", ",1,,0,0,"))
                 .hasSize(2);
     }
 
@@ -99,7 +99,7 @@ final class InspectionCommandsTest {
         assertThat(result.out().lines().skip(1))
                 .singleElement()
                 .asString()
-                .contains(",1,7,3," + 3 * 64L * 1024 * 1024 + ",,,0,299,");
+                .contains(",1,7,2," + 2 * 64L * 1024 * 1024 + ",,,0,199,");
     }
 
     @Test

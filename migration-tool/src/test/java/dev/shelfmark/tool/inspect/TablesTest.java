@@ -127,12 +127,12 @@ final class TablesTest {
     @Test
     void theBiggestComesFirst() {
         assertThat(shell.runConfigured("topics", "--columns", "topic").out().lines())
-                .containsExactly("TOPIC", LONG, OTHER);
+                .containsExactly("TOPIC", OTHER, LONG);
         assertThat(shell.runConfigured("topics", "--by-partition", "--columns", "partition,bytes")
                         .out()
                         .lines())
                 .containsExactly(
-                        "PARTITION       SIZE", "      117  192.0 MiB", "        1  128.0 MiB", "        0   64.0 MiB");
+                        "PARTITION       SIZE", "        1  128.0 MiB", "      117   64.0 MiB", "        0   64.0 MiB");
     }
 
     @Test
@@ -178,7 +178,7 @@ final class TablesTest {
 
         assertThat(result.out().lines().map(line -> line.replaceAll(" +", " ").strip()))
                 .contains("sized 1.0 GiB 0.02", LONG);
-        assertThat(result.err()).contains("2 rows have segments without REMOTE_SIZE");
+        assertThat(result.err()).contains("without REMOTE_SIZE leave STORED unknown in 2 rows");
         Path folder = Files.createDirectories(
                 directory.resolve("bucket/sized-" + TextualId.of(sized.key().topicId()) + "/0"));
         Files.write(
@@ -187,7 +187,7 @@ final class TablesTest {
                                 + " --layout aiven --price 1 --output csv --columns bytes,storedBytes,costPerMonth")
                         .out()
                         .lines())
-                .containsExactly("bytes,storedBytes,costPerMonth", "134217728,1024,0.00");
+                .containsExactly("bytes,storedBytes,costPerMonth", "67108864,1024,0.00");
     }
 
     @Test

@@ -4,12 +4,16 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.kafka.MemoryBrokers;
+import dev.shelfmark.tool.kafka.PartitionLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,12 +21,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
+import java.util.UUID;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.interactions.Actions;
+import org.openqa.selenium.logging.LogType;
 
 /** The report as a file, and in a real browser. */
 @Timeout(180)
@@ -82,19 +94,53 @@ final class ReportCommandTest {
     @Test
     void oneFileWithEverythingInIt() throws IOException {
         fill();
-        assertThat(write().exits(0).err()).contains("1,001 partitions, 2 anomalies");
+        assertThat(write().exits(0).err()).contains("1,001 partitions, 2 findings");
         String html = Files.readString(report);
         assertThat(html)
-                .contains("<dt>partitions</dt><dd>1,001</dd>", "<dt>segments</dt><dd>30,002</dd>", "1.8 TiB")
+                .contains("<dt>partitions</dt><dd>1,001</dd>", "<dt>segments</dt><dd>30,001</dd>", "1.8 TiB")
                 .contains("<b>GAP</b>", "<b>STALLED_UPLOAD</b>", "no readable segment holds offsets 21000 to 25999")
-                .contains("&lt;b&gt;odd &amp; &quot;named&quot;&lt;/b&gt;&lt;/script&gt;/*partitions*/<small>")
+                .contains("&lt;b&gt;odd &amp; &quot;named&quot;&lt;/b&gt;&lt;/script&gt;/*partitions*/<small")
                 .doesNotContain("<b>odd", "src=", "@import", "url(", "https:", "{{");
     }
 
     @Test
     void anEmptyCatalogue() throws IOException {
         write().exits(0);
-        assertThat(Files.readString(report)).contains("<dt>segments</dt><dd>0</dd>", "No anomalies found.");
+        assertThat(Files.readString(report)).contains("<dt>segments</dt><dd>0</dd>", "No findings.");
+    }
+
+    /** A deleted topic that has left a segment, and a partition whose first upload never begins. */
+    private void fillWithDeletedAndStalled() {
+        AuditFixture.of(shell.store(), "gone", 0).put(AuditFixture.finished(1, 0, 99));
+        UUID id = new UUID(7, 7);
+        TopicPartition stuck = new TopicPartition("stuck", 0);
+        shell.topic(id, "stuck", -1);
+        shell.logEnd("stuck", 0, 900);
+        shell.brokers.logs.put(
+                new TopicIdPartition(KafkaMapping.uuid(id), stuck),
+                new PartitionLog(stuck, MemoryBrokers.tiered("stuck"), 1, 0, 0, 900, 900, 9L << 30, 0));
+    }
+
+    @Test
+    void aDeletedTopicIsMarkedAndAStalledPartitionWithoutRowsIsListed() throws IOException {
+        fillWithDeletedAndStalled();
+        assertThat(shell.runConfigured("report --bootstrap-server b:1 --file " + report)
+                        .err())
+                .contains("2 partitions");
+        assertThat(Files.readString(report)).contains("Cluster " + Shell.CLUSTER, "STALLED_UPLOAD", "<em>deleted</em>");
+        assertThat(shell.runConfigured("report --bootstrap-server b:1 --topic stuck --file " + report)
+                        .exits(0)
+                        .err())
+                .contains("1 partition,");
+    }
+
+    @Test
+    void aCopyOfTheMetadataTopicIsNotCalledHealthy() throws IOException {
+        shell.registered(ClusterState.IMPORTING);
+        write();
+        assertThat(Files.readString(report))
+                .contains("metadata topic is the source of truth")
+                .doesNotContain("No findings.");
     }
 
     @Test
@@ -106,11 +152,12 @@ final class ReportCommandTest {
     }
 
     static boolean chromiumIsThere() {
-        boolean there = Browser.executable() != null;
+        boolean there = Browser.driver().isPresent();
         if (!there) {
-            System.err.println("**** NOT TESTED: the report in a browser, because this machine has no chromium ****");
+            System.err.println(
+                    "**** NOT TESTED: the report in a browser, because this machine has no chromedriver ****");
         }
-        return there;
+        return there || System.getenv("CI") != null;
     }
 
     @Test
@@ -118,56 +165,72 @@ final class ReportCommandTest {
     void inABrowser() throws Exception {
         fill();
         write();
-        Path profile = Files.createDirectory(directory.resolve("profile"));
-        try (Browser browser = new Browser(Objects.requireNonNull(Browser.executable()), profile)) {
-            browser.open(report, false);
-            assertThat(browser.evaluate("document.querySelectorAll('#maps li').length"))
-                    .isEqualTo("100");
-            assertThat(browser.evaluate("document.getElementById('shown').textContent"))
-                    .isEqualTo("100 of 1001 shown, 1001 in all");
-            String light = browser.evaluate("getComputedStyle(document.body).backgroundColor");
+        ChromeDriver browser = Browser.start();
+        try {
+            browser.get(report.toUri().toString());
+            assertThat(shown(browser)).isEqualTo("100 of 1001 shown, 1001 in all");
             picture(browser, "light");
+            filtersByKeyboard(browser);
+            movesAndShowsMore(browser);
+            followsTheColourScheme(browser);
 
-            browser.press("/", "/");
-            browser.type("topic-7-0");
-            assertThat(browser.evaluate("document.getElementById('shown').textContent"))
-                    .startsWith("1 of 1 shown");
-            browser.evaluate("document.getElementById('partitions').scrollIntoView()");
-            assertThat(browser.evaluate("new Promise(done => { const look = () => document.querySelector('#maps rect')"
-                            + " ? done(document.querySelectorAll('#maps rect.gap').length) : "
-                            + "setTimeout(look, 20); look(); })"))
-                    .as("the gap is drawn")
-                    .isNotEqualTo("0");
-            picture(browser, "filtered");
-
-            browser.press("Escape", "");
-            assertThat(browser.evaluate("document.getElementById('shown').textContent"))
-                    .startsWith("100 of 1001");
-            browser.evaluate("document.querySelector('#maps li').focus()");
-            browser.press("ArrowDown", "");
-            browser.press("ArrowDown", "");
-            assertThat(browser.evaluate("[...document.querySelectorAll('#maps li')].indexOf(document.activeElement)"))
-                    .isEqualTo("2");
-            browser.press("ArrowUp", "");
-            assertThat(browser.evaluate("[...document.querySelectorAll('#maps li')].indexOf(document.activeElement)"))
-                    .isEqualTo("1");
-            browser.evaluate("document.getElementById('wrong').click()");
-            assertThat(browser.evaluate("document.getElementById('shown').textContent"))
-                    .startsWith("2 of 2 shown");
-            browser.evaluate("document.getElementById('wrong').click(); document.getElementById('more').click()");
-            assertThat(browser.evaluate("document.querySelectorAll('#maps li').length"))
-                    .isEqualTo("200");
-
-            browser.open(report, true);
-            assertThat(browser.evaluate("getComputedStyle(document.body).backgroundColor"))
-                    .isNotEqualTo(light);
-            picture(browser, "dark");
-            assertThat(browser.errors).isEmpty();
+            fillWithDeletedAndStalled();
+            shell.runConfigured("report --bootstrap-server b:1 --topic gone --file " + report);
+            browser.navigate().refresh();
+            browser.findElement(By.cssSelector("#maps li")).click();
+            assertThat(browser.findElement(By.cssSelector("#maps rect")).getDomAttribute("class"))
+                    .isEqualTo("deleted");
+            assertThat(browser.manage().logs().get(LogType.BROWSER).getAll())
+                    .as("errors, and requests that the page's policy refused")
+                    .isEmpty();
+        } finally {
+            browser.quit();
         }
     }
 
-    private void picture(Browser browser, String name) throws Exception {
-        byte[] png = browser.screenshot();
+    private void filtersByKeyboard(ChromeDriver browser) throws IOException {
+        new Actions(browser).sendKeys("/topic-7-0").perform();
+        assertThat(shown(browser)).startsWith("1 of 1 shown");
+        assertThat(browser.findElements(By.cssSelector("#maps rect.gap"))).isNotEmpty();
+        picture(browser, "filtered");
+        new Actions(browser).sendKeys(Keys.ESCAPE).perform();
+        assertThat(shown(browser)).startsWith("100 of 1001");
+    }
+
+    private static void movesAndShowsMore(ChromeDriver browser) {
+        By maps = By.cssSelector("#maps li");
+        browser.findElement(maps).click();
+        new Actions(browser)
+                .sendKeys(Keys.ARROW_DOWN, Keys.ARROW_DOWN, Keys.ARROW_UP)
+                .perform();
+        assertThat(browser.findElements(maps).indexOf(browser.switchTo().activeElement()))
+                .isEqualTo(1);
+
+        browser.findElement(By.id("with-findings")).click();
+        assertThat(shown(browser)).startsWith("2 of 2 shown");
+        browser.findElement(By.id("with-findings")).click();
+        browser.findElement(By.id("more")).click();
+        assertThat(browser.findElements(maps)).hasSize(200);
+    }
+
+    private void followsTheColourScheme(ChromeDriver browser) throws IOException {
+        assertThat(background(browser, "light")).isNotEqualTo(background(browser, "dark"));
+        picture(browser, "dark");
+    }
+
+    private static String background(ChromeDriver browser, String scheme) {
+        browser.executeCdpCommand(
+                "Emulation.setEmulatedMedia",
+                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+        return browser.findElement(By.tagName("body")).getCssValue("background-color");
+    }
+
+    private static String shown(ChromeDriver browser) {
+        return browser.findElement(By.id("shown")).getText();
+    }
+
+    private void picture(ChromeDriver browser, String name) throws IOException {
+        byte[] png = browser.getScreenshotAs(OutputType.BYTES);
         assertThat(png).hasSizeGreaterThan(20_000);
         Files.write(
                 Files.createDirectories(Path.of("target", "report-pictures")).resolve(name + ".png"), png);

@@ -98,21 +98,21 @@ select p.cluster_id,
        textual_id(p.topic_id) as topic_id,
        p.partition,
        p.version,
-       count(s.segment_id) as segments,
-       coalesce(sum(s.size_in_bytes::bigint), 0)::bigint as bytes,
-       min(s.start_offset) as start_offset,
-       max(s.end_offset) as end_offset,
+       count(*) filter (where s.state = 1) as segments,
+       coalesce(sum(s.size_in_bytes::bigint) filter (where s.state = 1), 0)::bigint as bytes,
+       min(s.start_offset) filter (where s.state = 1) as start_offset,
+       max(s.end_offset) filter (where s.state = 1) as end_offset,
        count(*) filter (where s.state = 0) as copy_started,
        count(*) filter (where s.state = 1) as copy_finished,
        count(*) filter (where s.state = 2) as delete_started,
-       time_of(min(s.max_timestamp_ms) filter (where s.max_timestamp_ms >= 0)) as oldest,
-       time_of(max(s.max_timestamp_ms) filter (where s.max_timestamp_ms >= 0)) as newest,
+       time_of(min(s.max_timestamp_ms) filter (where s.state = 1 and s.max_timestamp_ms >= 0)) as oldest,
+       time_of(max(s.max_timestamp_ms) filter (where s.state = 1 and s.max_timestamp_ms >= 0)) as newest,
        time_of(max(s.event_timestamp_ms)) as changed_at,
        deletion_state(p.deletion) as deletion
 from topic_partition p
 left join segment s on s.partition_id = p.partition_id and s.deleted_at is null
 group by p.partition_id;
-comment on view partitions is 'Each partition with what is live in it.';
+comment on view partitions is 'Each partition with the totals of its finished segments, and the number of live segments in each state.';
 
 create or replace view topics as
 select cluster_id,
@@ -129,7 +129,7 @@ select cluster_id,
        max(changed_at) as changed_at
 from partitions
 group by cluster_id, topic, topic_id;
-comment on view topics is 'Each topic with what is live in it.';
+comment on view topics is 'Each topic with the totals of its finished segments, and the number of live segments in each state.';
 
 create or replace view epoch_coverage as
 select p.cluster_id,
