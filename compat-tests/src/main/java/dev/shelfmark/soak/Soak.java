@@ -3,6 +3,7 @@ package dev.shelfmark.soak;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
+import dev.shelfmark.soak.FailoverScenario.Casualties;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -43,6 +44,19 @@ public final class Soak implements Callable<Integer> {
             description = "Removes a segment from the catalogue half-way, to show that the checks find it.")
     private boolean plant;
 
+    @Option(
+            names = "--failovers",
+            paramLabel = "N",
+            description = "Instead of the other faults, fails PostgreSQL over N times to an asynchronous standby that"
+                    + " lacks acknowledged commits. The brokers must heal the catalogue. Ignores --minutes.")
+    private int failovers;
+
+    @Option(
+            names = "--kill-broker",
+            description =
+                    "With --failovers: also kills a broker at each failover, and then runs 'shelfmark repair' once.")
+    private boolean killBroker;
+
     private Soak() {}
 
     /** Runs the command and ends the JVM with its exit code. */
@@ -54,12 +68,38 @@ public final class Soak implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (failovers > 0 && (store != Store.POSTGRES || plant)) {
+            throw new CommandLine.ParameterException(
+                    new CommandLine(this), "--failovers needs --store postgres, and excludes --plant");
+        }
+        if (killBroker && failovers <= 0) {
+            throw new CommandLine.ParameterException(new CommandLine(this), "--kill-broker needs --failovers");
+        }
+        System.out.println("Seed " + seed);
+        List<String> faults = failovers > 0 ? runFailovers() : runOutages();
+        System.out.println(faults.isEmpty() ? "No fault found." : "Found " + faults.size() + " faults.");
+        return faults.isEmpty() ? 0 : 1;
+    }
+
+    private List<String> runFailovers() {
+        Casualties casualties = killBroker ? Casualties.DATABASE_AND_BROKER : Casualties.DATABASE;
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
+                Scenario scenario = new FailoverScenario(catalogue, failovers, casualties, seed);
+                SoakRun run = new SoakRun(catalogue, scenario)) {
+            return run.findFaults();
+        }
+    }
+
+    private List<String> runOutages() {
         Duration length = Duration.ofMillis((long) (minutes * 60_000));
-        try (CatalogueServer catalogue = store == Store.POSTGRES ? JdbcCatalogue.start() : DynamoDbCatalogue.start();
-                SoakRun run = new SoakRun(catalogue, length, seed, plant)) {
-            List<String> faults = run.findFaults();
-            System.out.println(faults.isEmpty() ? "No fault found." : "Found " + faults.size() + " faults.");
-            return faults.isEmpty() ? 0 : 1;
+        try (CatalogueServer catalogue =
+                        store == Store.POSTGRES ? JdbcCatalogue.start() : DynamoDbCatalogue.startWithWriteFaults();
+                OutageScenario scenario = new OutageScenario(catalogue, length, seed);
+                SoakRun run = new SoakRun(catalogue, scenario)) {
+            if (plant) {
+                scenario.plantLostSegment();
+            }
+            return run.findFaults();
         }
     }
 }

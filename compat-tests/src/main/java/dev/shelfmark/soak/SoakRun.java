@@ -3,7 +3,6 @@ package dev.shelfmark.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.catalogue.rules.MetadataEvent;
-import dev.shelfmark.compat.broker.Broker;
 import dev.shelfmark.compat.broker.Ledger;
 import dev.shelfmark.compat.broker.TestCluster;
 import dev.shelfmark.compat.broker.TierOffsets;
@@ -11,18 +10,13 @@ import dev.shelfmark.compat.broker.TieredTopic;
 import dev.shelfmark.compat.broker.TopicSpec;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.harness.Concurrently;
-import dev.shelfmark.compat.harness.FaultProxy;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -36,6 +30,7 @@ import org.awaitility.Awaitility;
 final class SoakRun implements AutoCloseable {
 
     private static final int PARTITIONS = 2;
+    private static final Duration LONGEST_RUN = Duration.ofDays(7);
     private static final Duration SETTLED = Duration.ofSeconds(90);
 
     /** The number of segments that retention by size keeps, and the number that it deletes at a time. */
@@ -44,46 +39,43 @@ final class SoakRun implements AutoCloseable {
     private static final int EXPIRED_SEGMENTS = 10;
     private static final int RECORDS_PER_SEGMENT = 40;
 
-    /** Kafka deletes the same amount again if its first attempt failed, for example after a leader was killed. */
+    /** A new leader deletes the same amount again if the one before it did not finish its deletions. */
     private static final int LEAST_KEPT_RECORDS = (KEPT_SEGMENTS - 4 * EXPIRED_SEGMENTS) * RECORDS_PER_SEGMENT;
 
     private final CatalogueServer catalogue;
-    private final Duration length;
-    private final boolean plant;
-    private final Random brokerFaults;
-    private final Random databaseFaults;
-    private final FaultProxy database;
+    private final Scenario scenario;
     private final TestCluster cluster;
+    private final TieredTopic kept;
+    private final TieredTopic shortened;
     private final long begin;
     private final List<String> found = new CopyOnWriteArrayList<>();
+    private volatile boolean scenarioEnded;
 
-    /** Starts the brokers, with a proxy between them and the catalogue's database. */
-    SoakRun(CatalogueServer catalogue, Duration length, long seed, boolean plant) {
+    /** Starts the brokers and creates the topics. */
+    SoakRun(CatalogueServer catalogue, Scenario scenario) {
+        this.scenario = scenario;
         this.catalogue = catalogue;
-        this.length = length;
-        this.plant = plant;
-        this.brokerFaults = new Random(seed);
-        this.databaseFaults = new Random(seed + 1);
-        Map<String, String> settings = new HashMap<>(catalogue.brokerSettings());
-        String key = settings.containsKey("jdbc.url") ? "jdbc.url" : "dynamodb.endpoint";
-        String address = settings.getOrDefault(key, "");
-        URI server = URI.create(address.replace("jdbc:", ""));
-        // Shorter than an outage, so that deletions fail and retention must repeat them.
-        settings.put("write.timeout.ms", "1000");
-        database = new FaultProxy(server.getHost(), server.getPort());
-        settings.put(key, address.replace(server.getAuthority(), database.host() + ":" + database.port()));
         cluster = TestCluster.builder()
                 .brokers(3)
-                .catalogue(catalogue.brokerProperties(settings))
+                .catalogue(catalogue.brokerProperties(scenario.brokerSettings()))
                 .startAfter(catalogue::register);
         begin = System.nanoTime();
-        note("three brokers run; the catalogue is at " + catalogue.address() + "; seed " + seed);
+        note("three brokers run; the catalogue is at " + catalogue.address());
+        kept = cluster.create(everywhere("kept").partitions(PARTITIONS));
+        shortened = cluster.create(everywhere("shortened"));
     }
 
-    /** Runs until the time is up or a check fails, and returns the failures. */
+    TestCluster cluster() {
+        return cluster;
+    }
+
+    /** Returns the topics that have traffic. */
+    List<TieredTopic> topics() {
+        return List.of(kept, shortened);
+    }
+
+    /** Runs until the scenario ends or a check fails, and returns the failures. */
     List<String> findFaults() {
-        TieredTopic kept = cluster.create(everywhere("kept").partitions(PARTITIONS));
-        TieredTopic shortened = cluster.create(everywhere("shortened"));
         List<Ledger> ledgers = new ArrayList<>();
         List<Callable<Object>> tasks = new ArrayList<>();
         for (int partition = 0; partition < PARTITIONS; partition++) {
@@ -92,28 +84,31 @@ final class SoakRun implements AutoCloseable {
             tasks.add(task("reading " + kept.partition(partition), () -> writeAndRead(ledger)));
         }
         tasks.add(task("retention of " + shortened, () -> watchRetention(shortened)));
-        tasks.add(task("broker faults", this::disturbBrokers));
-        tasks.add(task("database faults", this::disturbDatabase));
-        if (plant) {
-            tasks.add(task("planting a fault", () -> removeSegment(kept)));
-        }
-        Concurrently.run(tasks, length.plusMinutes(10));
+        tasks.add(task("causing faults", () -> {
+            scenario.disturb(this);
+            scenarioEnded = true;
+        }));
+        Concurrently.run(tasks, LONGEST_RUN);
         if (found.isEmpty()) {
-            checked("the end", () -> checkQuietCluster(kept, shortened, ledgers));
+            checked("the end", () -> checkQuietCluster(ledgers));
+        }
+        if (!found.isEmpty()) {
+            cluster.printLogs(System.err);
         }
         ledgers.forEach(Ledger::close);
         return List.copyOf(found);
     }
 
-    private static TopicSpec everywhere(String name) {
+    static TopicSpec everywhere(String name) {
         return TopicSpec.named(name, 1, 2, 3).with("min.insync.replicas", "2");
     }
 
-    private boolean running() {
-        return found.isEmpty() && System.nanoTime() - begin < length.toNanos();
+    boolean running() {
+        return found.isEmpty() && !scenarioEnded;
     }
 
-    private Callable<Object> task(String name, Runnable work) {
+    /** Returns a task whose failure counts as a fault found. */
+    Callable<Object> task(String name, Runnable work) {
         return Executors.callable(() -> checked(name, work));
     }
 
@@ -160,60 +155,21 @@ final class SoakRun implements AutoCloseable {
         topic.configure("retention.bytes", Integer.toString(segments * TopicSpec.SEGMENT_BYTES));
     }
 
-    private void disturbBrokers() {
-        pause(Duration.ofSeconds(5));
-        for (int turn = 0; running(); turn++) {
-            Broker broker = cluster.broker(1 + brokerFaults.nextInt(3));
-            Duration lasting = Duration.ofMillis(500 + brokerFaults.nextInt(9_500));
-            if (turn % 2 == 0) {
-                note("kill " + broker + " for " + lasting.toMillis() + " ms");
-                broker.kill();
-                pause(lasting);
-                broker.start();
-                cluster.awaitUp(broker);
-            } else {
-                note("freeze " + broker + " for " + lasting.toMillis() + " ms");
-                broker.pause();
-                pause(lasting);
-                broker.resume();
-            }
-            pause(Duration.ofMillis(3_000 + brokerFaults.nextInt(5_000)));
-        }
+    /** Simulates a database that loses an acknowledged commit. */
+    void removeSegment() {
+        // Another fault may keep the database from taking this write for a while.
+        Awaitility.await().atMost(SETTLED).ignoreExceptions().untilAsserted(this::tryToRemoveSegment);
     }
 
-    private void disturbDatabase() {
-        pause(Duration.ofSeconds(5));
-        for (int turn = 0; running(); turn++) {
-            Duration lasting = Duration.ofMillis(500 + databaseFaults.nextInt(14_500));
-            switch (turn % 4) {
-                case 0 -> disturb("refuse connections to the database", lasting, database::refuse, database::heal);
-                case 1 ->
-                    disturb("lose an answer of the database", lasting, () -> database.swallowAnswer(3), database::heal);
-                case 2 -> disturb("keep the database silent", lasting, database::blackHole, database::heal);
-                default -> disturb("stop the database", lasting, catalogue::stop, catalogue::resume);
-            }
-            pause(Duration.ofMillis(3_000 + databaseFaults.nextInt(5_000)));
-        }
-    }
-
-    private void disturb(String what, Duration lasting, Runnable fault, Runnable end) {
-        note(what + " for " + lasting.toMillis() + " ms");
-        fault.run();
-        pause(lasting);
-        end.run();
-    }
-
-    /** Simulates a database that loses an acknowledged commit, halfway through the run. */
-    private void removeSegment(TieredTopic topic) {
-        pause(length.dividedBy(2));
-        SegmentRecord lost = rows(topic, 0).stream()
+    private void tryToRemoveSegment() {
+        SegmentRecord lost = rows(kept, 0).stream()
                 .filter(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED)
                 .findFirst()
                 .orElseThrow();
         note("remove segment " + TextualId.of(lost.segmentId()) + " from the catalogue");
         catalogue.write(
                 cluster.clusterId(),
-                new TopicIdPartition(topic.id(), topic.partition(0)),
+                new TopicIdPartition(kept.id(), kept.partition(0)),
                 List.of(
                         event(lost, SegmentState.DELETE_SEGMENT_STARTED),
                         event(lost, SegmentState.DELETE_SEGMENT_FINISHED)));
@@ -224,7 +180,7 @@ final class SoakRun implements AutoCloseable {
     }
 
     /** Restarted brokers have nothing in memory: every answer comes from the database. */
-    private void checkQuietCluster(TieredTopic kept, TieredTopic shortened, List<Ledger> ledgers) {
+    private void checkQuietCluster(List<Ledger> ledgers) {
         note("no more faults; restart the brokers and read everything");
         cluster.brokers().forEach(cluster::restart);
         int records = 0;
@@ -236,6 +192,7 @@ final class SoakRun implements AutoCloseable {
             awaitAgreement(kept, partition);
         }
         awaitAgreement(shortened, 0);
+        scenario.check(this);
     }
 
     /** Waits until each object has a row, and each readable segment an object. */
@@ -262,11 +219,11 @@ final class SoakRun implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    private void note(String what) {
+    void note(String what) {
         System.out.printf("%6.1f s %s%n", (System.nanoTime() - begin) / 1e9, what);
     }
 
-    private static void pause(Duration duration) {
+    static void pause(Duration duration) {
         if (!Backoff.sleep(duration)) {
             throw new IllegalStateException("interrupted");
         }
@@ -275,6 +232,5 @@ final class SoakRun implements AutoCloseable {
     @Override
     public void close() {
         cluster.close();
-        database.close();
     }
 }

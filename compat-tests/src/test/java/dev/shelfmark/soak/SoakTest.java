@@ -34,7 +34,11 @@ final class SoakTest {
 
     private static List<String> faults(Duration length, boolean plant) {
         try (CatalogueServer catalogue = JdbcCatalogue.start();
-                SoakRun run = new SoakRun(catalogue, length, SEED, plant)) {
+                OutageScenario scenario = new OutageScenario(catalogue, length, SEED);
+                SoakRun run = new SoakRun(catalogue, scenario)) {
+            if (plant) {
+                scenario.plantLostSegment();
+            }
             return run.findFaults();
         }
     }

@@ -106,6 +106,22 @@ public final class LocalPostgres extends PostgresServer {
         }
     }
 
+    /** Stops the server without a checkpoint, as a crash does. */
+    void crash() {
+        run("pg_ctl", "--mode=immediate", "--wait", "stop");
+    }
+
+    /** Ends the recovery of a standby, so that it accepts writes. */
+    void promote() {
+        run("pg_ctl", "--wait", "promote");
+    }
+
+    /** Replaces the data of this server by a copy of another one's. Both must be stopped. */
+    void copyDataFrom(LocalPostgres other) {
+        ChildProcess.run(log(), List.of("rm", "-rf", data().toString()));
+        ChildProcess.run(log(), List.of("cp", "-Rp", other.data().toString(), data().toString()));
+    }
+
     /** Stops the server and removes its data. */
     @Override
     public void close() {

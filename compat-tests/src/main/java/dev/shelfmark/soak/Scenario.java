@@ -1,0 +1,19 @@
+package dev.shelfmark.soak;
+
+import java.util.Map;
+
+/** The faults of a soak test. */
+interface Scenario extends AutoCloseable {
+
+    /** Returns the plugin's settings for the brokers. */
+    Map<String, String> brokerSettings();
+
+    /** Causes the faults. The run's traffic goes on until this returns. */
+    void disturb(SoakRun run);
+
+    /** Makes further checks at the end, when the cluster is quiet. */
+    default void check(SoakRun run) {}
+
+    @Override
+    void close();
+}
