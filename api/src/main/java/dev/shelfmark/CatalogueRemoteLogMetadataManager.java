@@ -102,9 +102,9 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
                 topic -> topic.putRemotePartitionDeleteMetadata(deletion)));
     }
 
-    private CompletableFuture<Void> write(WriteRequest report) {
+    private CompletableFuture<Void> write(WriteRequest request) {
         CataloguePlugin started = plugin();
-        return bridge == null ? started.write(report) : bridge.write(report);
+        return bridge == null ? started.write(request) : bridge.write(request);
     }
 
     @Override
@@ -112,7 +112,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
             TopicIdPartition partition, int epoch, long offset) throws RemoteStorageException {
         return read(
                 "lookup",
-                catalogue -> catalogue.lookup(key(partition), epoch, offset, as(partition)),
+                catalogue -> catalogue.lookup(key(partition), epoch, offset, toKafka(partition)),
                 topic -> topic.remoteLogSegmentMetadata(partition, epoch, offset));
     }
 
@@ -121,7 +121,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
             TopicIdPartition partition, int epoch, long offset) throws RemoteStorageException {
         return read(
                 "next-with-txn-index",
-                catalogue -> catalogue.nextWithTxnIndex(key(partition), epoch, offset, as(partition)),
+                catalogue -> catalogue.nextWithTxnIndex(key(partition), epoch, offset, toKafka(partition)),
                 topic -> topic.nextSegmentWithTxnIndex(partition, epoch, offset));
     }
 
@@ -158,7 +158,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     }
 
     private Iterator<RemoteLogSegmentMetadata> list(SegmentCatalogue catalogue, TopicIdPartition partition) {
-        Iterator<RemoteLogSegmentMetadata> segments = catalogue.list(key(partition), as(partition));
+        Iterator<RemoteLogSegmentMetadata> segments = catalogue.list(key(partition), toKafka(partition));
         if (BrokerThread.current().mayRunRetention() && segments.hasNext()) {
             retentionGuard.check(partition);
         }
@@ -170,7 +170,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
             throws RemoteStorageException {
         Iterator<RemoteLogSegmentMetadata> segments = read(
                 "list-epoch",
-                catalogue -> catalogue.list(key(partition), epoch, as(partition)),
+                catalogue -> catalogue.list(key(partition), epoch, toKafka(partition)),
                 topic -> topic.listRemoteLogSegments(partition, epoch));
         return retentionPasses.visibleSegments(partition, epoch, segments);
     }
@@ -201,7 +201,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
         return plugin().key(partition);
     }
 
-    private static Function<SegmentRecord, RemoteLogSegmentMetadata> as(TopicIdPartition partition) {
+    private static Function<SegmentRecord, RemoteLogSegmentMetadata> toKafka(TopicIdPartition partition) {
         return segment -> KafkaMapping.segment(partition, segment);
     }
 

@@ -33,20 +33,20 @@ public final class KafkaExceptions {
     public static RemoteStorageException refused(WriteOutcome.Refused refused) {
         return refused.missing()
                 ? new RemoteResourceNotFoundException(refused.reason())
-                : new Refusal(refused.reason());
+                : new IllegalTransitionException(refused.reason());
     }
 
     /** Whether a write failed because it was refused, so that the store did answer. */
     public static boolean isRefusal(@Nullable Throwable failure) {
-        return failure instanceof Refusal
+        return failure instanceof IllegalTransitionException
                 || failure instanceof RemoteResourceNotFoundException
                 || (failure != null && isRefusal(failure.getCause()));
     }
 
-    private static final class Refusal extends RemoteStorageException {
+    private static final class IllegalTransitionException extends RemoteStorageException {
         private static final long serialVersionUID = 1;
 
-        Refusal(String message) {
+        IllegalTransitionException(String message) {
             super(message);
         }
     }

@@ -14,12 +14,12 @@ import java.util.random.RandomGenerator;
  */
 public record Backoff(Duration first, Duration longest) {
 
-    private static final int MOST_DOUBLINGS = 30;
+    private static final int MAX_DOUBLINGS = 30;
 
     /** Returns the longest pause after an attempt. Attempts count from 1. */
     public Duration limit(int attempt) {
         long doubled = first.toNanos();
-        for (int i = 1; i < Math.min(attempt, MOST_DOUBLINGS) && doubled < longest.toNanos(); i++) {
+        for (int i = 1; i < Math.min(attempt, MAX_DOUBLINGS) && doubled < longest.toNanos(); i++) {
             doubled *= 2;
         }
         return Duration.ofNanos(Math.min(doubled, longest.toNanos()));

@@ -22,7 +22,7 @@ import java.util.UUID;
  */
 public final class IndexEditor {
 
-    private static final int LEAST_BATCH = 1_024;
+    private static final int MIN_BATCH = 1_024;
 
     /** The changes that are not in the chunks yet, by id. */
     private Map<UUID, SegmentRecord> pending = new LinkedHashMap<>();
@@ -34,7 +34,7 @@ public final class IndexEditor {
     public void put(SegmentRecord segment) {
         pending.put(segment.segmentId(), segment);
         // A merge visits every segment. With batches that grow, a load still takes linear time.
-        if (pending.size() >= Math.max(LEAST_BATCH, size / 4)) {
+        if (pending.size() >= Math.max(MIN_BATCH, size / 4)) {
             merge();
         }
     }

@@ -67,7 +67,7 @@ public final class PartitionIndex {
      * the offset, it is the one that finished last. Within an epoch an offset always names the same record, so each of
      * them is correct, and the newest is the least likely to be deleted soon.
      */
-    public <T> Optional<T> lookup(int epoch, long offset, Function<SegmentRecord, T> as) {
+    public <T> Optional<T> lookup(int epoch, long offset, Function<SegmentRecord, T> mapper) {
         SegmentChunk bestChunk = null;
         int best = -1;
         // A segment that holds the offset starts at most the largest span below it.
@@ -89,14 +89,14 @@ public final class PartitionIndex {
                 }
             }
         }
-        return bestChunk == null ? Optional.empty() : Optional.of(as.apply(bestChunk.segment(best)));
+        return bestChunk == null ? Optional.empty() : Optional.of(mapper.apply(bestChunk.segment(best)));
     }
 
     /**
      * Finds the first finished segment, by start offset, that may have a transaction index and has records of the epoch
      * at or after the offset.
      */
-    public <T> Optional<T> nextWithTxnIndex(int epoch, long offset, Function<SegmentRecord, T> as) {
+    public <T> Optional<T> nextWithTxnIndex(int epoch, long offset, Function<SegmentRecord, T> mapper) {
         for (int c = Math.max(0, SegmentChunk.floor(firstStartOffsets, offset - head.maxOffsetSpan() - 1));
                 c < chunks.length;
                 c++) {
@@ -106,7 +106,7 @@ public final class PartitionIndex {
             }
             for (int i = 0; i < chunk.size(); i++) {
                 if (chunk.finishedWithTxnIndex(i) && chunk.reaches(i, epoch, offset)) {
-                    return Optional.of(as.apply(chunk.segment(i)));
+                    return Optional.of(mapper.apply(chunk.segment(i)));
                 }
             }
         }
@@ -114,13 +114,13 @@ public final class PartitionIndex {
     }
 
     /** Returns all segments, in order. */
-    public <T> Iterator<T> list(Function<SegmentRecord, T> as) {
-        return new Segments<>(null, as);
+    public <T> Iterator<T> list(Function<SegmentRecord, T> mapper) {
+        return new Segments<>(null, mapper);
     }
 
     /** Returns all segments that have the epoch, in order. */
-    public <T> Iterator<T> list(int epoch, Function<SegmentRecord, T> as) {
-        return new Segments<>(epoch, as);
+    public <T> Iterator<T> list(int epoch, Function<SegmentRecord, T> mapper) {
+        return new Segments<>(epoch, mapper);
     }
 
     /**
@@ -140,13 +140,13 @@ public final class PartitionIndex {
     /** Iterates over the chunks and creates each answer when it is asked for. */
     private final class Segments<T> implements Iterator<T> {
         private final @Nullable Integer epoch;
-        private final Function<SegmentRecord, T> as;
+        private final Function<SegmentRecord, T> mapper;
         private int chunk;
         private int position;
 
-        Segments(@Nullable Integer epoch, Function<SegmentRecord, T> as) {
+        Segments(@Nullable Integer epoch, Function<SegmentRecord, T> mapper) {
             this.epoch = epoch;
-            this.as = as;
+            this.mapper = mapper;
         }
 
         /** Moves to the next matching segment, unless already at one. Returns false at the end. */
@@ -170,7 +170,7 @@ public final class PartitionIndex {
             if (!hasNext()) {
                 throw new NoSuchElementException();
             }
-            return as.apply(chunks[chunk].segment(position++));
+            return mapper.apply(chunks[chunk].segment(position++));
         }
     }
 }

@@ -85,7 +85,7 @@ public final class PartitionUpdate {
 
     private WriteOutcome delete(DeletePartition event) {
         PartitionDeletion target = event.state();
-        if (!SegmentLifecycle.legal(deletion, target)) {
+        if (!SegmentLifecycle.isValidTransition(deletion, target)) {
             return new WriteOutcome.Refused(
                     false, "the partition's deletion can't go from " + deletion + " to " + target);
         }

@@ -64,7 +64,7 @@ public final class SegmentLifecycle {
     }
 
     /** Whether a segment may go from one state to another. Null stands for an unknown segment. */
-    public static boolean legal(@Nullable SegmentState from, SegmentState to) {
+    public static boolean isValidTransition(@Nullable SegmentState from, SegmentState to) {
         if (from == null) {
             return to == COPY_SEGMENT_STARTED;
         }
@@ -77,7 +77,7 @@ public final class SegmentLifecycle {
     }
 
     /** Whether a partition's deletion may go from one state to another. */
-    public static boolean legal(PartitionDeletion from, PartitionDeletion to) {
+    public static boolean isValidTransition(PartitionDeletion from, PartitionDeletion to) {
         return to == from
                 || switch (from) {
                     case NONE -> to == PartitionDeletion.DELETE_PARTITION_MARKED;
@@ -95,7 +95,7 @@ public final class SegmentLifecycle {
      */
     public static Decision decide(@Nullable SegmentRecord current, AddSegment event, long version) {
         SegmentRecord added = event.segment();
-        if (!legal(current == null ? null : current.state(), COPY_SEGMENT_STARTED)) {
+        if (!isValidTransition(current == null ? null : current.state(), COPY_SEGMENT_STARTED)) {
             return Decision.refused(added.segmentId(), current == null ? null : current.state(), COPY_SEGMENT_STARTED);
         }
         return putIfDifferent(
@@ -110,7 +110,7 @@ public final class SegmentLifecycle {
      */
     public static Decision decide(@Nullable SegmentRecord current, UpdateSegment event, long version) {
         SegmentState target = event.state();
-        if (current == null || !legal(current.state(), target)) {
+        if (current == null || !isValidTransition(current.state(), target)) {
             SegmentState from = current == null ? null : current.state();
             boolean late = target != COPY_SEGMENT_FINISHED && (from == null || from == DELETE_SEGMENT_FINISHED);
             return late
@@ -135,10 +135,10 @@ public final class SegmentLifecycle {
     }
 
     private static Decision putIfDifferent(@Nullable SegmentRecord current, SegmentRecord next) {
-        return current != null && sameButVersion(current, next) ? Decision.unchanged() : Decision.put(next);
+        return current != null && equalsIgnoringVersion(current, next) ? Decision.unchanged() : Decision.put(next);
     }
 
-    private static boolean sameButVersion(SegmentRecord current, SegmentRecord next) {
+    private static boolean equalsIgnoringVersion(SegmentRecord current, SegmentRecord next) {
         return next.equals(current.toBuilder().version(next.version()).build());
     }
 }

@@ -119,14 +119,14 @@ final class BridgedWrites {
             Write next = each.next();
             if (next.isDone()) {
                 each.remove();
-            } else if (!waiting.contains(next.report.partition())) {
+            } else if (!waiting.contains(next.request.partition())) {
                 Optional<Permit> permit = permits.begin();
                 if (permit.isEmpty()) {
                     return;
                 } else if (send(next, permit.get())) {
                     each.remove();
                 } else {
-                    waiting.add(next.report.partition());
+                    waiting.add(next.request.partition());
                 }
             }
         }
@@ -139,17 +139,17 @@ final class BridgedWrites {
             if (permit.source() == SourceOfTruth.TOPIC) {
                 // A manager that has not read the partition yet would write the report, but then fail because it cannot
                 // read it back.
-                Optional<RemoteLogMetadataManager> manager = topic.readyFor(pending.report.partition());
+                Optional<RemoteLogMetadataManager> manager = topic.readyFor(pending.request.partition());
                 if (manager.isEmpty()) {
                     return notNow(permit);
                 }
-                answer = pending.report.toTopic().on(manager.get());
+                answer = pending.request.toTopic().on(manager.get());
             } else {
-                answer = catalogue.write(pending.report);
+                answer = catalogue.write(pending.request);
             }
         } catch (IllegalStateException notStarted) {
             // Kafka's manager is starting or closing, and has sent nothing.
-            LOG.debug("{}: not sent yet", pending.report, notStarted);
+            LOG.debug("{}: not sent yet", pending.request, notStarted);
             return notNow(permit);
         } catch (RemoteStorageException | RuntimeException | Error e) {
             // Errors too: a permit that is never returned would block the next cutover or rollback.
@@ -221,7 +221,7 @@ final class BridgedWrites {
                             "writes that were repeated because the source of truth had changed");
             LOG.info(
                     "{} was written to the {} before the cluster was {} (revision {}): writing it to the {} too",
-                    pending.report,
+                    pending.request,
                     written.where(),
                     snapshot.state(),
                     snapshot.revision(),

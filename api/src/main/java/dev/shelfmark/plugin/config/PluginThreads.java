@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class PluginThreads implements ThreadFactory {
 
     private final String prefix;
-    private final AtomicInteger made = new AtomicInteger();
+    private final AtomicInteger created = new AtomicInteger();
 
     /** Creates a factory whose threads are named after the broker and the purpose. */
     public PluginThreads(int brokerId, String purpose) {
@@ -41,7 +41,7 @@ public final class PluginThreads implements ThreadFactory {
 
     @Override
     public Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, prefix + made.incrementAndGet());
+        Thread thread = new Thread(task, prefix + created.incrementAndGet());
         thread.setDaemon(true);
         thread.setContextClassLoader(PluginThreads.class.getClassLoader());
         return thread;

@@ -87,11 +87,11 @@ public final class RlmmConfig {
      * The gate must not close because a poll of the cluster's record and the heartbeat after it take as long as the
      * store's time limits allow.
      */
-    private static final Duration LEAST_LEASE = Duration.ofSeconds(30);
+    private static final Duration MIN_LEASE = Duration.ofSeconds(30);
 
     private static final long DAY_MS = 24L * 60 * 60 * 1000;
     /** A hundred years. */
-    private static final long LONGEST_MS = 36_500 * DAY_MS;
+    private static final long MAX_MS = 36_500 * DAY_MS;
 
     private final AbstractConfig values;
     private final StoreProvider provider;
@@ -111,11 +111,12 @@ public final class RlmmConfig {
         DuplicateJarCheck.require(stores);
         values = new AbstractConfig(configDef(), given, false);
         provider = provider(values.getString(STORE), stores);
-        refuseUnknown(given.keySet());
+        rejectUnknownKeys(given.keySet());
         Placeholders.refuseUnresolved(given, BROKER_PREFIX);
         storeValues = provider.configDef().parse(given);
-        clusterId = fromBroker(given, "cluster.id");
-        brokerId = Integer.parseInt(fromBroker(given, given.containsKey("node.id") ? "node.id" : "broker.id"));
+        clusterId = requireBrokerSetting(given, "cluster.id");
+        brokerId =
+                Integer.parseInt(requireBrokerSetting(given, given.containsKey("node.id") ? "node.id" : "broker.id"));
         stateDirectory = stateDirectory(values.getString(STATE_DIRECTORY), given);
     }
 
@@ -133,7 +134,7 @@ public final class RlmmConfig {
                         WRITE_TIMEOUT_MS,
                         LONG,
                         30_000L,
-                        fromMs(100),
+                        atLeastMs(100),
                         MEDIUM,
                         "How long a write about a copied or deleted segment may take, in milliseconds, retries "
                                 + "included. After that the write fails, and the broker tries again with its next "
@@ -159,7 +160,7 @@ public final class RlmmConfig {
                         CACHE_LEADER_MAX_STALENESS_MS,
                         LONG,
                         5_000L,
-                        fromMs(0),
+                        atLeastMs(0),
                         MEDIUM,
                         "How long a partition that this broker leads is answered from memory without asking the store "
                                 + "whether something changed, in milliseconds. The broker sees its own changes at "
@@ -168,7 +169,7 @@ public final class RlmmConfig {
                         CACHE_FOLLOWER_MAX_STALENESS_MS,
                         LONG,
                         0L,
-                        fromMs(0),
+                        atLeastMs(0),
                         LOW,
                         "The same for partitions that this broker does not lead. 0 asks the store for every answer, so "
                                 + "that what a leader has committed is seen at once.")
@@ -176,7 +177,7 @@ public final class RlmmConfig {
                         CACHE_OUTAGE_MAX_STALENESS_MS,
                         LONG,
                         300_000L,
-                        fromMs(0),
+                        atLeastMs(0),
                         MEDIUM,
                         "How long a partition that this broker leads is still answered from memory while the store "
                                 + "can't be reached, in milliseconds. After that, reads of tiered data fail with an "
@@ -218,7 +219,7 @@ public final class RlmmConfig {
                         MIGRATION_WRITE_WAIT_MS,
                         LONG,
                         120_000L,
-                        fromMs(1_000),
+                        atLeastMs(1_000),
                         LOW,
                         "With migration.mode=bridge: how long the report of a copied or deleted segment may "
                                 + "take, in milliseconds, including the wait during a cutover or rollback. After "
@@ -227,14 +228,14 @@ public final class RlmmConfig {
                         DELETED_RETENTION_MS,
                         LONG,
                         7 * DAY_MS,
-                        fromMs(60_000),
+                        atLeastMs(60_000),
                         MEDIUM,
                         "How long the record of a deleted segment is kept for audits, in milliseconds.")
                 .define(
                         HISTORY_RETENTION_MS,
                         LONG,
                         7 * DAY_MS,
-                        fromMs(0),
+                        atLeastMs(0),
                         MEDIUM,
                         "How long the history of state changes is kept for `shelfmark history`, in milliseconds: for "
                                 + "each change of a segment or of a partition's deletion, when it was, by which "
@@ -244,7 +245,7 @@ public final class RlmmConfig {
                         PURGE_INTERVAL_MS,
                         LONG,
                         600_000L,
-                        fromMs(1_000),
+                        atLeastMs(1_000),
                         LOW,
                         "How often the broker removes records of deleted segments and history that are due, in "
                                 + "milliseconds. The brokers of a cluster share the work.")
@@ -252,14 +253,14 @@ public final class RlmmConfig {
                         CLOSE_TIMEOUT_MS,
                         LONG,
                         10_000L,
-                        fromMs(0),
+                        atLeastMs(0),
                         LOW,
                         "How long a shutdown waits for writes in progress, in milliseconds.");
     }
 
     /** Limits a time to values that can be added to and subtracted from the current time in nanoseconds. */
-    private static ConfigDef.Range fromMs(long leastMs) {
-        return between(leastMs, LONGEST_MS);
+    private static ConfigDef.Range atLeastMs(long minMs) {
+        return between(minMs, MAX_MS);
     }
 
     /** Returns the setting, or the broker's first log directory, or a directory that does not exist. */
@@ -290,7 +291,7 @@ public final class RlmmConfig {
                         : "the stores on the class path are: " + String.join(", ", found));
     }
 
-    private void refuseUnknown(Set<String> given) {
+    private void rejectUnknownKeys(Set<String> given) {
         Set<String> known = new TreeSet<>(values.values().keySet());
         known.addAll(provider.configDef().names());
         if (bridge()) {
@@ -309,7 +310,7 @@ public final class RlmmConfig {
         }
     }
 
-    private static String fromBroker(Map<String, ?> given, String key) {
+    private static String requireBrokerSetting(Map<String, ?> given, String key) {
         Object value = given.get(key);
         if (value == null || value.toString().isEmpty()) {
             throw new ConfigException(key + " is missing: a broker passes it to its plugins by itself");
@@ -349,7 +350,7 @@ public final class RlmmConfig {
 
     /** Returns how long this broker acts on the cluster's state after it last read it. */
     public Duration lease() {
-        Duration outage = Collections.max(List.of(duration(CACHE_OUTAGE_MAX_STALENESS_MS), LEAST_LEASE));
+        Duration outage = Collections.max(List.of(duration(CACHE_OUTAGE_MAX_STALENESS_MS), MIN_LEASE));
         return bridge() ? duration(MIGRATION_LEASE_MS) : outage.plus(clusterStatePoll());
     }
 

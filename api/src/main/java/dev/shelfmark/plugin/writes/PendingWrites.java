@@ -20,67 +20,68 @@ public final class PendingWrites {
     private static final long RETRY_MS = 200;
     private static final String UNKNOWN = "; the outcome is unknown; repeating the write is safe";
 
-    private final Set<Write> open;
+    private final Set<Write> pending;
     private final ScheduledExecutorService deadlines;
-    private final Supplier<String> whyOverdue;
+    private final Supplier<String> timeoutDetail;
     private volatile boolean accepting = true;
 
     /**
      * @param deadlines a thread that no write can block
-     * @param whyOverdue returns the setting of the limit, and what else is known about a write that exceeds it
+     * @param timeoutDetail returns the setting of the limit, and what else is known about a write that exceeds it
      */
-    public PendingWrites(ScheduledExecutorService deadlines, Supplier<String> whyOverdue) {
-        this(deadlines, whyOverdue, ConcurrentHashMap.newKeySet());
+    public PendingWrites(ScheduledExecutorService deadlines, Supplier<String> timeoutDetail) {
+        this(deadlines, timeoutDetail, ConcurrentHashMap.newKeySet());
     }
 
-    PendingWrites(ScheduledExecutorService deadlines, Supplier<String> whyOverdue, Set<Write> open) {
+    PendingWrites(ScheduledExecutorService deadlines, Supplier<String> timeoutDetail, Set<Write> pending) {
         this.deadlines = deadlines;
-        this.whyOverdue = whyOverdue;
-        this.open = open;
+        this.timeoutDetail = timeoutDetail;
+        this.pending = pending;
     }
 
     /** A report and its outcome. */
     public static final class Write extends CompletableFuture<Void> {
-        public final WriteRequest report;
+        public final WriteRequest request;
         final Deadline deadline;
         private @Nullable Throwable timerFailure;
 
-        private Write(WriteRequest report, Duration limit) {
-            this.report = report;
+        private Write(WriteRequest request, Duration limit) {
+            this.request = request;
             this.deadline = Deadline.in(limit);
         }
 
         public void fail(String why, @Nullable Throwable cause) {
-            completeExceptionally(new RemoteStorageException(report + ": " + why, cause));
+            completeExceptionally(new RemoteStorageException(request + ": " + why, cause));
         }
     }
 
     /** Starts a write's timer and passes the write to a queue. Failures are reported through the future. */
-    public CompletableFuture<Void> submit(WriteRequest report, Duration limit, Consumer<Write> queue) {
-        Write write = new Write(report, limit);
-        open.add(write);
-        CompletableFuture<Void> told = write.whenComplete((done, failure) -> open.remove(write));
+    public CompletableFuture<Void> submit(WriteRequest request, Duration limit, Consumer<Write> queue) {
+        Write write = new Write(request, limit);
+        pending.add(write);
+        CompletableFuture<Void> result = write.whenComplete((done, failure) -> pending.remove(write));
         if (!accepting) {
             // Check this only after adding the write to the open ones. If it is accepted now, close() finds it there.
             write.fail("the plugin is closed", null);
-            return told;
+            return result;
         }
         try {
             Future<?> timer = deadlines.scheduleWithFixedDelay(
-                    () -> overdue(write, limit), limit.toMillis(), RETRY_MS, TimeUnit.MILLISECONDS);
+                    () -> failOverdue(write, limit), limit.toMillis(), RETRY_MS, TimeUnit.MILLISECONDS);
             Future<?> unused = write.whenComplete((done, failure) -> timer.cancel(false));
             queue.accept(write);
         } catch (RuntimeException | Error e) {
             // For example an OutOfMemoryError. If it reached Kafka's task, the task would never run again.
             write.fail("not written, or the outcome is unknown: " + e, e);
         }
-        return told;
+        return result;
     }
 
-    private void overdue(Write write, Duration limit) {
+    private void failOverdue(Write write, Duration limit) {
         try {
             write.fail(
-                    "not written within " + limit.toMillis() + " ms " + whyOverdue.get() + UNKNOWN, write.timerFailure);
+                    "not written within " + limit.toMillis() + " ms " + timeoutDetail.get() + UNKNOWN,
+                    write.timerFailure);
         } catch (RuntimeException | Error e) {
             // Throwing would cancel the timer. Its next turn reports this as the cause.
             write.timerFailure = e;
@@ -88,15 +89,15 @@ public final class PendingWrites {
     }
 
     public int size() {
-        return open.size();
+        return pending.size();
     }
 
     /** Accepts no more writes, waits until the deadline for those under way, stops their threads, and fails the rest. */
     public void close(Deadline deadline, ExecutorService writers) {
         accepting = false;
-        deadline.await(open::isEmpty);
+        deadline.await(pending::isEmpty);
         writers.shutdownNow();
         deadlines.shutdownNow();
-        open.forEach(write -> write.fail("the plugin was closed" + UNKNOWN, null));
+        pending.forEach(write -> write.fail("the plugin was closed" + UNKNOWN, null));
     }
 }

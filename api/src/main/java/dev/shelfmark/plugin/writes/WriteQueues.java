@@ -35,7 +35,7 @@ public final class WriteQueues {
 
     private static final Logger LOG = LoggerFactory.getLogger(WriteQueues.class);
 
-    private static final long NOT_YET_MS = 100;
+    private static final long RETRY_DELAY_MS = 100;
     private static final String LIMIT =
             "(" + RlmmConfig.BROKER_PREFIX + RlmmConfig.WRITE_TIMEOUT_MS + ", less for a deletion of a topic)";
 
@@ -44,7 +44,7 @@ public final class WriteQueues {
     private final RlmmMetrics metrics;
     private final int maxBatch;
     private final Map<PartitionKey, Deque<Write>> queues = new ConcurrentHashMap<>();
-    private final PendingWrites open;
+    private final PendingWrites pendingWrites;
     private final ThreadPoolExecutor writers;
     private final ScheduledExecutorService deadlines;
 
@@ -59,12 +59,12 @@ public final class WriteQueues {
         // After the close there is nothing to write: it fails what is left.
         this.writers.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         this.deadlines = new PluginThreads(config.brokerId(), "deadlines").scheduler();
-        this.open = new PendingWrites(deadlines, () -> LIMIT);
+        this.pendingWrites = new PendingWrites(deadlines, () -> LIMIT);
     }
 
     /** Queues a report. The future completes when it is durable, and fails if it is refused or the limit passes. */
-    public CompletableFuture<Void> submit(PartitionKey key, WriteRequest report, Duration limit) {
-        return open.submit(report, limit, write -> enqueue(key, write));
+    public CompletableFuture<Void> submit(PartitionKey key, WriteRequest request, Duration limit) {
+        return pendingWrites.submit(request, limit, write -> enqueue(key, write));
     }
 
     private void enqueue(PartitionKey key, Write write) {
@@ -74,14 +74,14 @@ public final class WriteQueues {
                 return queue;
             }
             // No thread is writing this partition's events, so start one.
-            drainLater(key);
+            scheduleDrain(key);
             return new ArrayDeque<>(List.of(write));
         });
     }
 
     /** Returns the number of calls that are not done. */
     public int waiting() {
-        return open.size();
+        return pendingWrites.size();
     }
 
     /** Writes a partition's events until none are left, or until another partition waits for a thread. */
@@ -89,13 +89,13 @@ public final class WriteQueues {
         List<Write> batch = List.of();
         try {
             if (!mayWrite.getAsBoolean()) {
-                Future<?> unused = deadlines.schedule(() -> drainLater(key), NOT_YET_MS, TimeUnit.MILLISECONDS);
+                Future<?> unused = deadlines.schedule(() -> scheduleDrain(key), RETRY_DELAY_MS, TimeUnit.MILLISECONDS);
                 return;
             }
-            for (batch = take(key); !batch.isEmpty(); batch = take(key)) {
+            for (batch = takeBatch(key); !batch.isEmpty(); batch = takeBatch(key)) {
                 write(key, batch);
                 if (!writers.getQueue().isEmpty() || writers.isShutdown()) {
-                    drainLater(key);
+                    scheduleDrain(key);
                     return;
                 }
             }
@@ -110,7 +110,7 @@ public final class WriteQueues {
         }
     }
 
-    private void drainLater(PartitionKey key) {
+    private void scheduleDrain(PartitionKey key) {
         writers.execute(() -> drain(key));
     }
 
@@ -118,7 +118,7 @@ public final class WriteQueues {
      * Returns a partition's next events, in order. If there are none, removes the queue, so that the next call starts a
      * new thread.
      */
-    private List<Write> take(PartitionKey key) {
+    private List<Write> takeBatch(PartitionKey key) {
         List<Write> batch = new ArrayList<>();
         queues.computeIfPresent(key, (partition, queue) -> {
             while (batch.size() < maxBatch && !queue.isEmpty()) {
@@ -137,8 +137,8 @@ public final class WriteQueues {
         try {
             List<WriteOutcome> outcomes = commits.write(
                     key,
-                    batch.get(batch.size() - 1).report.partition().topic(),
-                    batch.stream().map(pending -> pending.report.event()).toList(),
+                    batch.get(batch.size() - 1).request.partition().topic(),
+                    batch.stream().map(pending -> pending.request.event()).toList(),
                     batch.get(0).deadline);
             for (int i = 0; i < batch.size(); i++) {
                 complete(key, batch.get(i), outcomes.get(i));
@@ -190,6 +190,6 @@ public final class WriteQueues {
 
     /** Accepts no more calls, waits until the deadline for those under way, and fails the rest. */
     public void close(Deadline deadline) {
-        open.close(deadline, writers);
+        pendingWrites.close(deadline, writers);
     }
 }

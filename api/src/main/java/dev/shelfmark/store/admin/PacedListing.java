@@ -66,19 +66,19 @@ public final class PacedListing implements CatalogueListing {
     @Override
     public Page<PartitionSummary> partitions(String clusterId, @Nullable String after, int limit) {
         awaitTurn("listing of the partitions of " + clusterId);
-        return charged(listing.partitions(clusterId, after, limit));
+        return readAndCharge(listing.partitions(clusterId, after, limit));
     }
 
     @Override
     public Page<SegmentRecord> segments(PartitionKey key, Kept kept, @Nullable String after, int limit) {
         awaitTurn("listing of the segments of " + key);
-        return charged(listing.segments(key, kept, after, limit));
+        return readAndCharge(listing.segments(key, kept, after, limit));
     }
 
     @Override
     public Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit) {
         awaitTurn("listing of the history of " + key);
-        return charged(listing.history(key, after, limit));
+        return readAndCharge(listing.history(key, after, limit));
     }
 
     @Override
@@ -120,7 +120,7 @@ public final class PacedListing implements CatalogueListing {
         nextAt += (long) (Math.max(0, rows - ROWS_OF_A_REQUEST) * nanosPerRow);
     }
 
-    private <T> Page<T> charged(Page<T> page) {
+    private <T> Page<T> readAndCharge(Page<T> page) {
         charge(page.items().size());
         return page;
     }

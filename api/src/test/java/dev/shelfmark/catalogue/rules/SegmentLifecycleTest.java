@@ -28,10 +28,10 @@ class SegmentLifecycleTest {
     @ParameterizedTest
     @EnumSource(SegmentState.class)
     void the_table_of_transitions_is_kafkas(SegmentState to) {
-        assertThat(SegmentLifecycle.legal(null, to))
+        assertThat(SegmentLifecycle.isValidTransition(null, to))
                 .isEqualTo(RemoteLogSegmentState.isValidTransition(null, KafkaMapping.state(to)));
         for (SegmentState from : SegmentState.values()) {
-            assertThat(SegmentLifecycle.legal(from, to))
+            assertThat(SegmentLifecycle.isValidTransition(from, to))
                     .as("%s to %s", from, to)
                     .isEqualTo(
                             RemoteLogSegmentState.isValidTransition(KafkaMapping.state(from), KafkaMapping.state(to)));
@@ -42,10 +42,10 @@ class SegmentLifecycleTest {
     @EnumSource(RemotePartitionDeleteState.class)
     void the_table_of_partition_deletions_is_kafkas(RemotePartitionDeleteState to) {
         PartitionDeletion ours = KafkaMapping.state(to);
-        assertThat(SegmentLifecycle.legal(PartitionDeletion.NONE, ours))
+        assertThat(SegmentLifecycle.isValidTransition(PartitionDeletion.NONE, ours))
                 .isEqualTo(RemotePartitionDeleteState.isValidTransition(null, to));
         for (RemotePartitionDeleteState from : RemotePartitionDeleteState.values()) {
-            assertThat(SegmentLifecycle.legal(KafkaMapping.state(from), ours))
+            assertThat(SegmentLifecycle.isValidTransition(KafkaMapping.state(from), ours))
                     .as("%s to %s", from, to)
                     .isEqualTo(RemotePartitionDeleteState.isValidTransition(from, to));
         }
