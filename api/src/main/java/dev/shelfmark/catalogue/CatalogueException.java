@@ -9,6 +9,7 @@ public abstract sealed class CatalogueException extends RuntimeException {
 
     /** There was no answer in time. The same call may succeed later. */
     public static final class TimedOut extends CatalogueException {
+        /** Creates the exception; the message names the partition and the time limit. */
         public TimedOut(String message) {
             super(message);
         }
@@ -16,6 +17,7 @@ public abstract sealed class CatalogueException extends RuntimeException {
 
     /** All threads that read the store were busy, so it was not asked in time. The same call may succeed later. */
     public static final class Busy extends CatalogueException {
+        /** Creates the exception; the message names the read and the time limit. */
         public Busy(String message) {
             super(message);
         }
@@ -23,6 +25,7 @@ public abstract sealed class CatalogueException extends RuntimeException {
 
     /** The partition's deletion is finished. */
     public static final class PartitionDeleted extends CatalogueException {
+        /** Creates the exception; the message names the partition. */
         public PartitionDeleted(String message) {
             super(message);
         }

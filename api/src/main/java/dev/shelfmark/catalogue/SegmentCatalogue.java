@@ -237,6 +237,7 @@ public final class SegmentCatalogue {
         return led.size();
     }
 
+    /** Returns the number of segments in the cache, over all partitions. */
     public long cachedSegments() {
         return cache.asMap().values().stream().mapToLong(CachedPartition::size).sum();
     }

@@ -35,22 +35,27 @@ public final class KafkaMapping {
 
     private KafkaMapping() {}
 
+    /** Returns the catalogue's key of a partition. The topic's name is not part of it. */
     public static PartitionKey key(String clusterId, TopicIdPartition partition) {
         return new PartitionKey(clusterId, uuid(partition.topicId()), partition.partition());
     }
 
+    /** Converts Kafka's id to the JDK's type. */
     public static UUID uuid(Uuid id) {
         return new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 
+    /** Converts an id to Kafka's type. */
     public static Uuid uuid(UUID id) {
         return new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 
+    /** Converts the start of an upload to the catalogue's event. */
     public static AddSegment event(RemoteLogSegmentMetadata added) {
         return new AddSegment(record(added));
     }
 
+    /** Converts a segment's change of state to the catalogue's event. */
     public static UpdateSegment event(RemoteLogSegmentMetadataUpdate update) {
         return new UpdateSegment(
                 uuid(update.remoteLogSegmentId().id()),
@@ -60,6 +65,7 @@ public final class KafkaMapping {
                 update.eventTimestampMs());
     }
 
+    /** Converts a step of a partition's deletion to the catalogue's event. */
     public static DeletePartition event(RemotePartitionDeleteMetadata deletion) {
         return new DeletePartition(state(deletion.state()), deletion.brokerId(), deletion.eventTimestampMs());
     }
@@ -130,10 +136,12 @@ public final class KafkaMapping {
                 : Optional.of(new RemoteLogSegmentMetadata.CustomMetadata(custom.bytes()));
     }
 
+    /** Converts Kafka's state of a segment to the catalogue's. */
     public static SegmentState state(RemoteLogSegmentState state) {
         return SegmentState.valueOf(state.name());
     }
 
+    /** Converts the catalogue's state of a segment to Kafka's. */
     public static RemoteLogSegmentState state(SegmentState state) {
         return switch (state) {
             case COPY_SEGMENT_STARTED -> RemoteLogSegmentState.COPY_SEGMENT_STARTED;
@@ -143,6 +151,7 @@ public final class KafkaMapping {
         };
     }
 
+    /** Converts Kafka's state of a partition's deletion to the catalogue's. */
     public static PartitionDeletion state(RemotePartitionDeleteState state) {
         return PartitionDeletion.valueOf(state.name());
     }

@@ -163,6 +163,7 @@ public final class CataloguePlugin {
         return watch;
     }
 
+    /** Returns the plugin's metrics. */
     public RlmmMetrics metrics() {
         return metrics;
     }
@@ -179,6 +180,7 @@ public final class CataloguePlugin {
         return gate.closedBecause().isEmpty();
     }
 
+    /** Whether Kafka's tasks may use the catalogue for a partition. Never blocks. */
     public boolean isReady(TopicIdPartition partition) {
         return isOpen() && !versions.wentBack(key(partition));
     }
@@ -257,6 +259,7 @@ public final class CataloguePlugin {
         }
     }
 
+    /** Returns the key of a partition of this broker's cluster. */
     public PartitionKey key(TopicIdPartition partition) {
         return KafkaMapping.key(config.clusterId(), partition);
     }
@@ -265,6 +268,7 @@ public final class CataloguePlugin {
         return partitions.stream().map(this::key).collect(Collectors.toSet());
     }
 
+    /** Records which partitions this broker now leads and follows. Never blocks. */
     public void onLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
         assigned.addAll(leaders);
         assigned.addAll(followers);
@@ -285,6 +289,7 @@ public final class CataloguePlugin {
         }
     }
 
+    /** Forgets partitions that this broker no longer has. Never blocks. */
     public void onStopPartitions(Set<TopicIdPartition> partitions) {
         metrics.led().onResignation(partitions);
         catalogue.onStopPartitions(keys(partitions));
@@ -314,6 +319,7 @@ public final class CataloguePlugin {
         Future<?> unused = background.schedule(turn, delayMs, TimeUnit.MILLISECONDS);
     }
 
+    /** Returns how long a shutdown waits for writes in progress. */
     public Duration closeTimeout() {
         return config.duration(RlmmConfig.CLOSE_TIMEOUT_MS);
     }

@@ -41,6 +41,7 @@ public final class FollowerPolls {
         return Optional.ofNullable(highest);
     }
 
+    /** Drops the unfinished poll of a partition that this broker no longer has. */
     public void forget(PartitionKey key) {
         unfinished.remove(key);
     }

@@ -35,7 +35,11 @@ public final class RetentionGuard {
         private volatile boolean warned;
     }
 
-    /** @param kafkaVersion the broker's, such as "4.3.1" */
+    /**
+     * Creates the guard for a version of Kafka.
+     *
+     * @param kafkaVersion the broker's, such as "4.3.1"
+     */
     RetentionGuard(String kafkaVersion, Ticker ticker) {
         this.ticker = ticker;
         needed = kafkaVersion.matches("(3|4\\.[0-3])\\..*");
@@ -54,12 +58,14 @@ public final class RetentionGuard {
         return new RetentionGuard(version.getProperty("version", "3.9"), Ticker.SYSTEM);
     }
 
+    /** Begins the wait for those partitions that this broker did not lead already. */
     public void onBecomeLeader(Collection<TopicIdPartition> partitions) {
         if (needed) {
             partitions.forEach(partition -> led.computeIfAbsent(partition, unused -> new Wait()));
         }
     }
 
+    /** Records that this broker no longer leads these partitions. */
     public void onResignation(Collection<TopicIdPartition> partitions) {
         partitions.forEach(led::remove);
     }

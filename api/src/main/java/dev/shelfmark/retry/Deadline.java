@@ -32,6 +32,7 @@ public record Deadline(long atNanos, Ticker ticker) {
         return Duration.ofMillis(Math.max(1, millis));
     }
 
+    /** Whether no time is left. */
     public boolean passed() {
         return nanosLeft() <= 0;
     }

@@ -15,6 +15,7 @@ public final class LogThrottle {
 
     private record Kind(Deadline quiet, long omitted) {}
 
+    /** Creates a throttle that lets one message of each kind through per interval. */
     public LogThrottle(Duration interval) {
         this.interval = interval;
     }

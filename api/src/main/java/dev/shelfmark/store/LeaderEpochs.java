@@ -62,10 +62,12 @@ public final class LeaderEpochs {
         return epochs[position];
     }
 
+    /** Returns the highest epoch. */
     public int lastEpoch() {
         return epochs[epochs.length - 1];
     }
 
+    /** Returns the first offset of the epoch at a position, which counts from 0. */
     public long startOffset(int position) {
         return startOffsets[position];
     }

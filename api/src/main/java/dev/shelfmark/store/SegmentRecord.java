@@ -122,46 +122,55 @@ public record SegmentRecord(
             this.leaderEpochs = leaderEpochs;
         }
 
+        /** Sets the segment's state. */
         public Builder state(SegmentState value) {
             state = value;
             return this;
         }
 
+        /** Sets the largest timestamp of its records, in milliseconds since the epoch. */
         public Builder maxTimestampMs(long value) {
             maxTimestampMs = value;
             return this;
         }
 
+        /** Sets the size of its log file in bytes. */
         public Builder sizeInBytes(int value) {
             sizeInBytes = value;
             return this;
         }
 
+        /** Sets whether it is known to have no transaction index. */
         public Builder txnIndexEmpty(boolean value) {
             txnIndexEmpty = value;
             return this;
         }
 
+        /** Sets what the storage plugin returned for it; null for nothing. */
         public Builder customMetadata(@Nullable CustomMetadata value) {
             customMetadata = value;
             return this;
         }
 
+        /** Sets the broker that reported its last change. */
         public Builder brokerId(int value) {
             brokerId = value;
             return this;
         }
 
+        /** Sets the time of its last change, in milliseconds since the epoch. */
         public Builder eventTimestampMs(long value) {
             eventTimestampMs = value;
             return this;
         }
 
+        /** Sets the partition's version at its last change. */
         public Builder version(long value) {
             version = value;
             return this;
         }
 
+        /** Sets the partition's version at which its upload finished; 0 if it has not. */
         public Builder finishedVersion(long value) {
             finishedVersion = value;
             return this;

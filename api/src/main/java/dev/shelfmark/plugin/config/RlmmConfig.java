@@ -212,7 +212,7 @@ public final class RlmmConfig {
                         10_000L,
                         between(2_000, 60_000),
                         LOW,
-                        "With migration.mode=bridge: how long this broker acts on the state of its cluster after it "
+                        "With migration.mode=bridge: how long this broker relies on the state of its cluster after it "
                                 + "last read it, in milliseconds. If the store is unreachable for longer, reads of "
                                 + "tiered data and writes fail until it is back.")
                 .define(
@@ -270,7 +270,7 @@ public final class RlmmConfig {
         try {
             return Path.of(directory.isEmpty() ? "no-directory-given" : directory);
         } catch (InvalidPathException e) {
-            throw new ConfigException(STATE_DIRECTORY, directory, "is no path: " + e.getMessage());
+            throw new ConfigException(STATE_DIRECTORY, directory, "is not a valid path: " + e.getMessage());
         }
     }
 
@@ -304,7 +304,7 @@ public final class RlmmConfig {
                     && freePrefixes.stream().noneMatch(key::startsWith)) {
                 throw new ConfigException("Unknown setting " + BROKER_PREFIX + key + ": "
                         + NearestName.of(key, known)
-                                .map(nearest -> "the nearest that there is is " + BROKER_PREFIX + nearest)
+                                .map(nearest -> "the closest known setting is " + BROKER_PREFIX + nearest)
                                 .orElse("the settings are: " + String.join(", ", known)));
             }
         }
@@ -318,6 +318,7 @@ public final class RlmmConfig {
         return value.toString();
     }
 
+    /** Returns the provider of the configured store. */
     public StoreProvider provider() {
         return provider;
     }
@@ -348,16 +349,18 @@ public final class RlmmConfig {
         return bridge() && poll.compareTo(BRIDGE_POLL) > 0 ? BRIDGE_POLL : poll;
     }
 
-    /** Returns how long this broker acts on the cluster's state after it last read it. */
+    /** Returns how long this broker relies on the cluster's state after it last read it. */
     public Duration lease() {
         Duration outage = Collections.max(List.of(duration(CACHE_OUTAGE_MAX_STALENESS_MS), MIN_LEASE));
         return bridge() ? duration(MIGRATION_LEASE_MS) : outage.plus(clusterStatePoll());
     }
 
+    /** Returns the id of the Kafka cluster, which the broker passes to its plugins. */
     public String clusterId() {
         return clusterId;
     }
 
+    /** Returns the broker's node id. */
     public int brokerId() {
         return brokerId;
     }
@@ -367,6 +370,7 @@ public final class RlmmConfig {
         return stateDirectory;
     }
 
+    /** Returns how many partitions may be written at the same time. */
     public int writeThreads() {
         return values.getInt(WRITE_THREADS);
     }
@@ -381,6 +385,7 @@ public final class RlmmConfig {
         return new Retention(duration(DELETED_RETENTION_MS), duration(HISTORY_RETENTION_MS));
     }
 
+    /** Returns the size of the cache and the limits of its staleness. */
     public CatalogueSettings catalogueSettings() {
         return new CatalogueSettings(
                 values.getLong(CACHE_MAX_SEGMENTS),

@@ -37,16 +37,17 @@ public final class LedPartitions implements LedPartitionsMXBean {
         this.ticker = ticker;
     }
 
-    /** Keeps the figures of partitions that were led before, because Kafka keeps their tasks. */
+    /** Starts to track partitions. Those that were led before keep their figures, as Kafka keeps their tasks. */
     public void onBecomeLeader(Set<TopicIdPartition> partitions) {
         partitions.forEach(partition -> led.putIfAbsent(partition, new Led()));
     }
 
+    /** Drops the figures of partitions that this broker no longer leads. */
     public void onResignation(Set<TopicIdPartition> partitions) {
         partitions.forEach(led::remove);
     }
 
-    /** The time runs from the first attempt, so that uploads that keep failing count like one that hangs. */
+    /** Records an attempt to upload. The time runs from the first, so repeated failures count like a hang. */
     public void uploadStarted(TopicIdPartition partition) {
         Led known = led.get(partition);
         if (known != null && known.uploadingSinceNanos == null) {
@@ -54,6 +55,7 @@ public final class LedPartitions implements LedPartitionsMXBean {
         }
     }
 
+    /** Records that a partition has no pending upload any more. */
     public void uploadFinished(TopicIdPartition partition) {
         Led known = led.get(partition);
         if (known != null) {

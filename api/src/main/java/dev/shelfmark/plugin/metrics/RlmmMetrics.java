@@ -73,6 +73,7 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
         }
     }
 
+    /** Returns the figures of the partitions that this broker leads. */
     public LedPartitions led() {
         return led;
     }

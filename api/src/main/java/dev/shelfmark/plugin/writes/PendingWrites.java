@@ -26,6 +26,8 @@ public final class PendingWrites {
     private volatile boolean accepting = true;
 
     /**
+     * Creates an empty set of writes.
+     *
      * @param deadlines a thread that no write can block
      * @param timeoutDetail returns the setting of the limit, and what else is known about a write that exceeds it
      */
@@ -50,6 +52,7 @@ public final class PendingWrites {
             this.deadline = Deadline.in(limit);
         }
 
+        /** Fails the write with a {@link RemoteStorageException}, unless it is done already. */
         public void fail(String why, @Nullable Throwable cause) {
             completeExceptionally(new RemoteStorageException(request + ": " + why, cause));
         }
@@ -88,6 +91,7 @@ public final class PendingWrites {
         }
     }
 
+    /** Returns the number of writes that are not done. */
     public int size() {
         return pending.size();
     }

@@ -48,7 +48,11 @@ public final class WriteQueues {
     private final ThreadPoolExecutor writers;
     private final ScheduledExecutorService deadlines;
 
-    /** @param mayWrite whether events may be written yet; until then they wait */
+    /**
+     * Creates empty queues, whose threads start on demand.
+     *
+     * @param mayWrite whether events may be written yet; until then they wait
+     */
     public WriteQueues(
             CommitLoop commits, BooleanSupplier mayWrite, int maxBatch, RlmmConfig config, RlmmMetrics metrics) {
         this.mayWrite = mayWrite;

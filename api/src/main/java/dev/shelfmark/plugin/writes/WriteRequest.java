@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * A broker's report, which can be written to the catalogue, to Kafka's metadata topic, or to both. Safe to repeat.
+ * A broker's report, which can be written to the catalogue, to Kafka's metadata topic, or to both. Idempotent.
  *
  * @param call names the broker's call in metrics
  * @param event what the catalogue takes

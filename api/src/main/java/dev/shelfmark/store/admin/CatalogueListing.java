@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists everything that a store keeps, page by page, for audits, exports and comparisons. Brokers do not use it. It
- * needs the rights of an auditor and changes nothing. The methods that return {@link Pages} go through all pages.
+ * needs an auditor's privileges and changes nothing. The methods that return {@link Pages} go through all pages.
  *
  * <ul>
  *   <li><b>Pages</b>: each call makes one bounded request, or a small fixed number of them, whatever the size of the

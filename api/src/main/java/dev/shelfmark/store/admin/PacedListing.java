@@ -32,7 +32,11 @@ public final class PacedListing implements CatalogueListing {
     private final LongConsumer pause;
     private long nextAt;
 
-    /** @param pause waits at most the given nanoseconds, by the clock {@code nanoTime} */
+    /**
+     * Wraps a listing, with a clock that tests can replace.
+     *
+     * @param pause waits at most the given nanoseconds, by the clock {@code nanoTime}
+     */
     PacedListing(CatalogueListing listing, double rowsPerSecond, LongSupplier nanoTime, LongConsumer pause) {
         if (!(rowsPerSecond > 0)) {
             throw new IllegalArgumentException("rows per second must be above 0, not " + rowsPerSecond);

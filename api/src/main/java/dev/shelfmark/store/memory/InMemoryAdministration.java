@@ -21,6 +21,7 @@ public class InMemoryAdministration implements StoreAdministration {
 
     private final InMemoryCatalogueStore.Database database;
 
+    /** Opens the administration of a database in memory. */
     public InMemoryAdministration(InMemoryCatalogueStore.Database database) {
         this.database = database;
     }

@@ -52,6 +52,7 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
     private final StoreListener listener;
     private volatile boolean closed;
 
+    /** Opens a store on a database in memory, which several stores may share. */
     public InMemoryCatalogueStore(Database database, Retention retention, StoreListener listener) {
         this.database = database;
         this.retention = retention;
