@@ -140,7 +140,7 @@ final class BucketIndex implements AutoCloseable {
         }
         try {
             RemoteLogSegmentMetadata description = bucket.describe(segment.stored());
-            Optional<String> wrong = RowRules.wrongEpochs(KafkaMapping.record(description));
+            Optional<String> wrong = RowRules.epochError(KafkaMapping.record(description));
             ByteBuffer described = wrong.isEmpty() ? ByteBuffer.wrap(SERDE.serialize(description)) : null;
             return new Segment(segment.stored(), true, described, wrong.orElse(""));
         } catch (UnreadableSegmentException e) {
@@ -156,12 +156,12 @@ final class BucketIndex implements AutoCloseable {
     /** Reads the segments of a partition, by id. */
     Map<UUID, Segment> segments(PartitionKey key) {
         Map<UUID, Segment> segments = new TreeMap<>();
-        file.get(key).forEach(segment -> segments.merge(segment.id(), segment, this::genuine));
+        file.get(key).forEach(segment -> segments.merge(segment.id(), segment, this::preferReadable));
         return segments;
     }
 
     /** Of objects that have the same ids in different keys, chooses those that are where brokers look for them. */
-    private Segment genuine(Segment one, Segment other) {
+    private Segment preferReadable(Segment one, Segment other) {
         return !other.complete() || read(one).described() != null ? one : other;
     }
 
@@ -175,26 +175,26 @@ final class BucketIndex implements AutoCloseable {
     }
 
     /** Adds to the evidence what the objects say, wherever the rules need that. */
-    void describe(PartitionSnapshot evidence) {
-        Map<UUID, Segment> segments = Objects.requireNonNull(evidence.objects());
-        Predicate<Segment> mayComeBack =
-                segment -> SegmentRules.mayComeBack(evidence.rows().byId().get(segment.id()));
-        readEach(segments.values().stream().filter(mayComeBack), segments);
-        List<SegmentRecord> finished = evidence.rows().in(COPY_SEGMENT_FINISHED);
+    void describe(PartitionSnapshot snapshot) {
+        Map<UUID, Segment> segments = Objects.requireNonNull(snapshot.objects());
+        Predicate<Segment> isRestorable =
+                segment -> SegmentRules.isRestorable(snapshot.rows().byId().get(segment.id()));
+        readEach(segments.values().stream().filter(isRestorable), segments);
+        List<SegmentRecord> finished = snapshot.rows().in(COPY_SEGMENT_FINISHED);
         if (finished.isEmpty()) {
             return;
         }
         // A segment is a duplicate only of others that are intact.
-        RecordCover doubled = new RecordCover();
+        RecordSet restorableRecords = new RecordSet();
         segments.values().stream()
-                .filter(mayComeBack)
-                .flatMap(segment -> segment.row(evidence.now()).stream())
-                .forEach(doubled::add);
-        boolean fill = lacksCustomMetadata(evidence);
+                .filter(isRestorable)
+                .flatMap(segment -> segment.row(snapshot.now()).stream())
+                .forEach(restorableRecords::add);
+        boolean fill = lacksCustomMetadata(snapshot);
         Stream<SegmentRecord> compared = finished.stream()
-                .filter(row -> !evidence.belowLogStart(row))
-                .filter(row -> readAll || (fill && row.customMetadata() == null) || doubled.touches(row));
-        readEach(compared.flatMap(row -> Stream.ofNullable(evidence.objectsOf(row))), segments);
+                .filter(row -> !snapshot.isBelowLogStart(row))
+                .filter(row -> readAll || (fill && row.customMetadata() == null) || restorableRecords.intersects(row));
+        readEach(compared.flatMap(row -> Stream.ofNullable(snapshot.objectsOf(row))), segments);
     }
 
     private void readEach(Stream<Segment> wanted, Map<UUID, Segment> into) {
@@ -213,21 +213,21 @@ final class BucketIndex implements AutoCloseable {
     }
 
     /** Reads one segment whose row has no custom metadata, to see whether it should have some. */
-    private boolean lacksCustomMetadata(PartitionSnapshot evidence) {
+    private boolean lacksCustomMetadata(PartitionSnapshot snapshot) {
         return bucket.customMetadataWarning().isEmpty()
-                && evidence.rows().in(COPY_SEGMENT_FINISHED).stream()
+                && snapshot.rows().in(COPY_SEGMENT_FINISHED).stream()
                         .filter(row -> row.customMetadata() == null)
-                        .flatMap(row -> Stream.ofNullable(evidence.objectsOf(row)))
+                        .flatMap(row -> Stream.ofNullable(snapshot.objectsOf(row)))
                         .flatMap(segment -> read(segment).description().stream())
                         .limit(1)
                         .anyMatch(description -> description.customMetadata().isPresent());
     }
 
     /** Looks again for the objects of rows that seem lost. They may be newer than the listing, or below a former prefix. */
-    void lookForLost(PartitionSnapshot evidence) {
-        Map<UUID, Segment> segments = Objects.requireNonNull(evidence.objects());
-        for (SegmentRecord row : evidence.lost()) {
-            requests.start(() -> find(evidence.key(), evidence.topic().name(), row), found -> {
+    void searchLostObjects(PartitionSnapshot snapshot) {
+        Map<UUID, Segment> segments = Objects.requireNonNull(snapshot.objects());
+        for (SegmentRecord row : snapshot.lost()) {
+            requests.start(() -> find(snapshot.key(), snapshot.topic().name(), row), found -> {
                 if (!found.stored().files().isEmpty()) {
                     segments.put(row.segmentId(), found);
                 }

@@ -53,13 +53,13 @@ public final class CheckCommand extends SurveyCommand {
     }
 
     @Override
-    boolean run(List<ConsistencyChecker> surveys, @Nullable Bucket bucket) {
+    boolean run(List<ConsistencyChecker> checkers, @Nullable Bucket bucket) {
         List<ConsistencyChecker.Run> runs = new ArrayList<>();
         FindingsTable table = table();
         try (table) {
-            for (ConsistencyChecker survey : surveys) {
-                requireRightBucket(survey, bucket, survey.state() == ClusterState.RESTORING);
-                runs.add(survey.check(findings -> show(findings, table)));
+            for (ConsistencyChecker checker : checkers) {
+                requireRightBucket(checker, bucket, checker.state() == ClusterState.RESTORING);
+                runs.add(checker.check(findings -> show(findings, table)));
             }
             table.complete(runs);
         }

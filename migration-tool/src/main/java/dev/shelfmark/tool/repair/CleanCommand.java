@@ -91,26 +91,26 @@ public final class CleanCommand extends SurveyCommand {
     }
 
     @Override
-    boolean run(List<ConsistencyChecker> surveys, @Nullable Bucket bucket) {
-        ConsistencyChecker survey = single(surveys);
+    boolean run(List<ConsistencyChecker> checkers, @Nullable Bucket bucket) {
+        ConsistencyChecker checker = single(checkers);
         try (Workers pool = new Workers(requests, requests, context().stopped())) {
-            ObjectDeleter cleaner = new ObjectDeleter(survey.sources(), Objects.requireNonNull(bucket), pool);
-            survey.ofCluster().forEach(this::requireTrust);
-            cleaner.readyClusters();
+            ObjectDeleter cleaner = new ObjectDeleter(checker.sources(), Objects.requireNonNull(bucket), pool);
+            checker.clusterFindings().forEach(this::requireTrust);
+            cleaner.requireReadyClusters();
             // Also those of other clusters: it must be known which topics they have.
-            survey.topics().unreadable().forEach(this::requireTrust);
-            requireRightBucket(survey, bucket, false);
+            checker.topics().unreadable().forEach(this::requireTrust);
+            requireRightBucket(checker, bucket, false);
             if (!yes) {
                 new ResultFile("--plan", planFile)
-                        .write(out -> requireAllGaps(forEachPartition(survey, "planned", new CleanPlan(out)::add)));
+                        .write(out -> requireAllGaps(forEachPartition(checker, "planned", new CleanPlan(out)::add)));
                 err().println("would delete " + total() + " in " + bucket + "; the plan is " + planFile
                         + ", and --yes applies it");
                 return true;
             }
             // Everything is judged before anything is deleted: any partition may show that the catalogue is old.
-            requireAllGaps(survey.run(false, findings -> findings.forEach(this::requireTrust)));
+            requireAllGaps(checker.run(false, findings -> findings.forEach(this::requireTrust)));
             try {
-                return forEachPartition(survey, FindingsTable.DELETED, cleaner::delete).sawAllGaps && changed == 0;
+                return forEachPartition(checker, FindingsTable.DELETED, cleaner::delete).sawAllGaps && changed == 0;
             } finally {
                 String left = changed > 0 ? "; " + Formats.count(changed, "segment") + " had changed: plan again" : "";
                 progress().line("deleted " + total() + left);
@@ -120,9 +120,9 @@ public final class CleanCommand extends SurveyCommand {
 
     /** @param work gets a partition's findings whose objects are to go, and passes on each that it has dealt with */
     private ConsistencyChecker.Run forEachPartition(
-            ConsistencyChecker survey, String result, BiConsumer<List<Finding>, Consumer<Finding>> work) {
+            ConsistencyChecker checker, String result, BiConsumer<List<Finding>, Consumer<Finding>> work) {
         try (FindingsTable table = table()) {
-            ConsistencyChecker.Run run = survey.run(false, all -> {
+            ConsistencyChecker.Run run = checker.run(false, all -> {
                 all.forEach(this::requireTrust);
                 List<Finding> findings = all.stream()
                         .filter(finding -> OF_OBJECTS.contains(finding.kind().remedy()))

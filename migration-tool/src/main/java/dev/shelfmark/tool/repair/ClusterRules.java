@@ -25,7 +25,7 @@ final class ClusterRules {
 
     private ClusterRules() {}
 
-    static List<Finding> judge(ConsistencyChecker.Sources sources, Topics topics, Instant now) {
+    static List<Finding> evaluate(ConsistencyChecker.Sources sources, Topics topics, Instant now) {
         StoreAdministration store = sources.administration();
         String id = sources.clusterId();
         Finding.Place place = new Finding.Place(id, "", "", null);

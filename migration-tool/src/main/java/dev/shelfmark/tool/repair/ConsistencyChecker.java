@@ -96,7 +96,7 @@ public final class ConsistencyChecker {
     }
 
     /** Asks the catalogue and the brokers anew which topics and partitions there are. */
-    void readTopics() {
+    void reloadTopics() {
         topics = new Topics(sources, options, context.now());
     }
 
@@ -106,9 +106,9 @@ public final class ConsistencyChecker {
         Map<UUID, String> names = new HashMap<>();
         topics.selected().forEach(key -> names.put(key.topicId(), topics.name(key)));
         // An empty catalogue needs every segment, so reading need not wait for the end of the listing.
-        Predicate<UUID> readNow = topicId -> topics.listed().isEmpty() && topics.ours(topicId);
+        Predicate<UUID> readNow = topicId -> topics.listed().isEmpty() && topics.isOurs(topicId);
         bucket.list(names, sources.filter().topic() != null, readNow, steps("segments listed"));
-        readTopics();
+        reloadTopics();
     }
 
     /** Returns a counter that shows progress, and fails when the command is stopped. */
@@ -127,7 +127,7 @@ public final class ConsistencyChecker {
      */
     Optional<String> suspicion(boolean closed) {
         BucketIndex bucket = Objects.requireNonNull(index);
-        if (bucket.partitions().stream().noneMatch(key -> topics.ours(key.topicId()))) {
+        if (bucket.partitions().stream().noneMatch(key -> topics.isOurs(key.topicId()))) {
             boolean expected = closed
                     || !bucket.partitions().isEmpty()
                     || topics.listed().values().stream()
@@ -140,23 +140,23 @@ public final class ConsistencyChecker {
         LongSummaryStatistics lost = new LongSummaryStatistics();
         List<BucketIndex.Segment> lastWithoutRow = new ArrayList<>();
         Run run = new Run(closed);
-        run.gather(evidence -> {
-            bucket.lookForLost(evidence);
+        run.gather(snapshot -> {
+            bucket.searchLostObjects(snapshot);
             // A broker may have deleted a segment since its row was read.
-            Rows after = evidence.lost().isEmpty() ? evidence.rows() : run.rows(evidence.key());
-            for (SegmentRecord row : evidence.rows().in(COPY_SEGMENT_FINISHED)) {
+            PartitionRows after = snapshot.lost().isEmpty() ? snapshot.rows() : run.rows(snapshot.key());
+            for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
                 // The row's time, because the objects of a copy have the time of the copying.
-                if (evidence.objectsOf(row) != null) {
+                if (snapshot.objectsOf(row) != null) {
                     there.accept(row.eventTimestampMs());
-                } else if (evidence.lost(row) && row.equals(after.byId().get(row.segmentId()))) {
+                } else if (snapshot.lost(row) && row.equals(after.byId().get(row.segmentId()))) {
                     lost.accept(row.eventTimestampMs());
                 }
             }
-            List<BucketIndex.Segment> withoutRow = Objects.requireNonNull(evidence.objects()).values().stream()
+            List<BucketIndex.Segment> withoutRow = Objects.requireNonNull(snapshot.objects()).values().stream()
                     .filter(segment ->
-                            segment.complete() && !evidence.rows().byId().containsKey(segment.id()))
+                            segment.complete() && !snapshot.rows().byId().containsKey(segment.id()))
                     .toList();
-            if (evidence.topic().standing() != Topics.TopicExistence.UNKNOWN && !withoutRow.isEmpty()) {
+            if (snapshot.topic().existence() != Topics.TopicExistence.UNKNOWN && !withoutRow.isEmpty()) {
                 // Only some layouts have the offset in their keys.
                 lastWithoutRow.add(Collections.max(withoutRow, Comparator.comparing(BucketIndex.Segment::firstKey)));
                 lastWithoutRow.add(Collections.max(
@@ -180,20 +180,20 @@ public final class ConsistencyChecker {
     }
 
     /** Finds what is wrong with the cluster as a whole, and with the settings of its topics. */
-    List<Finding> ofCluster() {
-        return ClusterRules.judge(sources, topics, context.now());
+    List<Finding> clusterFindings() {
+        return ClusterRules.evaluate(sources, topics, context.now());
     }
 
-    /** Finds everything, for those who only read: what {@link #ofCluster} and {@link #run} find, and stalled uploads. */
+    /** Finds everything, for those who only read: what {@link #clusterFindings} and {@link #run} find, and stalled uploads. */
     public Run check(Consumer<List<Finding>> found) {
-        List<Finding> ofCluster = ofCluster();
-        found.accept(ofCluster);
-        Run run = new Run(ofCluster.stream().anyMatch(Finding::needsRecovery));
+        List<Finding> clusterFindings = clusterFindings();
+        found.accept(clusterFindings);
+        Run run = new Run(clusterFindings.stream().anyMatch(Finding::needsRecovery));
         // Brokers that do not use the catalogue upload nothing, and do not answer questions about timestamps.
         if (!run.closed && state() == ClusterState.READY) {
             Set<String> names = topics.selected().stream()
                     .map(key -> Objects.requireNonNull(topics.all().get(key.topicId())))
-                    .filter(topic -> topic.standing().exists())
+                    .filter(topic -> topic.existence().exists())
                     .map(Topics.Topic::name)
                     .collect(Collectors.toSet());
             run.uploading = brokers == null ? Map.of() : brokers.logs(names);
@@ -246,11 +246,11 @@ public final class ConsistencyChecker {
                 askForLocalStarts(brokers);
             }
             Set<PartitionKey> reported = new HashSet<>();
-            gather(evidence -> {
-                List<Finding> findings = judgeSettled(evidence);
+            gather(snapshot -> {
+                List<Finding> findings = judgeSettled(snapshot);
                 // A head that is only missing is no loss: it comes back when its partition is mended.
-                if (!evidence.rows().unreadable().isEmpty() || findings.stream().anyMatch(Finding::needsRecovery)) {
-                    reported.add(evidence.key());
+                if (!snapshot.rows().unreadable().isEmpty() || findings.stream().anyMatch(Finding::needsRecovery)) {
+                    reported.add(snapshot.key());
                 }
                 found.accept(findings);
             });
@@ -259,7 +259,7 @@ public final class ConsistencyChecker {
                         head.place().partition() == null ? null : head.place().key();
                 if (head.place().clusterId().equals(sources.clusterId()) && !reported.contains(key)) {
                     boolean selected = key != null && sources.filter().passes(key, topics.name(key));
-                    found.accept(List.of(head.mendedBy(selected ? new Finding.DiscardUnreadable() : null)));
+                    found.accept(List.of(head.withAction(selected ? new Finding.DiscardUnreadable() : null)));
                 }
             }
             if (brokers != null && topics.all().isEmpty()) {
@@ -309,8 +309,8 @@ public final class ConsistencyChecker {
             }
         }
 
-        private Rows rows(PartitionKey key) {
-            Rows rows = Rows.read(sources.listing(), key, topics.version(key), pages);
+        private PartitionRows rows(PartitionKey key) {
+            PartitionRows rows = PartitionRows.read(sources.listing(), key, topics.version(key), pages);
             if (index != null && closed) {
                 // Rows that come back get the same fields of custom metadata as those that are left.
                 for (SegmentRecord row : rows.in(COPY_SEGMENT_FINISHED)) {
@@ -322,11 +322,11 @@ public final class ConsistencyChecker {
 
         /** Reads a partition again as long as it has findings and changes. */
         private List<Finding> judgeSettled(PartitionSnapshot first) {
-            PartitionSnapshot evidence = first;
-            List<Finding> findings = judge(evidence);
-            long before = topics.version(evidence.key());
+            PartitionSnapshot snapshot = first;
+            List<Finding> findings = evaluate(snapshot);
+            long before = topics.version(snapshot.key());
             Map<Object, Integer> seen = new HashMap<>();
-            for (int reads = 1; !findings.isEmpty() && evidence.rows().head().version() != before; reads++) {
+            for (int reads = 1; !findings.isEmpty() && snapshot.rows().head().version() != before; reads++) {
                 findings.forEach(finding -> seen.merge(finding.identity(), 1, Integer::sum));
                 if (reads == MAX_READS) {
                     findings.removeIf(finding -> finding.kind() == FindingType.HEAD_MISMATCH
@@ -335,40 +335,40 @@ public final class ConsistencyChecker {
                     break;
                 }
                 Backoff.sleep(PAUSES.pause(reads));
-                before = evidence.rows().head().version();
-                evidence = evidence.with(rows(evidence.key()), evidence.log());
-                findings = judge(evidence);
+                before = snapshot.rows().head().version();
+                snapshot = snapshot.with(rows(snapshot.key()), snapshot.log());
+                findings = evaluate(snapshot);
             }
-            segments += evidence.rows().all().size();
+            segments += snapshot.rows().all().size();
             if (uploading != null) {
-                RowRules.addStall(evidence, uploading.get(evidence.partition()), brokers, findings);
+                RowRules.addStall(snapshot, uploading.get(snapshot.partition()), brokers, findings);
             }
             return findings;
         }
 
-        private List<Finding> judge(PartitionSnapshot evidence) {
+        private List<Finding> evaluate(PartitionSnapshot snapshot) {
             if (index != null) {
-                if (evidence.topic().standing().exists()) {
-                    index.describe(evidence);
+                if (snapshot.topic().existence().exists()) {
+                    index.describe(snapshot);
                 }
-                index.lookForLost(evidence);
+                index.searchLostObjects(snapshot);
             }
-            if (evidence.lost().stream().anyMatch(evidence::inFlight)) {
+            if (snapshot.lost().stream().anyMatch(snapshot::isInFlight)) {
                 doubts.add("the bucket lacks objects of rows that are younger than --age; those rows are left alone");
             }
-            if (evidence.leaderless()) {
+            if (snapshot.isLeaderless()) {
                 skippedSome = true;
-                doubts.add("a partition of " + evidence.topic().name() + " has no leader");
+                doubts.add("a partition of " + snapshot.topic().name() + " has no leader");
             }
-            List<Finding> findings = SegmentRules.judge(evidence);
+            List<Finding> findings = SegmentRules.evaluate(snapshot);
             if (findings.stream()
                     .map(finding -> finding.kind().severity())
                     .anyMatch(severity -> severity == Severity.LOSS || (severity == Severity.ERROR && !closed))) {
                 // Retention and producers have moved the log since it was asked for.
-                LogRange log = topics.logs(List.of(evidence.key())).getOrDefault(evidence.key(), evidence.log());
-                findings = SegmentRules.judge(evidence.with(evidence.rows(), log));
+                LogRange log = topics.logs(List.of(snapshot.key())).getOrDefault(snapshot.key(), snapshot.log());
+                findings = SegmentRules.evaluate(snapshot.with(snapshot.rows(), log));
             }
-            findings.addAll(RowRules.judge(evidence));
+            findings.addAll(RowRules.evaluate(snapshot));
             findings.sort(Comparator.comparing(Finding::kind));
             return findings;
         }

@@ -93,8 +93,8 @@ public record Finding(
         return new Finding(kind, place, segmentId, startOffset, endOffset, epoch, began, detail, action);
     }
 
-    Finding mendedBy(@Nullable Action mending) {
-        return new Finding(kind, place, segmentId, startOffset, endOffset, epoch, since, detail, mending);
+    Finding withAction(@Nullable Action newAction) {
+        return new Finding(kind, place, segmentId, startOffset, endOffset, epoch, since, detail, newAction);
     }
 
     /** The objects of a finding that is mended by deleting them. */

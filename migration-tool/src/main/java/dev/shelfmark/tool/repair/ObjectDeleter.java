@@ -25,7 +25,7 @@ record ObjectDeleter(ConsistencyChecker.Sources sources, Bucket bucket, Workers 
     private static final int BATCH = 200;
 
     /** The ids of the catalogue's clusters. Fails unless all are ready, and used by their brokers. */
-    List<String> readyClusters() {
+    List<String> requireReadyClusters() {
         List<ClusterRecord> clusters = sources.listing().clusters();
         for (ClusterRecord cluster : clusters) {
             if (cluster.state() != ClusterState.READY) {
@@ -46,7 +46,7 @@ record ObjectDeleter(ConsistencyChecker.Sources sources, Bucket bucket, Workers 
     /** Deletes the objects of findings, and passes on each of which it has done so. The others had changed. */
     void delete(List<Finding> findings, Consumer<Finding> deleted) {
         for (List<Finding> batch : Lists.partition(findings, BATCH)) {
-            List<String> clusters = readyClusters();
+            List<String> clusters = requireReadyClusters();
             for (Finding finding : batch) {
                 SegmentName name = finding.objects().name();
                 if (clusters.stream().noneMatch(cluster -> hasLiveRow(cluster, name))) {
@@ -69,10 +69,10 @@ record ObjectDeleter(ConsistencyChecker.Sources sources, Bucket bucket, Workers 
 
     /** A new or rewritten object means that somebody is uploading or restoring the segment. */
     private Optional<Finding> deleteUnchanged(Finding finding) {
-        List<StoredObject> judged = CleanPlan.entries(finding.objects());
+        List<StoredObject> planned = CleanPlan.entries(finding.objects());
         List<StoredObject> now =
-                CleanPlan.entries(bucket.segmentOf(judged.get(0).key()));
-        if (!judged.containsAll(now)) {
+                CleanPlan.entries(bucket.segmentOf(planned.get(0).key()));
+        if (!planned.containsAll(now)) {
             return Optional.empty();
         }
         now.forEach(object -> bucket.delete(object.key()));

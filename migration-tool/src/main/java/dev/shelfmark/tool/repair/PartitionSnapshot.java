@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 record PartitionSnapshot(
         PartitionKey key,
         Topics.Topic topic,
-        Rows rows,
+        PartitionRows rows,
         LogRange log,
         long localStart,
         @Nullable Map<UUID, BucketIndex.Segment> objects,
@@ -36,7 +36,7 @@ record PartitionSnapshot(
         Instant now,
         CheckOptions options) {
 
-    PartitionSnapshot with(Rows newRows, LogRange newLog) {
+    PartitionSnapshot with(PartitionRows newRows, LogRange newLog) {
         return new PartitionSnapshot(key, topic, newRows, newLog, localStart, objects, closed, now, options);
     }
 
@@ -49,16 +49,16 @@ record PartitionSnapshot(
     }
 
     /** Whether a time, in milliseconds since 1970, is too recent to judge what happened then, or in the future. */
-    boolean young(long timeMs) {
+    boolean isRecent(long timeMs) {
         return timeMs >= now.minus(options.age).toEpochMilli();
     }
 
     /** Whether a broker may still be working on a segment. */
-    boolean inFlight(SegmentRecord row) {
-        return !closed && !Actor.isRepair(row.brokerId()) && young(row.eventTimestampMs());
+    boolean isInFlight(SegmentRecord row) {
+        return !closed && !Actor.isRepair(row.brokerId()) && isRecent(row.eventTimestampMs());
     }
 
-    boolean belowLogStart(SegmentRecord row) {
+    boolean isBelowLogStart(SegmentRecord row) {
         return row.endOffset() < log.start();
     }
 
@@ -75,10 +75,10 @@ record PartitionSnapshot(
     /** Whether consumers would be sent to objects that are missing. */
     boolean lost(SegmentRecord row) {
         return row.state() == COPY_SEGMENT_FINISHED
-                && topic.standing() != Topics.TopicExistence.DELETED
+                && topic.existence() != Topics.TopicExistence.DELETED
                 && lacksObjects(row)
-                && !belowLogStart(row)
-                && (topic.standing().exists() || !inFlight(row));
+                && !isBelowLogStart(row)
+                && (topic.existence().exists() || !isInFlight(row));
     }
 
     List<SegmentRecord> lost() {
@@ -86,11 +86,11 @@ record PartitionSnapshot(
     }
 
     boolean tiered() {
-        return topic.info() != null && topic.info().tiered() && !leaderless();
+        return topic.info() != null && topic.info().tiered() && !isLeaderless();
     }
 
-    boolean leaderless() {
-        return topic.standing() == Topics.TopicExistence.PRESENT && log.start() < 0;
+    boolean isLeaderless() {
+        return topic.existence() == Topics.TopicExistence.PRESENT && log.start() < 0;
     }
 
     /** The action that takes a row out of the catalogue, and leaves its objects. */

@@ -35,14 +35,14 @@ final class Recovery implements AutoCloseable {
 
     static final Duration RENEWAL = Duration.ofSeconds(10);
 
-    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final StoreAdministration administration;
     private final ClusterRecords records;
     private final BulkLoader claim;
     private final ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor();
     private ClusterRecord cluster;
-    private Deadline checkAgain = Deadline.in(Duration.ZERO);
+    private Deadline nextCheck = Deadline.in(Duration.ZERO);
 
     /** Closes a cluster's catalogue. Registers the cluster if it is unknown. */
     Recovery(
@@ -67,7 +67,7 @@ final class Recovery implements AutoCloseable {
         Future<?> unused = renewals.scheduleWithFixedDelay(this::renew, ms, ms, TimeUnit.MILLISECONDS);
     }
 
-    private CommandException overtaken() {
+    private CommandException takenOver() {
         return CommandException.refused("someone else changed the state of cluster " + cluster.clusterId()
                 + ", or took over its repair; check 'shelfmark state', and run this again");
     }
@@ -84,7 +84,7 @@ final class Recovery implements AutoCloseable {
         while (!Heartbeats.lacking(brokers, administration.heartbeats(cluster.clusterId()), stopped)
                         .isEmpty()
                 && Refusals.ofCatalogue(administration, cluster.clusterId()).isEmpty()) {
-            if (deadline.passed() || !Backoff.sleep(LOOK_AGAIN.dividedBy(4))) {
+            if (deadline.passed() || !Backoff.sleep(CHECK_INTERVAL.dividedBy(4))) {
                 return false;
             }
         }
@@ -96,29 +96,29 @@ final class Recovery implements AutoCloseable {
             claim.renew();
         } catch (StoreException e) {
             // The next commit finds out whether someone else took the claim meanwhile.
-            checkAgain = Deadline.in(Duration.ZERO);
+            nextCheck = Deadline.in(Duration.ZERO);
         }
     }
 
     /** Fails if the catalogue is no longer closed, or someone else recovers it. Asks at most once a second. */
     synchronized void check() {
-        if (checkAgain.passed()) {
+        if (nextCheck.passed()) {
             if (claim.renew() != BulkLoader.LoadResult.LOADED) {
-                throw overtaken();
+                throw takenOver();
             }
-            checkAgain = Deadline.in(LOOK_AGAIN);
+            nextCheck = Deadline.in(CHECK_INTERVAL);
         }
     }
 
     /** Records that the catalogue agrees with the bucket, and leaves it closed. */
-    void endClosed() {
+    void markReconciled() {
         cluster = records.move(cluster, ClusterState.RESTORING, StateMeaning.RECONCILED);
     }
 
     /** Gives the catalogue a new id, by which brokers forget what they have seen of the old one, and lets them use it. */
     void open() {
         // Fails if anybody has touched the cluster's record since it was closed.
-        endClosed();
+        markReconciled();
         administration.progress(cluster.clusterId()).ifPresent(progress -> {
             Set<String> replaced = new TreeSet<>(progress.replaces());
             replaced.add(progress.catalogueId());
@@ -126,7 +126,7 @@ final class Recovery implements AutoCloseable {
                     .forEach(broker -> replaced.addAll(broker.regression().seenIds()));
             String next = TextualId.of(UUID.randomUUID());
             if (!administration.accept(cluster.clusterId(), Optional.of(progress.catalogueId()), next, replaced)) {
-                throw overtaken();
+                throw takenOver();
             }
         });
         cluster = records.move(cluster, ClusterState.READY, StateMeaning.RECONCILED);

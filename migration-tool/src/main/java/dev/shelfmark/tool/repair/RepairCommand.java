@@ -116,65 +116,65 @@ public final class RepairCommand extends SurveyCommand {
     }
 
     @Override
-    boolean run(List<ConsistencyChecker> surveys, @Nullable Bucket bucket) {
-        ConsistencyChecker survey = single(surveys);
-        clusterId = survey.sources().clusterId();
-        List<Finding> ofCluster = survey.ofCluster();
-        requireRepairable(survey, ofCluster);
-        note(ofCluster, true);
+    boolean run(List<ConsistencyChecker> checkers, @Nullable Bucket bucket) {
+        ConsistencyChecker checker = single(checkers);
+        clusterId = checker.sources().clusterId();
+        List<Finding> clusterFindings = checker.clusterFindings();
+        requireRepairable(checker, clusterFindings);
+        note(clusterFindings, true);
         boolean inUse = reasonToRecover == null;
         // Looks at everything first: a catalogue that has lost something must not be changed while brokers use it.
-        ConsistencyChecker.Run preview = inUse ? survey.run(false, findings -> note(findings, true)) : null;
+        ConsistencyChecker.Run preview = inUse ? checker.run(false, findings -> note(findings, true)) : null;
         Finding reason = reasonToRecover;
-        requireRightBucket(survey, bucket, reason != null);
+        requireRightBucket(checker, bucket, reason != null);
         if (reason == null) {
-            mend(survey, bucket, false, () -> requireReady(survey));
+            apply(checker, bucket, false, () -> requireReady(checker));
             return failed == 0 && toRetire.isEmpty() && (losses.isEmpty() || loseHistoryOf != null);
         }
         // Without brokers it could not open what it has closed.
-        Brokers brokers = survey.sources().brokers();
-        boolean mayClose = brokers != null || unknownTopics || survey.state() == ClusterState.RESTORING;
+        Brokers brokers = checker.sources().brokers();
+        boolean mayClose = brokers != null || unknownTopics || checker.state() == ClusterState.RESTORING;
         if (!mayClose || (bucket == null && !noBucketCheck)) {
             throw refusal(
                     reason, "A recovery needs --bootstrap-server and --bucket (docs/restore.md). Nothing was changed");
         }
         if (brokers != null) {
             SharedTopics.requireNone(
-                    survey.sources().listing(), clusterId, brokers.topics().keySet());
+                    checker.sources().listing(), clusterId, brokers.topics().keySet());
             if (yes && preview != null) {
                 requireThatItWouldOpen(preview, brokers, reason);
             }
         }
         if (yes) {
-            recover(survey, bucket, inUse);
+            recover(checker, bucket, inUse);
         } else {
-            ConsistencyChecker.Run run = mend(survey, bucket, true, () -> {});
+            ConsistencyChecker.Run run = apply(checker, bucket, true, () -> {});
             err().println("with --yes the catalogue is closed meanwhile: brokers neither upload nor read tiered data");
             requireComplete(run, inUse);
         }
         return true;
     }
 
-    private void requireRepairable(ConsistencyChecker survey, List<Finding> ofCluster) {
+    private void requireRepairable(ConsistencyChecker checker, List<Finding> clusterFindings) {
         if (loseHistoryOf != null && !loseHistoryOf.equals(clusterId)) {
             throw CommandException.usage(
                     "--yes-lose-history-of: the cluster is " + clusterId + ", not " + loseHistoryOf);
         }
         // The state of a catalogue that brokers refuse may be that of a backup.
-        if (survey.state() != ClusterState.RESTORING
-                && Refusals.ofCatalogue(survey.sources().administration(), clusterId)
+        if (checker.state() != ClusterState.RESTORING
+                && Refusals.ofCatalogue(checker.sources().administration(), clusterId)
                         .isEmpty()) {
-            requireReady(survey);
+            requireReady(checker);
         }
-        for (Finding finding : ofCluster) {
+        for (Finding finding : clusterFindings) {
             if (finding.kind() == FindingType.FOREIGN_BROKER) {
                 throw refusal(finding, finding.kind().advice() + " Nothing was changed");
             }
         }
     }
 
-    private void requireReady(ConsistencyChecker survey) {
-        ClusterState state = survey.state();
+    private void requireReady(ConsistencyChecker checker) {
+        ClusterState state = checker.state();
         if (state != ClusterState.READY) {
             throw CommandException.refused("cluster " + clusterId + " is " + StateMeaning.name(state)
                     + ", so its rows are not changed; 'shelfmark state' names the next step");
@@ -199,8 +199,8 @@ public final class RepairCommand extends SurveyCommand {
     }
 
     /** Closes the catalogue, mends it, proves that it covers the logs, and opens it. */
-    private void recover(ConsistencyChecker survey, @Nullable Bucket bucket, boolean wasInUse) {
-        Brokers brokers = survey.sources().brokers();
+    private void recover(ConsistencyChecker checker, @Nullable Bucket bucket, boolean wasInUse) {
+        Brokers brokers = checker.sources().brokers();
         try (Recovery recovery = new Recovery(
                 target().administration(),
                 target().clusters(),
@@ -218,14 +218,14 @@ public final class RepairCommand extends SurveyCommand {
                 err().println("warning: not every broker has shown that it uses this database. If one refuses the"
                         + " catalogue later, run this again");
             }
-            RepairExecutor mender = new RepairExecutor(target().store(), recovery::check);
-            if (rewrite && removeWrongRows(survey, mender)) {
+            RepairExecutor executor = new RepairExecutor(target().store(), recovery::check);
+            if (rewrite && removeWrongRows(checker, executor)) {
                 // The store changes nothing else in a partition as long as it cannot read it.
-                removeWrongRows(survey, mender);
+                removeWrongRows(checker, executor);
             }
-            requireComplete(mend(survey, bucket, true, recovery::check), wasInUse);
+            requireComplete(apply(checker, bucket, true, recovery::check), wasInUse);
             if (brokers == null) {
-                recovery.endClosed();
+                recovery.markReconciled();
                 err().println("the catalogue stays closed, because no broker was asked; see docs/restore.md");
                 return;
             }
@@ -245,21 +245,21 @@ public final class RepairCommand extends SurveyCommand {
     }
 
     /** The next pass brings them back from their objects, or reports what is left. Returns whether any was unreadable. */
-    private boolean removeWrongRows(ConsistencyChecker survey, RepairExecutor mender) {
+    private boolean removeWrongRows(ConsistencyChecker checker, RepairExecutor executor) {
         long before = mended;
-        survey.run(true, findings -> {
+        checker.run(true, findings -> {
             List<Finding> wrong = findings.stream().filter(this::rewrites).toList();
             if (!wrong.isEmpty() && wrong.get(0).kind() == FindingType.UNREADABLE_ROW) {
                 // One action covers the partition.
-                mender.mend(wrong.subList(0, 1));
+                executor.apply(wrong.subList(0, 1));
                 mended++;
             } else if (!wrong.isEmpty()) {
-                mender.mend(findings.stream()
+                executor.apply(findings.stream()
                         .filter(finding -> rewrites(finding) || finding.action() instanceof Finding.PutHead)
                         .toList());
             }
         });
-        survey.readTopics();
+        checker.reloadTopics();
         return mended > before;
     }
 
@@ -297,20 +297,20 @@ public final class RepairCommand extends SurveyCommand {
     }
 
     /** @param permission throws if rows may no longer be changed */
-    private ConsistencyChecker.Run mend(
-            ConsistencyChecker survey, @Nullable Bucket bucket, boolean closed, Runnable permission) {
+    private ConsistencyChecker.Run apply(
+            ConsistencyChecker checker, @Nullable Bucket bucket, boolean closed, Runnable permission) {
         toRetire.clear();
         losses.clear();
-        RepairExecutor mender = new RepairExecutor(target().store(), permission);
+        RepairExecutor executor = new RepairExecutor(target().store(), permission);
         FindingsTable table = table();
         ConsistencyChecker.Run run;
         try (table;
                 Workers writers = new Workers(WRITERS, WRITERS, context().stopped())) {
-            run = survey.run(closed, findings -> {
+            run = checker.run(closed, findings -> {
                 note(findings, !yes);
                 Predicate<Finding> chosen = chosen(findings, closed);
                 List<Finding> planned = findings.stream().filter(chosen).toList();
-                writers.start(() -> yes ? mender.mend(planned) : Set.<Finding>of(), refused -> {
+                writers.start(() -> yes ? executor.apply(planned) : Set.<Finding>of(), refused -> {
                     mended += planned.size() - refused.size();
                     failed += refused.size();
                     table.add(findings, finding -> refused.contains(finding) ? "not applied" : result(finding, chosen));

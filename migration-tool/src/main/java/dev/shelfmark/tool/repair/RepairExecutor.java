@@ -55,7 +55,7 @@ final class RepairExecutor {
     }
 
     /** Carries out the actions of one partition's findings, heads first. Returns those that did not apply. */
-    Set<Finding> mend(List<Finding> findings) {
+    Set<Finding> apply(List<Finding> findings) {
         Set<Finding> failed = new HashSet<>();
         List<Finding> rows = new ArrayList<>();
         for (Finding finding : findings) {
@@ -108,7 +108,7 @@ final class RepairExecutor {
 
     private void putRows(List<Finding> batch, Set<Finding> failed) {
         try {
-            retry(() -> tryRows(batch.get(0).place(), batch, failed));
+            retry(() -> commitRows(batch.get(0).place(), batch, failed));
         } catch (StoreException.Unsupported e) {
             // A segment that exceeds the store's limits must not cost the others.
             if (batch.size() == 1) {
@@ -119,7 +119,7 @@ final class RepairExecutor {
         }
     }
 
-    private void tryRows(Finding.Place place, List<Finding> batch, Set<Finding> failed) {
+    private void commitRows(Finding.Place place, List<Finding> batch, Set<Finding> failed) {
         Set<UUID> ids =
                 batch.stream().map(finding -> put(finding).after().segmentId()).collect(Collectors.toSet());
         Map<UUID, SegmentRecord> rows = new HashMap<>();
@@ -142,7 +142,7 @@ final class RepairExecutor {
                 failed.add(finding);
             }
         }
-        update.commit().ifPresent(commit -> commit(place.key(), over(rows.keySet(), commit)));
+        update.commit().ifPresent(commit -> commit(place.key(), replacingRetiredRows(rows.keySet(), commit)));
     }
 
     private static Finding.PutRow put(Finding finding) {
@@ -167,7 +167,7 @@ final class RepairExecutor {
     }
 
     /** Makes a commit replace retired rows, instead of declaring their segments new. */
-    private static PartitionCommit over(Set<UUID> existing, PartitionCommit commit) {
+    private static PartitionCommit replacingRetiredRows(Set<UUID> existing, PartitionCommit commit) {
         List<StateChange> changes = new ArrayList<>(commit.changes());
         changes.replaceAll(change -> change instanceof StateChange.OfSegment added
                         && added.from() == null

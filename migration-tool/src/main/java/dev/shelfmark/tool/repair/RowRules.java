@@ -33,28 +33,28 @@ final class RowRules {
 
     private RowRules() {}
 
-    static List<Finding> judge(PartitionSnapshot evidence) {
-        Rows rows = evidence.rows();
-        Finding.Place place = evidence.place();
+    static List<Finding> evaluate(PartitionSnapshot snapshot) {
+        PartitionRows rows = snapshot.rows();
+        Finding.Place place = snapshot.place();
         List<Finding> findings = new ArrayList<>();
         rows.unreadable()
                 .forEach((id, why) -> findings.add(Finding.of(FindingType.UNREADABLE_ROW, place, why)
                         .segment(id.isEmpty() ? null : id)
-                        .mendedBy(new Finding.DiscardUnreadable())));
+                        .withAction(new Finding.DiscardUnreadable())));
         if (findings.isEmpty()) {
             head(rows, place, findings);
         }
         for (SegmentRecord row : rows.live()) {
             // It needs no action: the row also contradicts its objects.
-            wrongEpochs(row)
+            epochError(row)
                     .ifPresent(why -> findings.add(Finding.of(FindingType.EPOCHS_OUTSIDE_SEGMENT, place, row, why)));
         }
-        purgeBacklog(evidence, findings);
+        purgeBacklog(snapshot, findings);
         return findings;
     }
 
     /** The one definition of a correct head. A highest offset above all segments is normal: it survives them. */
-    private static void head(Rows rows, Finding.Place place, List<Finding> findings) {
+    private static void head(PartitionRows rows, Finding.Place place, List<Finding> findings) {
         PartitionHead head = rows.head();
         long count = rows.live().size();
         long widest = rows.live().stream()
@@ -74,7 +74,7 @@ final class RowRules {
             }
         }
 
-        String mismatch = rows.torn() != null ? rows.torn() : mismatch(head, count, widest, newest);
+        String mismatch = rows.headError() != null ? rows.headError() : mismatch(head, count, widest, newest);
         if (mismatch != null) {
             PartitionHead counted = new PartitionHead(
                     Math.max(head.version(), newest) + VERSION_JUMP,
@@ -84,15 +84,15 @@ final class RowRules {
                     head.deletion(),
                     raised);
             findings.add(Finding.of(FindingType.HEAD_MISMATCH, place, mismatch)
-                    .mendedBy(new Finding.PutHead(head.version(), counted)));
+                    .withAction(new Finding.PutHead(head.version(), counted)));
         }
-        if (rows.torn() == null && head.version() > 0) {
+        if (rows.headError() == null && head.version() > 0) {
             raised.forEach((epoch, end) -> {
                 Long kept = head.highestOffsets().get(epoch);
                 String detail = (kept == null ? "none" : kept) + " is kept, but a segment holds " + end;
                 findings.add(Finding.of(FindingType.HIGHEST_OFFSET_TOO_LOW, place, detail)
                         .offsets(kept, end, epoch)
-                        .mendedBy(new Finding.RaiseHighestOffset(epoch, end)));
+                        .withAction(new Finding.RaiseHighestOffset(epoch, end)));
             });
         }
     }
@@ -109,7 +109,7 @@ final class RowRules {
     }
 
     /** The first epoch begins inside the segment if records were deleted. An epoch right after the end is empty. */
-    static Optional<String> wrongEpochs(SegmentRecord row) {
+    static Optional<String> epochError(SegmentRecord row) {
         LeaderEpochs epochs = row.leaderEpochs();
         for (int i = 0; i < epochs.size(); i++) {
             long start = epochs.startOffset(i);
@@ -126,37 +126,37 @@ final class RowRules {
         return Optional.empty();
     }
 
-    private static void purgeBacklog(PartitionSnapshot evidence, List<Finding> findings) {
-        long dueMs = evidence.now().minus(evidence.options().purgeAfter).toEpochMilli();
-        LongSummaryStatistics due = evidence.rows().in(DELETE_SEGMENT_FINISHED).stream()
+    private static void purgeBacklog(PartitionSnapshot snapshot, List<Finding> findings) {
+        long dueMs = snapshot.now().minus(snapshot.options().purgeAfter).toEpochMilli();
+        LongSummaryStatistics due = snapshot.rows().in(DELETE_SEGMENT_FINISHED).stream()
                 .mapToLong(SegmentRecord::eventTimestampMs)
                 .filter(deletedMs -> deletedMs < dueMs)
                 .summaryStatistics();
         if (due.getCount() > 0) {
             String detail = "not purged: " + Formats.count(due.getCount(), "record") + " of deleted segments";
-            findings.add(Finding.of(FindingType.PURGE_BACKLOG, evidence.place(), detail)
+            findings.add(Finding.of(FindingType.PURGE_BACKLOG, snapshot.place(), detail)
                     .since(Instant.ofEpochMilli(due.getMin())));
         }
     }
 
     /** Puts one finding for stalled uploads in the place of those for the unfinished rows that they have left. */
     static void addStall(
-            PartitionSnapshot evidence, @Nullable PartitionLog log, @Nullable Brokers brokers, List<Finding> findings) {
-        if (!evidence.topic().standing().exists() || findings.stream().anyMatch(Finding::needsRecovery)) {
+            PartitionSnapshot snapshot, @Nullable PartitionLog log, @Nullable Brokers brokers, List<Finding> findings) {
+        if (!snapshot.topic().existence().exists() || findings.stream().anyMatch(Finding::needsRecovery)) {
             return;
         }
-        UploadProgress uploads =
-                new UploadProgress(evidence.rows().head(), evidence.rows().all(), log);
-        uploads.stall(evidence.now(), evidence.options().stalledAfter, brokers).ifPresent(stall -> {
-            Set<String> attempts = evidence.rows().in(SegmentState.COPY_SEGMENT_STARTED).stream()
-                    .filter(uploads::isPendingAttempt)
+        UploadProgress uploads = new UploadProgress(snapshot.rows().head(), log);
+        snapshot.rows().all().forEach(uploads::add);
+        uploads.stall(snapshot.now(), snapshot.options().stalledAfter, brokers).ifPresent(stall -> {
+            Set<String> attempts = snapshot.rows().in(SegmentState.COPY_SEGMENT_STARTED).stream()
+                    .filter(uploads::awaited)
                     .map(row -> TextualId.of(row.segmentId()))
                     .collect(Collectors.toSet());
             String left = attempts.size() > 1 ? "; " + Formats.count(attempts.size()) + " attempts are unfinished" : "";
             findings.removeIf(
                     finding -> finding.kind() == FindingType.DANGLING_COPY && attempts.contains(finding.segmentId()));
             findings.add(Finding.of(
-                            FindingType.STALLED_UPLOAD, evidence.place(), stall.detail() + left + ". " + stall.advice())
+                            FindingType.STALLED_UPLOAD, snapshot.place(), stall.detail() + left + ". " + stall.advice())
                     .since(stall.since()));
         });
     }
@@ -167,32 +167,32 @@ final class RowRules {
      *
      * @param readable the segments that can be read once the partition is mended, by start offset
      */
-    static List<Finding> gaps(PartitionSnapshot evidence, List<SegmentRecord> readable) {
-        List<SegmentRecord> inFlight = evidence.rows().all().stream()
-                .filter(row -> row.state() != COPY_SEGMENT_FINISHED && evidence.inFlight(row))
+    static List<Finding> gaps(PartitionSnapshot snapshot, List<SegmentRecord> readable) {
+        List<SegmentRecord> isInFlight = snapshot.rows().all().stream()
+                .filter(row -> row.state() != COPY_SEGMENT_FINISHED && snapshot.isInFlight(row))
                 .toList();
         List<Finding> gaps = new ArrayList<>();
         NavigableMap<Integer, Long> ends = new TreeMap<>();
         for (SegmentRecord segment : readable) {
             for (EpochRange range : segment.epochRanges()) {
-                long start = Math.max(evidence.log().start(), continuation(ends, range));
+                long start = Math.max(snapshot.log().start(), continuation(ends, range));
                 // The first epoch begins inside its segment if records were deleted before the upload.
                 long end =
                         (range.epoch() == segment.leaderEpochs().epoch(0) ? segment.startOffset() : range.start()) - 1;
                 if (start <= end
-                        && inFlight.stream().noneMatch(row -> row.startOffset() <= end && start <= row.endOffset())) {
-                    gaps.add(gap(FindingType.GAP, evidence, start, end, range.epoch()));
+                        && isInFlight.stream().noneMatch(row -> row.startOffset() <= end && start <= row.endOffset())) {
+                    gaps.add(gap(FindingType.GAP, snapshot, start, end, range.epoch()));
                 }
                 ends.merge(range.epoch(), range.end(), Math::max);
             }
         }
-        if (evidence.log().start() >= 0) {
+        if (snapshot.log().start() >= 0) {
             Set<Long> named = gaps.stream().map(Finding::startOffset).collect(Collectors.toSet());
-            Coverage.gaps(evidence.partition(), evidence.log().start(), evidence.localStart(), readable).stream()
+            Coverage.gaps(snapshot.partition(), snapshot.log().start(), snapshot.localStart(), readable).stream()
                     .filter(gap -> !named.contains(gap.start()))
                     .forEach(gap -> gaps.add(gap(
                             gap.atAnEnd() ? FindingType.NOT_COVERED : FindingType.GAP,
-                            evidence,
+                            snapshot,
                             gap.start(),
                             gap.end(),
                             null)));
@@ -212,8 +212,8 @@ final class RowRules {
                 .orElse(Long.MAX_VALUE);
     }
 
-    static Finding gap(FindingType kind, PartitionSnapshot evidence, long start, long end, @Nullable Integer epoch) {
-        return Finding.of(kind, evidence.place(), "no readable segment holds offsets " + start + " to " + end)
+    static Finding gap(FindingType kind, PartitionSnapshot snapshot, long start, long end, @Nullable Integer epoch) {
+        return Finding.of(kind, snapshot.place(), "no readable segment holds offsets " + start + " to " + end)
                 .offsets(start, end, epoch);
     }
 }

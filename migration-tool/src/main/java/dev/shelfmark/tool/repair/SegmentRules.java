@@ -38,45 +38,45 @@ final class SegmentRules {
             .thenComparingLong(SegmentRecord::endOffset)
             .thenComparing(SegmentRecord::segmentId);
 
-    private final PartitionSnapshot evidence;
-    private final Rows rows;
-    private final Topics.TopicExistence standing;
+    private final PartitionSnapshot snapshot;
+    private final PartitionRows rows;
+    private final Topics.TopicExistence existence;
     private final Finding.Place place;
     private final List<Finding> findings = new ArrayList<>();
 
     /** The segments that can be read once the partition is mended, and their records. */
     private final Map<UUID, SegmentRecord> readable = new LinkedHashMap<>();
 
-    private final RecordCover cover = new RecordCover();
+    private final RecordSet cover = new RecordSet();
     private boolean mayHaveGaps;
 
-    private SegmentRules(PartitionSnapshot evidence) {
-        this.evidence = evidence;
-        this.rows = evidence.rows();
-        this.standing = evidence.topic().standing();
-        this.place = evidence.place();
+    private SegmentRules(PartitionSnapshot snapshot) {
+        this.snapshot = snapshot;
+        this.rows = snapshot.rows();
+        this.existence = snapshot.topic().existence();
+        this.place = snapshot.place();
     }
 
-    static List<Finding> judge(PartitionSnapshot evidence) {
-        return new SegmentRules(evidence).judge();
+    static List<Finding> evaluate(PartitionSnapshot snapshot) {
+        return new SegmentRules(snapshot).evaluate();
     }
 
-    private List<Finding> judge() {
+    private List<Finding> evaluate() {
         List<BucketIndex.Segment> objects = ownObjects();
-        if (standing == Topics.TopicExistence.DELETED) {
+        if (existence == Topics.TopicExistence.DELETED) {
             for (SegmentRecord row : rows.live()) {
-                found(FindingType.UNKNOWN_TOPIC, row, "the cluster has no topic of this id", evidence.retire(row));
+                found(FindingType.UNKNOWN_TOPIC, row, "the cluster has no topic of this id", snapshot.retire(row));
             }
         } else {
             rows.in(COPY_SEGMENT_FINISHED).forEach(this::finished);
-            if (standing != Topics.TopicExistence.UNKNOWN) {
+            if (existence != Topics.TopicExistence.UNKNOWN) {
                 bringBack(objects);
             }
             List<SegmentRecord> byOffset = new ArrayList<>(readable.values());
             byOffset.sort(Comparator.comparingLong(SegmentRecord::startOffset));
-            mayHaveGaps = findings.addAll(RowRules.gaps(evidence, byOffset)) || evidence.localStart() < 0;
+            mayHaveGaps = findings.addAll(RowRules.gaps(snapshot, byOffset)) || snapshot.localStart() < 0;
             lostEnd();
-            if (!evidence.closed()) {
+            if (!snapshot.closed()) {
                 dangling(
                         FindingType.DANGLING_COPY,
                         COPY_SEGMENT_STARTED,
@@ -93,11 +93,11 @@ final class SegmentRules {
 
     /** The objects that may be added or deleted at all: none if another cluster may own them, or facts are missing. */
     private List<BucketIndex.Segment> ownObjects() {
-        Map<UUID, BucketIndex.Segment> objects = evidence.objects();
+        Map<UUID, BucketIndex.Segment> objects = snapshot.objects();
         if (objects == null
-                || evidence.topic().shared()
-                || standing == Topics.TopicExistence.UNCERTAIN
-                || evidence.leaderless()
+                || snapshot.topic().shared()
+                || existence == Topics.TopicExistence.UNCERTAIN
+                || snapshot.isLeaderless()
                 || !rows.unreadable().isEmpty()) {
             return List.of();
         }
@@ -105,36 +105,36 @@ final class SegmentRules {
     }
 
     private void finished(SegmentRecord row) {
-        BucketIndex.Segment objects = evidence.objectsOf(row);
+        BucketIndex.Segment objects = snapshot.objectsOf(row);
         String outside = outsideLog(row);
-        if (evidence.closed() && evidence.belowLogStart(row)) {
+        if (snapshot.closed() && snapshot.isBelowLogStart(row)) {
             // If objects may be left, brokers delete them.
-            boolean gone = evidence.objects() != null && objects == null;
+            boolean gone = snapshot.objects() != null && objects == null;
             SegmentState to = gone ? DELETE_SEGMENT_FINISHED : DELETE_SEGMENT_STARTED;
             found(
                     FindingType.EXPIRED_ROW,
                     row,
-                    "the log starts at " + evidence.log().start(),
-                    evidence.move(row, to));
-        } else if (evidence.lost(row) && !evidence.inFlight(row)) {
+                    "the log starts at " + snapshot.log().start(),
+                    snapshot.move(row, to));
+        } else if (snapshot.lost(row) && !snapshot.isInFlight(row)) {
             String detail = objects == null ? "none of its objects is there" : objects.problem();
-            found(FindingType.ROW_WITHOUT_OBJECT, row, detail, evidence.retire(row));
-        } else if (outside != null && !evidence.inFlight(row)) {
-            found(FindingType.ROW_OUTSIDE_LOG, row, outside, evidence.retire(row));
+            found(FindingType.ROW_WITHOUT_OBJECT, row, detail, snapshot.retire(row));
+        } else if (outside != null && !snapshot.isInFlight(row)) {
+            found(FindingType.ROW_OUTSIDE_LOG, row, outside, snapshot.retire(row));
         } else {
             readable.put(row.segmentId(), row);
-            if (!evidence.lacksObjects(row)
+            if (!snapshot.lacksObjects(row)
                     && (objects == null || objects.problem().isEmpty())) {
                 cover.add(row);
             }
-            if (objects != null && objects.complete() && !evidence.belowLogStart(row)) {
+            if (objects != null && objects.complete() && !snapshot.isBelowLogStart(row)) {
                 compare(row, objects);
             }
         }
     }
 
     private void compare(SegmentRecord row, BucketIndex.Segment objects) {
-        SegmentRecord described = objects.row(evidence.now()).orElse(null);
+        SegmentRecord described = objects.row(snapshot.now()).orElse(null);
         if (described == null) {
             if (!objects.problem().isEmpty()) {
                 found(FindingType.CONTRADICTION, row, objects.problem(), null);
@@ -175,16 +175,16 @@ final class SegmentRules {
                     FindingType.CONTRADICTION,
                     row,
                     String.join("; ", differences),
-                    new Finding.PutRow(row, evidence.retire(described).after()));
+                    new Finding.PutRow(row, snapshot.retire(described).after()));
         }
         return differences.isEmpty();
     }
 
     /** Says why brokers would delete a segment, or mistake its records for later ones; null if they would not. */
     private @Nullable String outsideLog(SegmentRecord segment) {
-        LogRange log = evidence.log();
+        LogRange log = snapshot.log();
         int lastEpoch = segment.leaderEpochs().lastEpoch();
-        if (!evidence.belowLogStart(segment) && lastEpoch < log.leaderEpoch()) {
+        if (!snapshot.isBelowLogStart(segment) && lastEpoch < log.leaderEpoch()) {
             return "its last leader epoch is " + lastEpoch + ", and the log begins with " + log.leaderEpoch();
         }
         return segment.endOffset() < log.end()
@@ -193,7 +193,7 @@ final class SegmentRules {
     }
 
     /** Whether a segment with this row, or none, may become readable. What a broker has deleted never does. */
-    static boolean mayComeBack(@Nullable SegmentRecord row) {
+    static boolean isRestorable(@Nullable SegmentRecord row) {
         return row == null
                 || row.state() == COPY_SEGMENT_STARTED
                 || (row.state() == DELETE_SEGMENT_FINISHED && row.brokerId() == Actor.REPAIR);
@@ -202,8 +202,8 @@ final class SegmentRules {
     /** Finds the complete segments of the log that the catalogue does not offer. */
     private void bringBack(List<BucketIndex.Segment> objects) {
         List<SegmentRecord> candidates = objects.stream()
-                .flatMap(segment -> segment.row(evidence.now()).stream())
-                .filter(segment -> !evidence.belowLogStart(segment) && outsideLog(segment) == null)
+                .flatMap(segment -> segment.row(snapshot.now()).stream())
+                .filter(segment -> !snapshot.isBelowLogStart(segment) && outsideLog(segment) == null)
                 .sorted(UPLOAD_ORDER)
                 .toList();
         long lastUploadMs = readable.values().stream()
@@ -215,7 +215,7 @@ final class SegmentRules {
             // Even a duplicate may have a row in a newer catalogue, unless this one has seen later uploads.
             if (!rows.byId().containsKey(segment.segmentId())
                     && segment.endOffset() >= firstOffset
-                    && (evidence.closed() || segment.eventTimestampMs() >= lastUploadMs || !covered(segment))) {
+                    && (snapshot.closed() || segment.eventTimestampMs() >= lastUploadMs || !covered(segment))) {
                 comesBack(segment);
             }
         }
@@ -224,8 +224,8 @@ final class SegmentRules {
             SegmentRecord segment = candidates.get(i);
             SegmentRecord row = rows.byId().get(segment.segmentId());
             if (row != null
-                    && mayComeBack(row)
-                    && !evidence.inFlight(row)
+                    && isRestorable(row)
+                    && !snapshot.isInFlight(row)
                     && !replaced(row, segment)
                     && (!row.state().live() || agree(row, segment))) {
                 // A retired row still has the custom metadata that the plugin gave it.
@@ -240,7 +240,7 @@ final class SegmentRules {
         for (SegmentRecord candidate : candidates) {
             SegmentRecord row = rows.byId().get(candidate.segmentId());
             SegmentRecord back = readable.get(candidate.segmentId());
-            if (back != null && mayComeBack(row)) {
+            if (back != null && isRestorable(row)) {
                 String detail = row == null
                         ? "it has no row"
                         : row.state().live() ? "its row is unfinished" : "its row was retired";
@@ -251,7 +251,7 @@ final class SegmentRules {
 
     /** Without brokers, a catalogue in use shows how far retention has come. A closed one may lack its first rows. */
     private long firstOffsetWorthAdding() {
-        if (evidence.closed() || standing == Topics.TopicExistence.PRESENT) {
+        if (snapshot.closed() || existence == Topics.TopicExistence.PRESENT) {
             return 0;
         }
         List<SegmentRecord> finished = rows.in(COPY_SEGMENT_FINISHED);
@@ -267,12 +267,12 @@ final class SegmentRules {
     private void lostEnd() {
         long start = readable.values().stream()
                 .mapToLong(row -> row.endOffset() + 1)
-                .reduce(evidence.log().start(), Math::max);
+                .reduce(snapshot.log().start(), Math::max);
         // After an unclean election the head's last epoch may be none of the log's.
         boolean ofThisLog =
-                rows.head().highestOffsets().ceilingKey(evidence.log().leaderEpoch()) != null;
-        if (evidence.tiered() && ofThisLog && evidence.localStart() <= start && start <= highestOffset()) {
-            mayHaveGaps = findings.add(RowRules.gap(FindingType.NOT_COVERED, evidence, start, highestOffset(), null));
+                rows.head().highestOffsets().ceilingKey(snapshot.log().leaderEpoch()) != null;
+        if (snapshot.tiered() && ofThisLog && snapshot.localStart() <= start && start <= highestOffset()) {
+            mayHaveGaps = findings.add(RowRules.gap(FindingType.NOT_COVERED, snapshot, start, highestOffset(), null));
         }
     }
 
@@ -282,7 +282,7 @@ final class SegmentRules {
     }
 
     private boolean covered(SegmentRecord segment) {
-        return cover.covers(segment, evidence.log().start());
+        return cover.covers(segment, snapshot.log().start());
     }
 
     /**
@@ -292,7 +292,7 @@ final class SegmentRules {
     private boolean replaced(SegmentRecord row, SegmentRecord described) {
         int lastEpoch = row.leaderEpochs().lastEpoch();
         boolean everFinished = rows.head().highestOffsets().getOrDefault(lastEpoch, -1L) >= row.endOffset();
-        return covered(described) || (evidence.log().start() < 0 && row.finishedVersion() == 0 && everFinished);
+        return covered(described) || (snapshot.log().start() < 0 && row.finishedVersion() == 0 && everFinished);
     }
 
     /**
@@ -305,18 +305,18 @@ final class SegmentRules {
         Map<Integer, Long> lastByBroker = rows.all().stream()
                 .filter(row -> later.contains(row.state()))
                 .collect(Collectors.toMap(SegmentRecord::brokerId, SegmentRecord::version, Math::max));
-        Integer leader = evidence.topic().leaders().get(evidence.key().partition());
+        Integer leader = snapshot.topic().leaders().get(snapshot.key().partition());
         for (SegmentRecord row : rows.in(state)) {
-            if (evidence.young(row.eventTimestampMs()) || readable.containsKey(row.segmentId())) {
+            if (snapshot.isRecent(row.eventTimestampMs()) || readable.containsKey(row.segmentId())) {
                 continue;
             }
             String begun = "begun by broker " + row.brokerId();
             if (leader == null) {
                 found(kind, row, begun + "; no leader is known, so it may go on (--bootstrap-server asks)", null);
             } else if (leader != row.brokerId()) {
-                found(kind, row, begun + "; broker " + leader + " leads now", evidence.retire(row));
+                found(kind, row, begun + "; broker " + leader + " leads now", snapshot.retire(row));
             } else if (lastByBroker.getOrDefault(leader, -1L) > row.version()) {
-                found(kind, row, begun + ", which has gone on to a later one", evidence.retire(row));
+                found(kind, row, begun + ", which has gone on to a later one", snapshot.retire(row));
             } else {
                 found(kind, row, begun + ", which leads and has begun no later one: see its log", null);
             }
@@ -326,29 +326,29 @@ final class SegmentRules {
     /** Decides which of the {@link #ownObjects} may be deleted. What follows in {@code clean} can only spare some. */
     private void unowned(BucketIndex.Segment objects) {
         SegmentRecord row = rows.byId().get(objects.id());
-        if (readable.containsKey(objects.id()) || (row != null && (row.state().live() || evidence.inFlight(row)))) {
+        if (readable.containsKey(objects.id()) || (row != null && (row.state().live() || snapshot.isInFlight(row)))) {
             return;
         }
-        SegmentRecord described = objects.row(evidence.now()).orElse(null);
+        SegmentRecord described = objects.row(snapshot.now()).orElse(null);
         // Version 0.1.0 put rows without a size in the place of unreadable ones. Their offsets mean nothing.
         SegmentRecord segment = described == null && row != null && row.sizeInBytes() > 0 ? row : described;
         String outside = described == null ? null : outsideLog(described);
-        if (standing == Topics.TopicExistence.UNKNOWN) {
+        if (existence == Topics.TopicExistence.UNKNOWN) {
             deletable(FindingType.OBJECT_OF_UNKNOWN_TOPIC, objects, "its topic is not known to be this cluster's");
-        } else if (standing == Topics.TopicExistence.DELETED && row == null) {
+        } else if (existence == Topics.TopicExistence.DELETED && row == null) {
             deletable(
                     FindingType.OBJECT_OF_UNKNOWN_TOPIC,
                     objects,
                     "its topic is deleted here, but a copy of the cluster may have uploaded it");
-        } else if (standing == Topics.TopicExistence.DELETED) {
+        } else if (existence == Topics.TopicExistence.DELETED) {
             deletable(FindingType.ORPHAN, objects, "its topic is deleted");
-        } else if (!mayComeBack(row)) {
+        } else if (!isRestorable(row)) {
             deletable(FindingType.ORPHAN, objects, "a broker has reported its deletion");
-        } else if (segment != null && evidence.belowLogStart(segment)) {
+        } else if (segment != null && snapshot.isBelowLogStart(segment)) {
             deletable(
                     FindingType.ORPHAN,
                     objects,
-                    "it ends below the log start " + evidence.log().start());
+                    "it ends below the log start " + snapshot.log().start());
         } else if (outside != null) {
             deletable(FindingType.OUTSIDE_LOG, objects, outside);
         } else if (segment != null && covered(segment)) {
@@ -362,17 +362,17 @@ final class SegmentRules {
 
     /** Young objects are never deleted. They are reported only where records are at stake. */
     private void deletable(FindingType kind, BucketIndex.Segment objects, String why) {
-        boolean young = evidence.young(objects.stored().writtenMs());
-        if (!young || kind != FindingType.ORPHAN) {
-            String detail = why + (young ? "; younger than --age" : "") + ": " + objects.firstKey();
+        boolean isRecent = snapshot.isRecent(objects.stored().writtenMs());
+        if (!isRecent || kind != FindingType.ORPHAN) {
+            String detail = why + (isRecent ? "; younger than --age" : "") + ": " + objects.firstKey();
             findings.add(Finding.of(kind, place, detail)
                     .segment(TextualId.of(objects.id()))
                     .since(Instant.ofEpochMilli(objects.stored().writtenMs()))
-                    .mendedBy(young ? null : new Finding.DeleteObjects(objects.stored())));
+                    .withAction(isRecent ? null : new Finding.DeleteObjects(objects.stored())));
         }
     }
 
     private void found(FindingType kind, SegmentRecord row, String detail, Finding.@Nullable Action action) {
-        findings.add(Finding.of(kind, place, row, detail).mendedBy(action));
+        findings.add(Finding.of(kind, place, row, detail).withAction(action));
     }
 }

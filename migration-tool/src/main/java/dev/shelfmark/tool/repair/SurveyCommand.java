@@ -65,7 +65,7 @@ abstract class SurveyCommand extends InspectCommand {
      *
      * @param surveys one for each selected cluster; exactly one if there is a bucket
      */
-    abstract boolean run(List<ConsistencyChecker> surveys, @Nullable Bucket bucket);
+    abstract boolean run(List<ConsistencyChecker> checkers, @Nullable Bucket bucket);
 
     @Override
     protected final void run(CatalogueReader reader) {
@@ -77,19 +77,19 @@ abstract class SurveyCommand extends InspectCommand {
         validate();
 
         try (Brokers brokers = brokerOptions.connect(context(), filter().cluster())) {
-            List<ConsistencyChecker> surveys = clusters(listing, brokers).stream()
+            List<ConsistencyChecker> checkers = clusters(listing, brokers).stream()
                     .map(id ->
                             new ConsistencyChecker.Sources(id, filter(), listing, target().administration(), brokers))
                     .map(sources -> new ConsistencyChecker(sources, options, context(), progress()))
                     .toList();
             if (narrowed()
-                    && surveys.stream()
-                            .allMatch(survey -> survey.topics().selected().isEmpty())) {
+                    && checkers.stream()
+                            .allMatch(checker -> checker.topics().selected().isEmpty())) {
                 // The walk fails with the topics that there are, if there are any.
                 reader.partitions(filter(), List.of());
                 throw CommandException.refused("no partition matches " + filter());
             }
-            boolean well = bucketOptions.given() ? runWithBucket(single(surveys)) : run(surveys, null);
+            boolean well = bucketOptions.given() ? runWithBucket(single(checkers)) : run(checkers, null);
             exitWith((well ? ExitCode.OK : ExitCode.REFUSED).code());
         }
     }
@@ -100,13 +100,13 @@ abstract class SurveyCommand extends InspectCommand {
         return id != null && (brokers != null || options.allTopicsAreOurs) ? List.of(id) : filter().clusters(listing);
     }
 
-    private boolean runWithBucket(ConsistencyChecker survey) {
+    private boolean runWithBucket(ConsistencyChecker checker) {
         try (Bucket bucket = bucketOptions.open();
                 Workers pool = new Workers(requests, READ_AHEAD, context().stopped());
                 BucketIndex index = new BucketIndex(
-                        bucket, survey.sources().clusterId(), pool, compare, bucketOptions.workDirectory())) {
-            survey.list(index);
-            return run(List.of(survey), bucket);
+                        bucket, checker.sources().clusterId(), pool, compare, bucketOptions.workDirectory())) {
+            checker.list(index);
+            return run(List.of(checker), bucket);
         }
     }
 
@@ -115,17 +115,17 @@ abstract class SurveyCommand extends InspectCommand {
         return filter().topic() != null || !filter().partitions().isEmpty();
     }
 
-    static ConsistencyChecker single(List<ConsistencyChecker> surveys) {
-        if (surveys.size() > 1) {
+    static ConsistencyChecker single(List<ConsistencyChecker> checkers) {
+        if (checkers.size() > 1) {
             throw CommandException.usage(
                     "the catalogue has several clusters: choose one with --bootstrap-server or --cluster");
         }
-        return surveys.get(0);
+        return checkers.get(0);
     }
 
-    final void requireRightBucket(ConsistencyChecker survey, @Nullable Bucket bucket, boolean closed) {
+    final void requireRightBucket(ConsistencyChecker checker, @Nullable Bucket bucket, boolean closed) {
         if (bucket != null && !trustBucket) {
-            survey.suspicion(closed).ifPresent(why -> {
+            checker.suspicion(closed).ifPresent(why -> {
                 throw CommandException.refused(
                         bucket + " " + why + ": is it another bucket, another prefix or an old copy? In a sample, "
                                 + bucket.hint() + ". If it is the right one, add --trust-bucket. Nothing was changed");

@@ -66,7 +66,7 @@ final class Topics {
      */
     record Topic(
             String name,
-            TopicExistence standing,
+            TopicExistence existence,
             @Nullable TopicInfo info,
             Map<Integer, Integer> leaders,
             boolean shared) {}
@@ -78,7 +78,7 @@ final class Topics {
     private final boolean vouched;
     private final Map<UUID, Topic> topics = new HashMap<>();
     private final Map<PartitionKey, PartitionSummary> partitions = new HashMap<>();
-    private final Set<UUID> ofOthers = new HashSet<>();
+    private final Set<UUID> ofOtherClusters = new HashSet<>();
     private final Set<String> hidden = new TreeSet<>();
     private final List<Finding> unreadable = new ArrayList<>();
 
@@ -90,22 +90,22 @@ final class Topics {
         CatalogueListing listing = sources.listing();
         for (ClusterRecord cluster : listing.clusters()) {
             String id = cluster.clusterId();
-            for (PartitionSummary partition : listing.partitions(id).onUnreadable(row -> noteUnreadable(id, row))) {
+            for (PartitionSummary partition : listing.partitions(id).onUnreadable(row -> addUnreadable(id, row))) {
                 if (id.equals(sources.clusterId())) {
                     partitions.put(partition.key(), partition);
                 } else {
-                    ofOthers.add(partition.key().topicId());
+                    ofOtherClusters.add(partition.key().topicId());
                 }
             }
         }
         partitions.forEach((key, partition) -> put(key.topicId(), partition.topicName(), TopicExistence.ASSUMED));
         if (brokers != null) {
             ask(brokers);
-            partitions.keySet().forEach(key -> doubtDeletion(key, now.minus(options.age)));
+            partitions.keySet().forEach(key -> markUncertainIfChanged(key, now.minus(options.age)));
         }
     }
 
-    private void noteUnreadable(String clusterId, CatalogueListing.Unreadable<?> row) {
+    private void addUnreadable(String clusterId, CatalogueListing.Unreadable<?> row) {
         Matcher id = PARTITION.matcher(row.id());
         Finding.Place place = id.matches()
                 ? new Finding.Place(clusterId, id.group(1), id.group(1), Integer.valueOf(id.group(2)))
@@ -118,8 +118,8 @@ final class Topics {
         return unreadable;
     }
 
-    private Topic put(UUID id, String name, TopicExistence standing) {
-        Topic topic = new Topic(name, standing, null, Map.of(), ofOthers.contains(id));
+    private Topic put(UUID id, String name, TopicExistence existence) {
+        Topic topic = new Topic(name, existence, null, Map.of(), ofOtherClusters.contains(id));
         topics.put(id, topic);
         return topic;
     }
@@ -145,7 +145,7 @@ final class Topics {
                                     TopicExistence.PRESENT,
                                     listed.get(uuid),
                                     status.leaders(),
-                                    ofOthers.contains(id)));
+                                    ofOtherClusters.contains(id)));
                 case GONE -> put(id, name, TopicExistence.DELETED);
                 case HIDDEN ->
                     hidden.add(put(id, name, TopicExistence.UNCERTAIN).name());
@@ -154,9 +154,9 @@ final class Topics {
     }
 
     /** A recent change in any partition means that the deletion is in progress, or that a twin cluster has the topic. */
-    private void doubtDeletion(PartitionKey key, Instant lately) {
+    private void markUncertainIfChanged(PartitionKey key, Instant lately) {
         Topic topic = Objects.requireNonNull(topics.get(key.topicId()));
-        if (topic.standing() != TopicExistence.DELETED) {
+        if (topic.existence() != TopicExistence.DELETED) {
             return;
         }
         for (Kept kept : Kept.values()) {
@@ -178,10 +178,10 @@ final class Topics {
             return topics.get(id);
         }
         String name = nameInBucket.get().orElse(null);
-        TopicExistence standing = vouched ? TopicExistence.ASSUMED : TopicExistence.UNKNOWN;
+        TopicExistence existence = vouched ? TopicExistence.ASSUMED : TopicExistence.UNKNOWN;
         if (name == null) {
             // Not kept: another of its partitions may have the name.
-            return new Topic(TextualId.of(id), standing, null, Map.of(), ofOthers.contains(id));
+            return new Topic(TextualId.of(id), existence, null, Map.of(), ofOtherClusters.contains(id));
         }
         Uuid uuid = KafkaMapping.uuid(id);
         TopicStatus status = brokers == null
@@ -189,9 +189,9 @@ final class Topics {
                 : brokers.topicStatuses(Map.of(uuid, name)).get(uuid);
         if (status != null && status.presence() != Presence.GONE) {
             hidden.add(name);
-            standing = TopicExistence.UNCERTAIN;
+            existence = TopicExistence.UNCERTAIN;
         }
-        return put(id, name, standing);
+        return put(id, name, existence);
     }
 
     Map<UUID, Topic> all() {
@@ -199,8 +199,8 @@ final class Topics {
     }
 
     /** Whether a topic counts as this cluster's. */
-    boolean ours(UUID id) {
-        return topics.containsKey(id) || (vouched && !ofOthers.contains(id));
+    boolean isOurs(UUID id) {
+        return topics.containsKey(id) || (vouched && !ofOtherClusters.contains(id));
     }
 
     /** The version at which the catalogue lists a partition, or 0. */
@@ -220,7 +220,7 @@ final class Topics {
     }
 
     boolean selected(PartitionKey key) {
-        boolean foreign = ofOthers.contains(key.topicId()) && !topics.containsKey(key.topicId());
+        boolean foreign = ofOtherClusters.contains(key.topicId()) && !topics.containsKey(key.topicId());
         return !foreign && sources.filter().passes(key, name(key));
     }
 

@@ -32,12 +32,12 @@ final class CheckBoundariesTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     private final Shell shell;
-    private final AuditFixture ours;
+    private final AuditFixture isOurs;
 
     CheckBoundariesTest(@TempDir Path directory) throws IOException {
         shell = new Shell(directory);
         shell.registered();
-        ours = AuditFixture.of(shell.store(), "orders", 0);
+        isOurs = AuditFixture.of(shell.store(), "orders", 0);
     }
 
     private List<String> check(String... more) {
@@ -67,43 +67,44 @@ final class CheckBoundariesTest {
 
     @Test
     void aGapOfOneOffset() {
-        ours.put(AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 11, 19));
+        isOurs.put(AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 11, 19));
         assertThat(check()).singleElement().asString().startsWith("GAP,").contains(",10,10,1,");
     }
 
     @Test
     void aGapIsNotExplainedByWhatWasDeletedLongAgo() {
-        ours.put(deleted(10, 19, Duration.ofDays(5)), AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 20, 29));
+        isOurs.put(
+                deleted(10, 19, Duration.ofDays(5)), AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 20, 29));
         assertThat(kinds()).containsExactly("GAP");
     }
 
     @Test
     void aGapIsNotExplainedByAnUploadThatBeganLongAgo() {
-        ours.put(upload(10, 19, MONTH), AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 20, 29));
+        isOurs.put(upload(10, 19, MONTH), AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 20, 29));
         assertThat(kinds()).containsExactlyInAnyOrder("GAP", "DANGLING_COPY");
     }
 
     @Test
     void workInFlightExplainsTheGapThatItTouches() {
-        ours.put(
+        isOurs.put(
                 AuditFixture.finished(1, 0, 9),
                 AuditFixture.finished(1, 20, 29),
                 upload(0, 9, MINUTE),
                 deleted(20, 29, MINUTE));
         assertThat(kinds()).as("beside it").containsExactly("GAP");
-        ours.put(upload(19, 25, MINUTE));
+        isOurs.put(upload(19, 25, MINUTE));
         assertThat(kinds()).as("by its last offset").isEmpty();
     }
 
     @Test
     void workInFlightThatEndsWhereTheGapBegins() {
-        ours.put(AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 20, 29), deleted(5, 10, MINUTE));
+        isOurs.put(AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 20, 29), deleted(5, 10, MINUTE));
         assertThat(kinds()).isEmpty();
     }
 
     @Test
     void aDeletionUnderWayIsNoReadableSegment() {
-        ours.put(
+        isOurs.put(
                 AuditFixture.finished(1, 0, 9),
                 AuditFixture.segment(DELETE_SEGMENT_STARTED, 10, 19, Map.of(1, 10L), MONTH),
                 AuditFixture.finished(1, 20, 29));
@@ -112,14 +113,14 @@ final class CheckBoundariesTest {
 
     @Test
     void aSegmentWithinAnotherMakesNoGap() {
-        ours.put(finished(10, 19, MINUTE), AuditFixture.finished(1, 0, 29), AuditFixture.finished(1, 30, 39));
+        isOurs.put(finished(10, 19, MINUTE), AuditFixture.finished(1, 0, 29), AuditFixture.finished(1, 30, 39));
         assertThat(kinds()).isEmpty();
     }
 
     @Test
     void topicsOfOtherClustersAreNobodysBusiness() {
-        shell.topic(ours.key().topicId(), "orders", -1);
-        ours.put(AuditFixture.finished(1, 0, 9));
+        shell.topic(isOurs.key().topicId(), "orders", -1);
+        isOurs.put(AuditFixture.finished(1, 0, 9));
         shell.cluster(new ClusterRecord("other", ClusterState.READY, 1, Shell.NOW, "bob", ""));
         new AuditFixture(shell.store(), new PartitionKey("other", UUID.randomUUID(), 0), "elsewhere")
                 .put(AuditFixture.finished(1, 0, 9));
@@ -128,23 +129,23 @@ final class CheckBoundariesTest {
 
     @Test
     void aPartitionWithNothingReadableHasNoLogStart() {
-        ours.put(upload(0, 9, MONTH), upload(10, 19, MONTH));
+        isOurs.put(upload(0, 9, MONTH), upload(10, 19, MONTH));
         assertThat(kinds()).containsExactly("STALLED_UPLOAD");
     }
 
     @Test
     void epochsThatBeginElsewhereThanTheSegment() {
-        ours.put(
+        isOurs.put(
                 AuditFixture.segment(COPY_SEGMENT_FINISHED, 0, 9, Map.of(1, 1L), MONTH),
                 AuditFixture.segment(COPY_SEGMENT_FINISHED, 10, 19, Map.of(1, 15L), MONTH));
         assertThat(kinds()).as("after records were deleted").isEmpty();
-        ours.put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 20, 29, Map.of(2, 19L), MONTH));
+        isOurs.put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 20, 29, Map.of(2, 19L), MONTH));
         assertThat(kinds()).containsExactly("EPOCHS_OUTSIDE_SEGMENT");
     }
 
     @Test
     void epochsThatGoBack() {
-        ours.put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 0, 9, Map.of(1, 0L, 2, 6L, 3, 4L), MONTH));
+        isOurs.put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 0, 9, Map.of(1, 0L, 2, 6L, 3, 4L), MONTH));
         assertThat(kinds()).contains("EPOCHS_OUTSIDE_SEGMENT");
     }
 
@@ -195,7 +196,7 @@ final class CheckBoundariesTest {
     @Test
     void aTopicThatWasDeletedJustNow() {
         shell.topic(UUID.randomUUID(), "another", -1);
-        ours.put(AuditFixture.finished(1, 10, 19), deleted(0, 9, MINUTE));
+        isOurs.put(AuditFixture.finished(1, 10, 19), deleted(0, 9, MINUTE));
         assertThat(kinds("--bootstrap-server", "here:1"))
                 .as("its deletion goes on")
                 .isEmpty();
@@ -211,7 +212,7 @@ final class CheckBoundariesTest {
     }
 
     private void commit(long version, long live, Map<Integer, Long> highest, SegmentRecord... segments) {
-        ours.commit(
+        isOurs.commit(
                 new PartitionHead(version, "orders", live, 9, PartitionDeletion.NONE, new TreeMap<>(highest)),
                 segments);
     }

@@ -138,25 +138,25 @@ final class CheckCommandTest {
 
     @Test
     void aHighestOffsetThatIsTooLow() {
-        AuditFixture ours = healthy();
-        PartitionHead head = ours.head();
-        ours.headOf(head.liveSegments(), head.maxOffsetSpan(), Map.of(3, 555L));
+        AuditFixture isOurs = healthy();
+        PartitionHead head = isOurs.head();
+        isOurs.headOf(head.liveSegments(), head.maxOffsetSpan(), Map.of(3, 555L));
         finds(FindingType.HIGHEST_OFFSET_TOO_LOW, ",555,599,3,");
     }
 
     @Test
     void aHeadThatCountsWrong() {
-        AuditFixture ours = healthy();
-        PartitionHead head = ours.head();
-        ours.headOf(head.liveSegments() + 1, head.maxOffsetSpan(), Map.of());
+        AuditFixture isOurs = healthy();
+        PartitionHead head = isOurs.head();
+        isOurs.headOf(head.liveSegments() + 1, head.maxOffsetSpan(), Map.of());
         finds(FindingType.HEAD_MISMATCH, "counts 7 live segments, there are 6");
     }
 
     @Test
     void aHeadThatKnowsANarrowerSpan() {
-        AuditFixture ours = healthy();
-        PartitionHead head = ours.head();
-        ours.headOf(head.liveSegments(), 42, Map.of());
+        AuditFixture isOurs = healthy();
+        PartitionHead head = isOurs.head();
+        isOurs.headOf(head.liveSegments(), 42, Map.of());
         finds(FindingType.HEAD_MISMATCH, "span of 42");
     }
 

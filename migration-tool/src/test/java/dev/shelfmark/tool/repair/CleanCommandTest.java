@@ -54,9 +54,9 @@ final class CleanCommandTest extends TieredCluster {
         SegmentRecord duplicate = upload(segment(150, 249));
         SegmentRecord partial = upload(segment(300, 399), "log");
         SegmentRecord uploading = row(upload(in(COPY_SEGMENT_STARTED, segment(300, 399)), "log"));
-        SegmentRecord young = upload(at(Shell.NOW, segment(0, 99)));
+        SegmentRecord isRecent = upload(at(Shell.NOW, segment(0, 99)));
         SegmentRecord justDeleted = row(at(Shell.NOW, upload(in(DELETE_SEGMENT_FINISHED, segment(0, 99)))));
-        List<SegmentRecord> all = List.of(live, orphan, deleted, duplicate, partial, uploading, young, justDeleted);
+        List<SegmentRecord> all = List.of(live, orphan, deleted, duplicate, partial, uploading, isRecent, justDeleted);
         List<SegmentRecord> rows = rows();
 
         assertThat(clean(" --yes").exits(2).err()).contains("without --yes first");
@@ -64,7 +64,7 @@ final class CleanCommandTest extends TieredCluster {
         assertThat(all).allMatch(this::exists);
         assertThat(clean(" --yes").exits(0).err()).contains("deleted 10 objects");
 
-        assertThat(all).filteredOn(this::exists).containsExactly(live, uploading, young, justDeleted);
+        assertThat(all).filteredOn(this::exists).containsExactly(live, uploading, isRecent, justDeleted);
         assertThat(rows()).isEqualTo(rows);
         assertThat(clean(" --yes").exits(0).err()).contains("deleted 0 objects");
     }
@@ -217,10 +217,10 @@ final class CleanCommandTest extends TieredCluster {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void norOfADamagedOneThatTheListingHasMissed(boolean young) {
+    void norOfADamagedOneThatTheListingHasMissed(boolean isRecent) {
         upload(segment(300, 399));
         whole(segment(400, 499));
-        SegmentRecord damaged = row(at(young ? Shell.NOW : MONTH_AGO, segment(300, 399)));
+        SegmentRecord damaged = row(at(isRecent ? Shell.NOW : MONTH_AGO, segment(300, 399)));
         shell.brokers.onRegistered =
                 () -> write(object(orders, upload(damaged), "rsm-manifest"), new byte[0], MONTH_AGO);
 

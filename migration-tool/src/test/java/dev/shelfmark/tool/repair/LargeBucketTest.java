@@ -90,7 +90,7 @@ final class LargeBucketTest extends TieredCluster implements ObjectStorage {
     }
 
     private long missingRows(PartitionFilter filter) {
-        ConsistencyChecker survey = new ConsistencyChecker(
+        ConsistencyChecker checker = new ConsistencyChecker(
                 new ConsistencyChecker.Sources(
                         Shell.CLUSTER, filter, shell.store().listing(), shell.provider.administration(), shell.brokers),
                 new CheckOptions(),
@@ -105,8 +105,8 @@ final class LargeBucketTest extends TieredCluster implements ObjectStorage {
                         requests,
                         false,
                         directory)) {
-            survey.list(index);
-            survey.run(
+            checker.list(index);
+            checker.run(
                     true,
                     findings -> missing.addAndGet(findings.stream()
                             .filter(finding -> finding.kind() == FindingType.MISSING_ROW)

@@ -74,7 +74,7 @@ final class RandomHistoryTest {
     private Set<FindingType> rebuild(RandomHistory history, CatalogueStore into) {
         CheckOptions options = new CheckOptions();
         options.allTopicsAreOurs = true;
-        ConsistencyChecker survey = new ConsistencyChecker(
+        ConsistencyChecker checker = new ConsistencyChecker(
                 new ConsistencyChecker.Sources(
                         RandomHistory.CLUSTER,
                         PartitionFilter.ALL,
@@ -99,17 +99,17 @@ final class RandomHistoryTest {
                         .map(AivenCustomMetadata::valueOf)
                         .collect(Collectors.toSet()),
                 null);
-        RepairExecutor mender = new RepairExecutor(into, () -> {});
+        RepairExecutor executor = new RepairExecutor(into, () -> {});
         Set<FindingType> kinds = EnumSet.noneOf(FindingType.class);
         try (Workers requests = new Workers(4, 100, () -> false);
                 BucketIndex index = new BucketIndex(bucket, RandomHistory.CLUSTER, requests, true, directory)) {
-            survey.list(index);
-            survey.run(
+            checker.list(index);
+            checker.run(
                     true,
                     findings -> findings.forEach(finding -> {
                         kinds.add(finding.kind());
                         if (finding.kind().remedy() == Remedy.RECOVER) {
-                            assertThat(mender.mend(List.of(finding))).isEmpty();
+                            assertThat(executor.apply(List.of(finding))).isEmpty();
                         }
                     }));
         }

@@ -118,27 +118,27 @@ final class RepairCommandTest extends TieredCluster {
 
     @Test
     void onlyWhatItsBrokerHasGivenUpIsRetired() {
-        SegmentRecord overtaken = row(upload(in(COPY_SEGMENT_STARTED, segment(100, 199)), "log"));
+        SegmentRecord takenOver = row(upload(in(COPY_SEGMENT_STARTED, segment(100, 199)), "log"));
         whole(segment(100, 199));
         SegmentRecord deletion = row(in(DELETE_SEGMENT_STARTED, segment(100, 150)));
         SegmentRecord last = row(in(COPY_SEGMENT_STARTED, segment(200, 299)));
-        SegmentRecord young = row(at(Shell.NOW, in(COPY_SEGMENT_STARTED, segment(200, 299))).toBuilder()
+        SegmentRecord isRecent = row(at(Shell.NOW, in(COPY_SEGMENT_STARTED, segment(200, 299))).toBuilder()
                 .brokerId(4)
                 .build());
-        Supplier<Stream<SegmentRecord>> retired =
-                () -> Stream.of(overtaken, deletion, last, young).filter(row -> state(row) == DELETE_SEGMENT_FINISHED);
+        Supplier<Stream<SegmentRecord>> retired = () ->
+                Stream.of(takenOver, deletion, last, isRecent).filter(row -> state(row) == DELETE_SEGMENT_FINISHED);
 
         shell.brokers.leader = null;
         repair(" --yes").exits(0);
         assertThat(retired.get()).isEmpty();
         shell.brokers.leader = 3;
         repair(" --yes").exits(0);
-        assertThat(retired.get()).containsExactly(overtaken);
+        assertThat(retired.get()).containsExactly(takenOver);
         shell.brokers.leader = 1;
         repair(" --yes").exits(0);
-        assertThat(retired.get()).containsExactly(overtaken, deletion, last);
+        assertThat(retired.get()).containsExactly(takenOver, deletion, last);
 
-        assertThat(object(orders, overtaken, "log")).exists();
+        assertThat(object(orders, takenOver, "log")).exists();
         assertThat(clean("").exits(0).err()).contains("would delete 1 object of");
     }
 
@@ -217,13 +217,13 @@ final class RepairCommandTest extends TieredCluster {
 
     @Test
     void youngRowsAreNeverRetiredBecauseAReplicaOfTheBucketMayLag() {
-        SegmentRecord young = row(at(Shell.NOW.minusSeconds(3600), segment(100, 199)));
+        SegmentRecord isRecent = row(at(Shell.NOW.minusSeconds(3600), segment(100, 199)));
 
         assertThat(repair(" --yes --retire *").exits(1).err()).contains("lacks the newest segment", "old copy");
         assertThat(repair(" --yes --retire * --trust-bucket").exits(0).err())
                 .contains("warning: the bucket lacks objects of rows that are younger than --age");
 
-        assertThat(state(young)).isEqualTo(COPY_SEGMENT_FINISHED);
+        assertThat(state(isRecent)).isEqualTo(COPY_SEGMENT_FINISHED);
     }
 
     @Test
@@ -344,11 +344,11 @@ final class RepairCommandTest extends TieredCluster {
         StoreException outage = new StoreException.Unavailable("throttled", null);
 
         assertThatThrownBy(() -> readWhileHeadsFail(outage)).isSameAs(outage);
-        assertThat(readWhileHeadsFail(new StoreException.PartialCommit("half")).torn())
+        assertThat(readWhileHeadsFail(new StoreException.PartialCommit("half")).headError())
                 .isEqualTo("half");
     }
 
-    private Rows readWhileHeadsFail(StoreException failure) {
+    private PartitionRows readWhileHeadsFail(StoreException failure) {
         CatalogueListing listing = (CatalogueListing) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {CatalogueListing.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("head")) {
@@ -356,6 +356,6 @@ final class RepairCommandTest extends TieredCluster {
                     }
                     return method.invoke(shell.store().listing(), arguments);
                 });
-        return Rows.read(listing, orders.key(), 1, () -> {});
+        return PartitionRows.read(listing, orders.key(), 1, () -> {});
     }
 }

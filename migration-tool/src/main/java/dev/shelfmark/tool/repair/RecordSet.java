@@ -13,7 +13,7 @@ import java.util.Map;
  * A set of records. A record is known by its leader epoch and offset, because after an unclean election one offset may
  * have had two.
  */
-final class RecordCover {
+final class RecordSet {
 
     private final Map<Integer, RangeSet<Long>> byEpoch = new HashMap<>();
 
@@ -28,7 +28,7 @@ final class RecordCover {
     }
 
     /** Whether the set has any record of a segment. */
-    boolean touches(SegmentRecord segment) {
+    boolean intersects(SegmentRecord segment) {
         return segment.epochRanges().stream().anyMatch(range -> held(range).intersects(offsets(range, 0)));
     }
 

@@ -23,14 +23,15 @@ import org.jspecify.annotations.Nullable;
  * @param byId the live rows by start offset, then the deleted ones
  * @param unreadable why rows cannot be read, by the ids of their segments. The head's id is empty
  */
-record Rows(PartitionHead head, @Nullable String torn, Map<UUID, SegmentRecord> byId, Map<String, String> unreadable) {
+record PartitionRows(
+        PartitionHead head, @Nullable String headError, Map<UUID, SegmentRecord> byId, Map<String, String> unreadable) {
 
     /**
      * Reads a partition by the listings, which also show rows whose head is lost.
      *
      * @param listedVersion its version in the list of partitions, or 0
      */
-    static Rows read(CatalogueListing listing, PartitionKey key, long listedVersion, Runnable beforeEachPage) {
+    static PartitionRows read(CatalogueListing listing, PartitionKey key, long listedVersion, Runnable beforeEachPage) {
         Map<UUID, SegmentRecord> rows = new LinkedHashMap<>();
         Map<String, String> unreadable = new LinkedHashMap<>();
         for (Kept kept : List.of(Kept.LIVE, Kept.DELETED)) {
@@ -39,20 +40,20 @@ record Rows(PartitionHead head, @Nullable String torn, Map<UUID, SegmentRecord> 
                     .onUnreadable(row -> unreadable.put(row.id(), row.reason()))
                     .forEach(row -> rows.put(row.segmentId(), row));
         }
-        String torn = null;
+        String headError = null;
         // Twice, so that a commit that is being applied does not pass for damage.
         for (int attempt = 0; attempt < 2; attempt++) {
             try {
-                return new Rows(listing.head(key), null, rows, unreadable);
+                return new PartitionRows(listing.head(key), null, rows, unreadable);
             } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
-                torn = String.valueOf(e.getMessage());
+                headError = String.valueOf(e.getMessage());
                 // A store may read the segments of the last commit with the head, and fail at those.
                 if (e instanceof StoreException.Corrupt && unreadable.isEmpty()) {
-                    unreadable.put("", torn);
+                    unreadable.put("", headError);
                 }
             }
         }
-        return new Rows(PartitionHead.NEW.with(listedVersion, new TreeMap<>()), torn, rows, unreadable);
+        return new PartitionRows(PartitionHead.NEW.with(listedVersion, new TreeMap<>()), headError, rows, unreadable);
     }
 
     Collection<SegmentRecord> all() {
