@@ -128,7 +128,7 @@ final class Rebuilding {
         String output = ShelfmarkCommand.inProcess(Clock.systemUTC(), arguments.split(" ", -1))
                 .exits(0)
                 .output();
-        String expected = String.format(Locale.ROOT, "mended %,d%n", layout.liveSegments());
+        String expected = String.format(Locale.ROOT, "repaired %,d%n", layout.liveSegments());
         if (!output.contains(expected)) {
             throw new AssertionError("the command did not say '" + expected + "':\n" + output);
         }

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code shelfmark repair} on every store: with lost heads, lost responses, a concurrent broker and kills. */
-@DisplayName("Repair: mends rows and heads, with the same result wherever it is interrupted")
+@DisplayName("Repair: repairs rows and heads, with the same result wherever it is interrupted")
 abstract class RepairContract extends StoreContract {
 
     private static final String TOPIC = "orders";
@@ -299,7 +299,7 @@ abstract class RepairContract extends StoreContract {
             row(segment(300));
         };
 
-        assertThat(repair(1)).contains("mended 1; 1 had changed");
+        assertThat(repair(1)).contains("repaired 1; 1 had changed");
         assertThat(listed()).containsExactly(0L, 200L, 300L);
     }
 

@@ -35,7 +35,7 @@ final class Surveys {
         ConsistencyChecker.Sources sources =
                 new ConsistencyChecker.Sources(clusterId, PartitionFilter.ALL, listing, administration, null);
         List<Finding> findings = new ArrayList<>();
-        new ConsistencyChecker(sources, new CheckOptions(), context, silent).run(false, findings::addAll);
+        new ConsistencyChecker(sources, new CheckOptions(), context, silent).checkPartitions(findings::addAll);
         return findings;
     }
 }

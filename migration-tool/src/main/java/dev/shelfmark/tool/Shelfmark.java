@@ -98,9 +98,9 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root {
               history         Show who changed which segment, when, and why.
               report          Write one HTML page about everything.
 
-            Mend:
-              check           Find what is wrong, and name what mends it.
-              repair          Mend rows, or recover a lost catalogue from the bucket.
+            Repair:
+              check           Find what is wrong, and name what repairs it.
+              repair          Repair rows, or recover a lost catalogue from the bucket.
               clean           Delete objects that nothing needs.
 
             Recover a lost cluster:

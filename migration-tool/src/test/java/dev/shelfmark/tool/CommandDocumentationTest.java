@@ -70,7 +70,7 @@ class CommandDocumentationTest {
                         .map(line -> line.group(1)))
                 .doesNotHaveDuplicates()
                 .containsExactlyInAnyOrderElementsOf(root.getSubcommands().keySet());
-        assertThat(root.getUsageMessage(Ansi.OFF)).contains("Set up:", "Migrate:", "Audit:", "Mend:");
+        assertThat(root.getUsageMessage(Ansi.OFF)).contains("Set up:", "Migrate:", "Audit:", "Repair:");
     }
 
     private static Map<String, CommandLine> commands() {

@@ -201,7 +201,7 @@ class FailuresTest {
         }
     }
 
-    /** The configuration may name the wrong database: "no anomalies found" would be the wrong answer. */
+    /** The configuration may name the wrong database: "no findings" would be the wrong answer. */
     @Test
     void aCatalogueWithoutClustersIsNotAudited() {
         shell.provider.schemaVersion = 2;

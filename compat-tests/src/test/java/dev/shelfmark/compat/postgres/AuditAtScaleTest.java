@@ -143,9 +143,7 @@ final class AuditAtScaleTest {
 
         Result check = run("check");
         assertThat(check.err())
-                .contains(
-                        "no anomalies found: " + Formats.count(PARTITIONS, "partition"),
-                        Formats.count(SEGMENTS, "segment"));
+                .contains("no findings: " + Formats.count(PARTITIONS, "partition"), Formats.count(SEGMENTS, "segment"));
         assertThat(check.exit()).isZero();
 
         Result report = run("report", "--file", directory.resolve("report.html").toString());

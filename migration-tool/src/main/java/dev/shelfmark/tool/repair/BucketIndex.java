@@ -10,6 +10,7 @@ import dev.shelfmark.tool.bucket.SegmentName;
 import dev.shelfmark.tool.bucket.SpillFile;
 import dev.shelfmark.tool.bucket.StoredSegment;
 import dev.shelfmark.tool.bucket.UnreadableSegmentException;
+import dev.shelfmark.tool.cli.PartitionFilter;
 import dev.shelfmark.tool.cli.Workers;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -60,8 +61,12 @@ final class BucketIndex implements AutoCloseable {
             return stored.objects().get(0).key();
         }
 
-        boolean unread() {
-            return described == null && problem.isEmpty();
+        boolean hasProblem() {
+            return !problem.isEmpty();
+        }
+
+        boolean isUnread() {
+            return described == null && !hasProblem();
         }
 
         Optional<RemoteLogSegmentMetadata> description() {
@@ -79,18 +84,25 @@ final class BucketIndex implements AutoCloseable {
         }
     }
 
+    /** Which segments' descriptions are read from the bucket. */
+    enum Depth {
+        /** Only those of segments that may need a repair, or that decide whether another is a duplicate. */
+        AS_NEEDED,
+        /** Also those of segments whose rows look right. */
+        EVERY_SEGMENT
+    }
+
     private final Bucket bucket;
     private final String clusterId;
     private final Workers requests;
-    private final boolean readAll;
+    private final Depth depth;
     private final SpillFile<PartitionKey, Segment> file;
 
-    /** @param readAll whether to read even the segments whose rows look right */
-    BucketIndex(Bucket bucket, String clusterId, Workers requests, boolean readAll, Path workDirectory) {
+    BucketIndex(Bucket bucket, String clusterId, Workers requests, Depth depth, Path workDirectory) {
         this.bucket = bucket;
         this.clusterId = clusterId;
         this.requests = requests;
-        this.readAll = readAll;
+        this.depth = depth;
         this.file = new SpillFile<>(workDirectory, Segment.class);
     }
 
@@ -102,10 +114,10 @@ final class BucketIndex implements AutoCloseable {
      * Lists the bucket.
      *
      * @param names the names of the selected topics that are known, by id
-     * @param only whether to list only those
+     * @param filter if it names topics, only those are listed
      * @param readNow selects the topics whose segments are read while the listing goes on
      */
-    void list(Map<UUID, String> names, boolean only, Predicate<UUID> readNow, Runnable step) {
+    void list(Map<UUID, String> names, PartitionFilter filter, Predicate<UUID> readNow, Runnable step) {
         Consumer<StoredSegment> add = stored -> {
             step.run();
             String topic = names.get(stored.name().topicId());
@@ -120,7 +132,7 @@ final class BucketIndex implements AutoCloseable {
                 file.add(key, listed(stored));
             }
         };
-        if (only) {
+        if (filter.topic() != null) {
             names.forEach((id, name) -> bucket.list(name, id, add));
         } else {
             bucket.list(add);
@@ -135,7 +147,7 @@ final class BucketIndex implements AutoCloseable {
     }
 
     private Segment read(Segment segment) {
-        if (!segment.unread()) {
+        if (!segment.isUnread()) {
             return segment;
         }
         try {
@@ -174,11 +186,11 @@ final class BucketIndex implements AutoCloseable {
                 .filter(name -> !name.isEmpty());
     }
 
-    /** Adds to the evidence what the objects say, wherever the rules need that. */
-    void describe(PartitionSnapshot snapshot) {
+    /** Adds to a snapshot what the objects say, wherever the rules need that. */
+    void readDescriptions(PartitionSnapshot snapshot) {
         Map<UUID, Segment> segments = Objects.requireNonNull(snapshot.objects());
         Predicate<Segment> isRestorable =
-                segment -> SegmentRules.isRestorable(snapshot.rows().byId().get(segment.id()));
+                segment -> MissingRowRules.isRestorable(snapshot.rows().byId().get(segment.id()));
         readEach(segments.values().stream().filter(isRestorable), segments);
         List<SegmentRecord> finished = snapshot.rows().in(COPY_SEGMENT_FINISHED);
         if (finished.isEmpty()) {
@@ -193,12 +205,14 @@ final class BucketIndex implements AutoCloseable {
         boolean fill = lacksCustomMetadata(snapshot);
         Stream<SegmentRecord> compared = finished.stream()
                 .filter(row -> !snapshot.isBelowLogStart(row))
-                .filter(row -> readAll || (fill && row.customMetadata() == null) || restorableRecords.intersects(row));
+                .filter(row -> depth == Depth.EVERY_SEGMENT
+                        || (fill && row.customMetadata() == null)
+                        || restorableRecords.intersects(row));
         readEach(compared.flatMap(row -> Stream.ofNullable(snapshot.objectsOf(row))), segments);
     }
 
     private void readEach(Stream<Segment> wanted, Map<UUID, Segment> into) {
-        for (Segment segment : wanted.filter(Segment::unread).toList()) {
+        for (Segment segment : wanted.filter(Segment::isUnread).toList()) {
             requests.start(() -> read(segment), described -> into.put(segment.id(), described));
         }
         requests.finish();
@@ -226,7 +240,7 @@ final class BucketIndex implements AutoCloseable {
     /** Looks again for the objects of rows that seem lost. They may be newer than the listing, or below a former prefix. */
     void searchLostObjects(PartitionSnapshot snapshot) {
         Map<UUID, Segment> segments = Objects.requireNonNull(snapshot.objects());
-        for (SegmentRecord row : snapshot.lost()) {
+        for (SegmentRecord row : snapshot.lostRows()) {
             requests.start(() -> find(snapshot.key(), snapshot.topic().name(), row), found -> {
                 if (!found.stored().files().isEmpty()) {
                     segments.put(row.segmentId(), found);

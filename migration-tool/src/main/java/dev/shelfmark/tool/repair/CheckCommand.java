@@ -1,15 +1,18 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.bucket.Bucket;
+import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.console.Formats;
+import dev.shelfmark.tool.cli.failure.ExitCode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code shelfmark check}: finds what is wrong, and changes nothing. */
@@ -17,9 +20,9 @@ import picocli.CommandLine.Option;
         name = "check",
         description = {
             "Finds what is wrong with the catalogue: by itself, with --bootstrap-server against the brokers' logs, and"
-                    + " with --bucket against the objects. Prints each cause, how bad it is, and the command that mends"
+                    + " with --bucket against the objects. Prints each cause, how bad it is, and the command that repairs"
                     + " it. Work in progress is not reported. docs/repair.md explains each kind.",
-            "Changes nothing. Needs an auditor's rights, and the right to describe every topic. Exit code 1 if it finds"
+            "Changes nothing. Needs an auditor's privileges, and Describe on every topic. Exit code 1 if it finds"
                     + " something."
         },
         footer = {
@@ -28,7 +31,10 @@ import picocli.CommandLine.Option;
             "  shelfmark check --config auditor.properties \\",
             "      --bootstrap-server broker:9092 --bucket s3://tiered"
         })
-public final class CheckCommand extends SurveyCommand {
+public final class CheckCommand extends ToolCommand {
+
+    @Mixin
+    private final SessionOptions options = new SessionOptions();
 
     @Option(
             names = "--only",
@@ -45,45 +51,50 @@ public final class CheckCommand extends SurveyCommand {
                             + " textfile collector. The name must end in .prom. FILE is replaced only by a check that ran to its end.")
     private @Nullable Path metricsFile;
 
-    private @Nullable CheckMetrics metrics;
-
     @Override
-    void validate() {
-        metrics = metricsFile == null ? null : new CheckMetrics(metricsFile);
-    }
-
-    @Override
-    boolean run(List<ConsistencyChecker> checkers, @Nullable Bucket bucket) {
-        List<ConsistencyChecker.Run> runs = new ArrayList<>();
-        FindingsTable table = table();
-        try (table) {
-            for (ConsistencyChecker checker : checkers) {
-                requireRightBucket(checker, bucket, checker.state() == ClusterState.RESTORING);
-                runs.add(checker.check(findings -> show(findings, table)));
+    protected void run() {
+        options.validate();
+        Optional<CheckMetrics> metrics = Optional.ofNullable(metricsFile).map(CheckMetrics::new);
+        try (CheckSession session = new CheckSession(options, target(), context(), out(), progress())) {
+            List<ConsistencyChecker> checkers = session.openClusters();
+            List<CheckSummary> summaries = new ArrayList<>();
+            FindingsTable table = session.newTable();
+            try (table) {
+                for (ConsistencyChecker checker : checkers) {
+                    session.requireRightBucket(checker, modeOf(checker.state()));
+                    summaries.add(checker.check(findings -> show(findings, table, metrics)));
+                }
+                table.complete(summaries);
             }
-            table.complete(runs);
+            metrics.ifPresent(file -> file.write(context().now()));
+            printVerdict(table, summaries);
         }
-        if (bucket != null && brokerOptions.connection().isEmpty()) {
-            err().println("only with --bootstrap-server can it tell whether objects before the first row have expired");
-        }
-        if (metrics != null) {
-            metrics.write(context().now());
-        }
-        boolean well = table.counts().isEmpty();
-        long partitions = runs.stream().mapToLong(run -> run.partitions).sum();
-        long segments = runs.stream().mapToLong(run -> run.segments).sum();
-        err().println((well ? "no anomalies found: " : "checked ") + Formats.count(partitions, "partition") + ", "
-                + Formats.count(segments, "segment"));
-        return well;
     }
 
-    private void show(List<Finding> findings, FindingsTable table) {
+    private static CatalogueMode modeOf(ClusterState state) {
+        return state == ClusterState.RESTORING ? CatalogueMode.CLOSED : CatalogueMode.IN_USE;
+    }
+
+    private void show(List<Finding> findings, FindingsTable table, Optional<CheckMetrics> metrics) {
         List<Finding> shown = findings.stream()
                 .filter(finding -> only.isEmpty() || only.contains(finding.kind()))
                 .toList();
-        table.add(shown, finding -> "found");
-        if (metrics != null) {
-            shown.forEach(metrics::add);
+        table.add(shown, finding -> Outcome.FOUND);
+        metrics.ifPresent(file -> shown.forEach(file::add));
+    }
+
+    private void printVerdict(FindingsTable table, List<CheckSummary> summaries) {
+        if (options.bucket.given() && options.brokers.connection().isEmpty()) {
+            err().println("only with --bootstrap-server can it tell whether objects before the first row have expired");
+        }
+        long partitions = summaries.stream().mapToLong(CheckSummary::partitions).sum();
+        long segments = summaries.stream().mapToLong(CheckSummary::segments).sum();
+        String totals = Formats.count(partitions, "partition") + ", " + Formats.count(segments, "segment");
+        if (table.counts().isEmpty()) {
+            err().println("no findings: " + totals);
+        } else {
+            err().println("checked " + totals);
+            exitWith(ExitCode.REFUSED.code());
         }
     }
 }

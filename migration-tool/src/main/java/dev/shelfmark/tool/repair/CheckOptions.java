@@ -29,7 +29,4 @@ public final class CheckOptions {
             description = "When the row of a deleted segment must be gone: deleted.segments.retention.ms plus some"
                     + " days, because DynamoDB removes expired items late. The default is ${DEFAULT-VALUE}.")
     Duration purgeAfter = Duration.ofDays(10);
-
-    /** Whether the operator vouches that every topic in the bucket is this cluster's. Only {@code repair} asks. */
-    boolean allTopicsAreOurs;
 }

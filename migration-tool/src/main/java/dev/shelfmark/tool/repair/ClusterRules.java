@@ -39,7 +39,7 @@ final class ClusterRules {
             Refusals.of(store, cluster).forEach(why -> found.accept(FindingType.REFUSED_BY_BROKER, why));
             if (cluster.state() == ClusterState.RESTORING) {
                 String detail = "set to restoring by " + cluster.changedBy() + ": " + cluster.note();
-                findings.add(Finding.of(FindingType.CLOSED, place, detail).since(cluster.changedAt()));
+                findings.add(Finding.of(FindingType.CLOSED, place, detail).withSince(cluster.changedAt()));
             }
         }
         boolean inUse = cluster != null && cluster.state() == ClusterState.READY && findings.isEmpty();

@@ -5,6 +5,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.bucket.StoredSegment;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param epoch the affected leader epoch, or null
  * @param since when it began, by a broker's or the storage's clock, or null
  * @param detail the facts, without a full stop
- * @param action what mends it; null if the evidence permits nothing
+ * @param action what repairs it; null if the facts permit no change
  */
 public record Finding(
         FindingType kind,
@@ -39,6 +40,7 @@ public record Finding(
             String topicId,
             @Nullable Integer partition) {
 
+        /** Returns the place that is this partition. */
         public static Place of(PartitionKey key, String topic) {
             return new Place(key.clusterId(), topic, TextualId.of(key.topicId()), key.partition());
         }
@@ -49,13 +51,13 @@ public record Finding(
         }
     }
 
-    /** A change that mends a finding. */
+    /** A change that repairs a finding. */
     public sealed interface Action {}
 
     /**
      * Brings a segment's row to another state, unless it has changed meanwhile.
      *
-     * @param before the row as it was judged, or null if there was none
+     * @param before the row as it was read, or null if there was none
      * @param after the row as it should be, but for its versions
      */
     record PutRow(@Nullable SegmentRecord before, SegmentRecord after) implements Action {}
@@ -76,20 +78,20 @@ public record Finding(
 
     static Finding of(FindingType kind, Place place, SegmentRecord row, String detail) {
         return of(kind, place, detail)
-                .segment(TextualId.of(row.segmentId()))
-                .offsets(row.startOffset(), row.endOffset(), null)
-                .since(Instant.ofEpochMilli(row.eventTimestampMs()));
+                .withSegment(TextualId.of(row.segmentId()))
+                .withOffsets(row.startOffset(), row.endOffset(), null)
+                .withSince(Instant.ofEpochMilli(row.eventTimestampMs()));
     }
 
-    Finding segment(@Nullable String id) {
+    Finding withSegment(@Nullable String id) {
         return new Finding(kind, place, id, startOffset, endOffset, epoch, since, detail, action);
     }
 
-    Finding offsets(@Nullable Long start, @Nullable Long end, @Nullable Integer ofEpoch) {
+    Finding withOffsets(@Nullable Long start, @Nullable Long end, @Nullable Integer ofEpoch) {
         return new Finding(kind, place, segmentId, start, end, ofEpoch, since, detail, action);
     }
 
-    Finding since(@Nullable Instant began) {
+    Finding withSince(@Nullable Instant began) {
         return new Finding(kind, place, segmentId, startOffset, endOffset, epoch, began, detail, action);
     }
 
@@ -97,9 +99,15 @@ public record Finding(
         return new Finding(kind, place, segmentId, startOffset, endOffset, epoch, since, detail, newAction);
     }
 
-    /** The objects of a finding that is mended by deleting them. */
+    /** The objects of a finding that is resolved by deleting them. */
     StoredSegment objects() {
         return ((DeleteObjects) Objects.requireNonNull(action)).objects();
+    }
+
+    /** Returns the failure of a command that refuses to go on because of this finding. */
+    CommandException toRefusal(String consequence) {
+        String where = place.partition() == null ? "" : " in " + place.topic() + "-" + place.partition();
+        return CommandException.refused(kind + where + ": " + detail + ". " + consequence);
     }
 
     boolean needsRecovery() {

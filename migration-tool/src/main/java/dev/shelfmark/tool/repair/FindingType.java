@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.repair;
 
 /**
- * The table of findings: how bad each kind is, what mends it, and what it means. The commands, the report and
- * docs/repair.md take their texts from here. Findings are shown and mended in this order.
+ * The table of findings: how bad each kind is, what repairs it, and what it means. The commands, the report and
+ * docs/repair.md take their texts from here. Findings are shown and repaired in this order.
  */
 public enum FindingType {
     REFUSED_BY_BROKER(
@@ -35,12 +35,12 @@ public enum FindingType {
             Severity.LOSS,
             Remedy.REWRITE,
             "A row cannot be read, so brokers do not answer for its partition.",
-            "If a newer build wrote it, use that build. Otherwise it is written anew from the objects."),
+            "If a newer build wrote it, use that build. Otherwise it is rewritten from the objects."),
     HEAD_MISMATCH(
             Severity.ERROR,
             Remedy.RECOVER,
             "A partition's head is missing or does not fit its rows. Brokers refuse the partition, or miss a segment.",
-            "The head is counted anew."),
+            "The head is recounted."),
     HIGHEST_OFFSET_TOO_LOW(
             Severity.WARNING,
             Remedy.REPAIR,
@@ -100,13 +100,13 @@ public enum FindingType {
             Severity.ERROR,
             Remedy.REWRITE,
             "A row and its objects describe different segments, or the objects are damaged.",
-            "The row is written anew from its objects. If they are what is wrong, restore them, or remove them and"
+            "The row is rewritten from its objects. If they are what is wrong, restore them, or remove them and"
                     + " use --retire."),
     EPOCHS_OUTSIDE_SEGMENT(
             Severity.ERROR,
             Remedy.REWRITE,
             "The leader epochs of a row lie outside its offsets, or go back. Some lookups fail.",
-            "The row is written anew from its objects. If they have the same epochs, see CONTRADICTION."),
+            "The row is rewritten from its objects. If they have the same epochs, see CONTRADICTION."),
     STALLED_UPLOAD(
             Severity.ERROR,
             Remedy.BY_HAND,
@@ -160,7 +160,7 @@ public enum FindingType {
         WARNING
     }
 
-    /** Which command mends a finding, and in which state of the cluster. */
+    /** Which command repairs a finding, and in which state of the cluster. */
     public enum Remedy {
         /** Rows are changed while brokers work. */
         REPAIR("shelfmark repair"),
@@ -196,14 +196,17 @@ public enum FindingType {
         this.advice = advice;
     }
 
+    /** How bad a finding of this kind is. */
     public Severity severity() {
         return severity;
     }
 
+    /** How a finding of this kind is resolved. */
     public Remedy remedy() {
         return remedy;
     }
 
+    /** What is wrong and what follows from it, in whole sentences. */
     public String meaning() {
         return meaning;
     }
@@ -213,7 +216,7 @@ public enum FindingType {
         return advice;
     }
 
-    /** The command that mends it; empty if there is none. */
+    /** The command that repairs it; empty if there is none. */
     public String command() {
         return remedy.command.replace("KIND", name());
     }

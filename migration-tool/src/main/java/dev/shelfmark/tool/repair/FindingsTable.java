@@ -3,7 +3,6 @@ package dev.shelfmark.tool.repair;
 import dev.shelfmark.tool.cli.console.Column;
 import dev.shelfmark.tool.cli.console.Column.Form;
 import dev.shelfmark.tool.cli.console.Formats;
-import dev.shelfmark.tool.cli.console.OutputOption;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
 import dev.shelfmark.tool.cli.console.Table;
 import java.io.PrintWriter;
@@ -23,7 +22,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Prints findings, one row for each cause in a partition, and then for each kind what it means and what mends it. */
+/** Prints findings, one row for each cause in a partition, and then for each kind what it means and what repairs it. */
 final class FindingsTable implements AutoCloseable {
 
     static final List<Column<Row>> COLUMNS = List.of(
@@ -50,34 +49,30 @@ final class FindingsTable implements AutoCloseable {
         }
     }
 
-    static final String MENDED = "mended";
-    static final String DELETED = "deleted";
-
     private static final int MAX_RESETS = 20;
 
     private final Table<Row> rows;
     private final boolean text;
-    private final boolean each;
+    private final boolean rowPerSegment;
     private final ProgressDisplay messages;
     private final Map<FindingType, Long> counts = new EnumMap<>(FindingType.class);
-    private final Set<FindingType> unmended = EnumSet.noneOf(FindingType.class);
-    private final Set<String> doubts = new TreeSet<>();
+    private final Set<FindingType> unresolved = EnumSet.noneOf(FindingType.class);
+    private final Set<String> warnings = new TreeSet<>();
     private final List<String> resets = new ArrayList<>();
 
-    /** @param each whether every segment gets a row of its own */
-    FindingsTable(OutputOption output, PrintWriter out, boolean each, ProgressDisplay messages) {
-        this.rows = output.table(COLUMNS, out).sortedBy(Comparator.comparing(row -> row.first.kind()));
-        this.text = output.isTable();
-        this.each = each;
+    FindingsTable(SessionOptions options, PrintWriter out, ProgressDisplay messages) {
+        this.rows = options.output.table(COLUMNS, out).sortedBy(Comparator.comparing(row -> row.first.kind()));
+        this.text = options.output.isTable();
+        this.rowPerSegment = options.each;
         this.messages = messages;
     }
 
-    /** @param result says in a word or two what became of a finding */
-    void add(List<Finding> findings, Function<Finding, String> result) {
+    /** Adds the findings of one partition, with what became of each. */
+    void add(List<Finding> findings, Function<Finding, Outcome> result) {
         Map<Object, List<Finding>> causes = new LinkedHashMap<>();
         for (Finding finding : findings) {
             counts.merge(finding.kind(), 1L, Long::sum);
-            Object cause = each || finding.segmentId() == null
+            Object cause = rowPerSegment || finding.segmentId() == null
                     ? finding
                     : List.of(finding.kind(), result.apply(finding), finding.action() == null);
             causes.computeIfAbsent(cause, unused -> new ArrayList<>()).add(finding);
@@ -88,15 +83,18 @@ final class FindingsTable implements AutoCloseable {
         causes.values().forEach(same -> print(same, result.apply(same.get(0))));
     }
 
-    private void print(List<Finding> same, String result) {
-        if (!result.equals(MENDED) && !result.equals(DELETED)) {
-            unmended.add(same.get(0).kind());
+    private void print(List<Finding> same, Outcome result) {
+        if (!result.isResolved()) {
+            unresolved.add(same.get(0).kind());
         }
         messages.end();
         Long start = known(same, Finding::startOffset).min(Long::compare).orElse(null);
         Long end = known(same, Finding::endOffset).max(Long::compare).orElse(null);
         Instant since = known(same, Finding::since).min(Instant::compareTo).orElse(null);
-        rows.add(new Row(same.get(0).offsets(start, end, same.get(0).epoch()).since(since), same.size(), result));
+        rows.add(new Row(
+                same.get(0).withOffsets(start, end, same.get(0).epoch()).withSince(since),
+                same.size(),
+                result.label()));
     }
 
     private static <T> Stream<T> known(List<Finding> findings, Function<Finding, @Nullable T> value) {
@@ -124,9 +122,9 @@ final class FindingsTable implements AutoCloseable {
         return counts;
     }
 
-    /** Says that every finding of these runs was added. */
-    void complete(List<ConsistencyChecker.Run> runs) {
-        runs.forEach(run -> doubts.addAll(run.doubts()));
+    /** Says that every finding of these passes was added. */
+    void complete(List<CheckSummary> summaries) {
+        summaries.forEach(summary -> warnings.addAll(summary.warnings()));
         if (!text || rows.rows() > 0) {
             rows.complete();
         }
@@ -137,7 +135,7 @@ final class FindingsTable implements AutoCloseable {
         rows.close();
         counts.forEach((kind, count) -> {
             messages.line(Formats.count(count) + " x " + kind + ": " + kind.meaning());
-            if (unmended.contains(kind)) {
+            if (unresolved.contains(kind)) {
                 messages.line("    " + (kind.command().isEmpty() ? "" : kind.command() + ": ") + kind.advice());
             }
         });
@@ -146,6 +144,6 @@ final class FindingsTable implements AutoCloseable {
                     "If a gap stays, stop each consumer group that has reached it, and move it on (--wide shows all commands):");
             resets.forEach(command -> messages.line("    " + command));
         }
-        doubts.forEach(doubt -> messages.line("warning: " + doubt));
+        warnings.forEach(warning -> messages.line("warning: " + warning));
     }
 }

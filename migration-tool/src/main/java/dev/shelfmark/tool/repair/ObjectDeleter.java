@@ -25,7 +25,7 @@ record ObjectDeleter(ConsistencyChecker.Sources sources, Bucket bucket, Workers 
     private static final int BATCH = 200;
 
     /** The ids of the catalogue's clusters. Fails unless all are ready, and used by their brokers. */
-    List<String> requireReadyClusters() {
+    static List<String> requireReadyClusters(ConsistencyChecker.Sources sources) {
         List<ClusterRecord> clusters = sources.listing().clusters();
         for (ClusterRecord cluster : clusters) {
             if (cluster.state() != ClusterState.READY) {
@@ -46,7 +46,7 @@ record ObjectDeleter(ConsistencyChecker.Sources sources, Bucket bucket, Workers 
     /** Deletes the objects of findings, and passes on each of which it has done so. The others had changed. */
     void delete(List<Finding> findings, Consumer<Finding> deleted) {
         for (List<Finding> batch : Lists.partition(findings, BATCH)) {
-            List<String> clusters = requireReadyClusters();
+            List<String> clusters = requireReadyClusters(sources);
             for (Finding finding : batch) {
                 SegmentName name = finding.objects().name();
                 if (clusters.stream().noneMatch(cluster -> hasLiveRow(cluster, name))) {

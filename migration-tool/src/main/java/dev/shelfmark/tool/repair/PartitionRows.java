@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * What the catalogue has of one partition.
  *
  * @param head read after the rows, so it is at least as new
- * @param torn why the store gives no head that fits its last commit, or null. The head then has only its version
+ * @param headError why the store gives no head that fits its last commit, or null. The head then has only its version
  * @param byId the live rows by start offset, then the deleted ones
  * @param unreadable why rows cannot be read, by the ids of their segments. The head's id is empty
  */
@@ -66,5 +66,16 @@ record PartitionRows(
 
     List<SegmentRecord> in(SegmentState state) {
         return all().stream().filter(row -> row.state() == state).toList();
+    }
+
+    @Nullable
+    SegmentRecord find(UUID segmentId) {
+        return byId.get(segmentId);
+    }
+
+    /** The highest offset that the head keeps for its last leader epoch, or -1. */
+    long highestOffset() {
+        Map.Entry<Integer, Long> ofLastEpoch = head.highestOffsets().lastEntry();
+        return ofLastEpoch == null ? -1 : ofLastEpoch.getValue();
     }
 }

@@ -12,6 +12,7 @@ import dev.shelfmark.tool.kafka.LogRange;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param localStart the first offset on the brokers' disks, asked before the rows were read; 0 if they were not
  *     asked, -1 if they did not answer
  * @param objects the segments in the bucket, listed before the rows were read; null if no bucket was named
- * @param closed whether the catalogue is being recovered. No broker's work is in progress then
+ * @param mode whether brokers may be writing to the partition
  */
 record PartitionSnapshot(
         PartitionKey key,
@@ -32,12 +33,20 @@ record PartitionSnapshot(
         LogRange log,
         long localStart,
         @Nullable Map<UUID, BucketIndex.Segment> objects,
-        boolean closed,
+        CatalogueMode mode,
         Instant now,
         CheckOptions options) {
 
-    PartitionSnapshot with(PartitionRows newRows, LogRange newLog) {
-        return new PartitionSnapshot(key, topic, newRows, newLog, localStart, objects, closed, now, options);
+    PartitionSnapshot withRows(PartitionRows newRows) {
+        return new PartitionSnapshot(key, topic, newRows, log, localStart, objects, mode, now, options);
+    }
+
+    PartitionSnapshot withLog(LogRange newLog) {
+        return new PartitionSnapshot(key, topic, rows, newLog, localStart, objects, mode, now, options);
+    }
+
+    boolean isClosed() {
+        return mode == CatalogueMode.CLOSED;
     }
 
     TopicIdPartition partition() {
@@ -48,22 +57,58 @@ record PartitionSnapshot(
         return Finding.Place.of(key, topic.name());
     }
 
-    /** Whether a time, in milliseconds since 1970, is too recent to judge what happened then, or in the future. */
+    /** Whether a time, in milliseconds since 1970, is within {@code --age}, or in the future. */
     boolean isRecent(long timeMs) {
         return timeMs >= now.minus(options.age).toEpochMilli();
     }
 
     /** Whether a broker may still be working on a segment. */
     boolean isInFlight(SegmentRecord row) {
-        return !closed && !Actor.isRepair(row.brokerId()) && isRecent(row.eventTimestampMs());
+        return !isClosed() && !Actor.isRepair(row.brokerId()) && isRecent(row.eventTimestampMs());
     }
 
     boolean isBelowLogStart(SegmentRecord row) {
         return row.endOffset() < log.start();
     }
 
+    /** Says why brokers would delete a segment, or mistake its records for later ones; empty if they would not. */
+    Optional<String> whyOutsideLog(SegmentRecord segment) {
+        int lastEpoch = segment.leaderEpochs().lastEpoch();
+        if (!isBelowLogStart(segment) && lastEpoch < log.leaderEpoch()) {
+            return Optional.of(
+                    "its last leader epoch is " + lastEpoch + ", and the log begins with " + log.leaderEpoch());
+        }
+        if (segment.endOffset() >= log.end()) {
+            return Optional.of("it ends at offset " + segment.endOffset() + ", the log before " + log.end());
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the segments in the bucket that may get a row or be deleted. There are none if another cluster may own
+     * them, or if a fact that the decision needs is missing.
+     */
+    List<BucketIndex.Segment> decidableObjects() {
+        if (objects == null
+                || topic.shared()
+                || topic.existence() == TopicExistence.UNCERTAIN
+                || isLeaderless()
+                || !rows.unreadable().isEmpty()) {
+            return List.of();
+        }
+        return List.copyOf(objects.values());
+    }
+
+    Finding finding(FindingType kind, SegmentRecord row, String detail) {
+        return Finding.of(kind, place(), row, detail);
+    }
+
     BucketIndex.@Nullable Segment objectsOf(SegmentRecord row) {
         return objects == null ? null : objects.get(row.segmentId());
+    }
+
+    boolean hasObjects() {
+        return objects != null && !objects.isEmpty();
     }
 
     /** Whether the bucket is known to lack some objects of a segment. */
@@ -73,32 +118,33 @@ record PartitionSnapshot(
     }
 
     /** Whether consumers would be sent to objects that are missing. */
-    boolean lost(SegmentRecord row) {
+    boolean isLost(SegmentRecord row) {
         return row.state() == COPY_SEGMENT_FINISHED
-                && topic.existence() != Topics.TopicExistence.DELETED
+                && topic.existence() != TopicExistence.DELETED
                 && lacksObjects(row)
                 && !isBelowLogStart(row)
                 && (topic.existence().exists() || !isInFlight(row));
     }
 
-    List<SegmentRecord> lost() {
-        return rows.all().stream().filter(this::lost).toList();
+    List<SegmentRecord> lostRows() {
+        return rows.all().stream().filter(this::isLost).toList();
     }
 
-    boolean tiered() {
-        return topic.info() != null && topic.info().tiered() && !isLeaderless();
+    boolean isTiered() {
+        return topic.info() != null && topic.info().tiered();
     }
 
     boolean isLeaderless() {
-        return topic.existence() == Topics.TopicExistence.PRESENT && log.start() < 0;
+        return topic.existence() == TopicExistence.PRESENT && log.start() < 0;
     }
 
     /** The action that takes a row out of the catalogue, and leaves its objects. */
-    Finding.PutRow retire(SegmentRecord row) {
-        return move(row, DELETE_SEGMENT_FINISHED);
+    Finding.PutRow retirementOf(SegmentRecord row) {
+        return transitionOf(row, DELETE_SEGMENT_FINISHED);
     }
 
-    Finding.PutRow move(SegmentRecord row, SegmentState to) {
+    /** The action that brings a row to another state, in the name of {@code repair}. */
+    Finding.PutRow transitionOf(SegmentRecord row, SegmentState to) {
         SegmentRecord after = row.toBuilder()
                 .state(to)
                 .brokerId(row.state() == SegmentState.DELETE_SEGMENT_STARTED ? Actor.REPAIR_OF_DELETION : Actor.REPAIR)

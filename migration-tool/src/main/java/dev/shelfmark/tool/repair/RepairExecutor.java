@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Changes rows as brokers do: it reads, decides, and commits on the version that it read. After a conflict or a lost
  * answer it reads again, so a broker's change is never overwritten. All steps of a segment are in one commit, so a run
- * that is killed leaves no segment half mended.
+ * that is killed leaves no segment half repaired.
  */
 final class RepairExecutor {
 
@@ -46,12 +46,16 @@ final class RepairExecutor {
     private static final Backoff PAUSES = new Backoff(Duration.ofMillis(20), Duration.ofMillis(500));
 
     private final CatalogueStore store;
-    private final Runnable permission;
+    private final Runnable beforeCommit;
 
-    /** @param permission called before each attempt to commit; throws to prevent it */
-    RepairExecutor(CatalogueStore store, Runnable permission) {
+    /**
+     * Creates an executor.
+     *
+     * @param beforeCommit called before each attempt to commit; throws to prevent it
+     */
+    RepairExecutor(CatalogueStore store, Runnable beforeCommit) {
         this.store = store;
-        this.permission = permission;
+        this.beforeCommit = beforeCommit;
     }
 
     /** Carries out the actions of one partition's findings, heads first. Returns those that did not apply. */
@@ -77,7 +81,9 @@ final class RepairExecutor {
     }
 
     /**
-     * Commits twice. A store may compare its last commit with all rows that are newer than the version before it, and
+     * Replaces a head, and returns whether that applied.
+     *
+     * <p>It commits twice. A store may compare its last commit with all rows that are newer than the version before it, and
      * rows that have outlived their head are. A conflict may be that of a repeated attempt, so the last read decides.
      */
     private boolean putHead(PartitionKey key, Finding.PutHead put) {
@@ -134,6 +140,7 @@ final class RepairExecutor {
                 done = events(row, after).stream()
                         .allMatch(event -> update.apply(place.topic(), event) instanceof WriteOutcome.Done);
             } else {
+                // The row has changed. That is a success if an earlier attempt, whose answer was lost, changed it.
                 done = row != null
                         && row.state() == after.state()
                         && Objects.equals(row.customMetadata(), after.customMetadata());
@@ -153,6 +160,7 @@ final class RepairExecutor {
         return row != null && row.state().live();
     }
 
+    /** The reports by which a broker would bring a row, or none, to the state that it should have. */
     private static List<MetadataEvent> events(@Nullable SegmentRecord row, SegmentRecord after) {
         Function<SegmentState, MetadataEvent> to = state -> new MetadataEvent.UpdateSegment(
                 after.segmentId(), state, after.customMetadata(), after.brokerId(), after.eventTimestampMs());
@@ -161,25 +169,30 @@ final class RepairExecutor {
                     after.toBuilder().state(COPY_SEGMENT_STARTED).build();
             return List.of(new MetadataEvent.AddSegment(started), to.apply(after.state()));
         }
-        return after.state().live()
-                ? List.of(to.apply(after.state()))
-                : List.of(to.apply(DELETE_SEGMENT_STARTED), to.apply(DELETE_SEGMENT_FINISHED));
+        if (after.state().live()) {
+            return List.of(to.apply(after.state()));
+        }
+        return List.of(to.apply(DELETE_SEGMENT_STARTED), to.apply(DELETE_SEGMENT_FINISHED));
     }
 
     /** Makes a commit replace retired rows, instead of declaring their segments new. */
     private static PartitionCommit replacingRetiredRows(Set<UUID> existing, PartitionCommit commit) {
-        List<StateChange> changes = new ArrayList<>(commit.changes());
-        changes.replaceAll(change -> change instanceof StateChange.OfSegment added
-                        && added.from() == null
-                        && existing.contains(added.segmentId())
-                ? new StateChange.OfSegment(
+        List<StateChange> changes = new ArrayList<>();
+        for (StateChange change : commit.changes()) {
+            if (change instanceof StateChange.OfSegment added
+                    && added.from() == null
+                    && existing.contains(added.segmentId())) {
+                changes.add(new StateChange.OfSegment(
                         added.version(),
                         added.segmentId(),
                         DELETE_SEGMENT_FINISHED,
                         added.to(),
                         Actor.REPAIR,
-                        added.eventTimestampMs())
-                : change);
+                        added.eventTimestampMs()));
+            } else {
+                changes.add(change);
+            }
+        }
         return new PartitionCommit(commit.expectedVersion(), commit.head(), commit.segments(), changes);
     }
 
@@ -195,7 +208,7 @@ final class RepairExecutor {
         Deadline deadline = Deadline.in(LIMIT);
         for (int attempts = 1; ; attempts++) {
             try {
-                permission.run();
+                beforeCommit.run();
                 attempt.run();
                 return;
             } catch (StoreException.OutcomeUnknown | StoreException.Unavailable e) {

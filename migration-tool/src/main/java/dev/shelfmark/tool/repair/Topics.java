@@ -31,30 +31,13 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /** What the catalogue and the brokers say about the topics and partitions of one cluster, at one time. */
 final class Topics {
-
-    /** Whether a topic exists and is this cluster's. */
-    enum TopicExistence {
-        /** The brokers have it. */
-        PRESENT,
-        /** No broker was asked; the catalogue has it, or the operator vouches for it. */
-        ASSUMED,
-        /** The catalogue has it, the brokers say that they do not, and no broker has written to it lately. */
-        DELETED,
-        /** The brokers do not list it, but they hide it from this login, or some broker still writes to it. */
-        UNCERTAIN,
-        /** Only the bucket has it. */
-        UNKNOWN;
-
-        boolean exists() {
-            return this == PRESENT || this == ASSUMED;
-        }
-    }
 
     /**
      * A topic.
@@ -75,7 +58,7 @@ final class Topics {
 
     private final ConsistencyChecker.Sources sources;
     private final @Nullable Brokers brokers;
-    private final boolean vouched;
+    private final boolean ownsAllTopics;
     private final Map<UUID, Topic> topics = new HashMap<>();
     private final Map<PartitionKey, PartitionSummary> partitions = new HashMap<>();
     private final Set<UUID> ofOtherClusters = new HashSet<>();
@@ -84,7 +67,7 @@ final class Topics {
 
     /** Reads the catalogue's partitions, and asks the brokers afterwards: a new topic must not pass for a deleted one. */
     Topics(ConsistencyChecker.Sources sources, CheckOptions options, Instant now) {
-        this.vouched = options.allTopicsAreOurs;
+        this.ownsAllTopics = sources.bucketOwnership() == BucketOwnership.ALL_TOPICS;
         this.sources = sources;
         this.brokers = sources.brokers();
         CatalogueListing listing = sources.listing();
@@ -100,7 +83,7 @@ final class Topics {
         }
         partitions.forEach((key, partition) -> put(key.topicId(), partition.topicName(), TopicExistence.ASSUMED));
         if (brokers != null) {
-            ask(brokers);
+            askBrokers(brokers);
             partitions.keySet().forEach(key -> markUncertainIfChanged(key, now.minus(options.age)));
         }
     }
@@ -124,11 +107,11 @@ final class Topics {
         return topic;
     }
 
-    private void ask(Brokers cluster) {
+    private void askBrokers(Brokers cluster) {
         Map<Uuid, TopicInfo> listed = cluster.topics();
         if (listed.isEmpty() && !topics.isEmpty()) {
             throw CommandException.kafka(
-                    "the brokers show this login no topic: it needs the right to describe every topic", null);
+                    "the brokers show this login no topic: it needs Describe and DescribeConfigs on every topic", null);
         }
         Map<Uuid, String> names = new HashMap<>();
         topics.forEach((id, topic) -> names.put(KafkaMapping.uuid(id), topic.name()));
@@ -153,7 +136,7 @@ final class Topics {
         });
     }
 
-    /** A recent change in any partition means that the deletion is in progress, or that a twin cluster has the topic. */
+    /** A recent change in any partition means that the deletion is in progress, or that a copy of the cluster has the topic. */
     private void markUncertainIfChanged(PartitionKey key, Instant lately) {
         Topic topic = Objects.requireNonNull(topics.get(key.topicId()));
         if (topic.existence() != TopicExistence.DELETED) {
@@ -178,7 +161,7 @@ final class Topics {
             return topics.get(id);
         }
         String name = nameInBucket.get().orElse(null);
-        TopicExistence existence = vouched ? TopicExistence.ASSUMED : TopicExistence.UNKNOWN;
+        TopicExistence existence = ownsAllTopics ? TopicExistence.ASSUMED : TopicExistence.UNKNOWN;
         if (name == null) {
             // Not kept: another of its partitions may have the name.
             return new Topic(TextualId.of(id), existence, null, Map.of(), ofOtherClusters.contains(id));
@@ -200,7 +183,7 @@ final class Topics {
 
     /** Whether a topic counts as this cluster's. */
     boolean isOurs(UUID id) {
-        return topics.containsKey(id) || (vouched && !ofOtherClusters.contains(id));
+        return topics.containsKey(id) || (ownsAllTopics && !ofOtherClusters.contains(id));
     }
 
     /** The version at which the catalogue lists a partition, or 0. */
@@ -219,7 +202,7 @@ final class Topics {
         return topic == null ? "" : topic.name();
     }
 
-    boolean selected(PartitionKey key) {
+    boolean isSelected(PartitionKey key) {
         boolean foreign = ofOtherClusters.contains(key.topicId()) && !topics.containsKey(key.topicId());
         return !foreign && sources.filter().passes(key, name(key));
     }
@@ -234,7 +217,16 @@ final class Topics {
                 }
             }
         });
-        return keys.stream().filter(this::selected).toList();
+        return keys.stream().filter(this::isSelected).toList();
+    }
+
+    /** The names of the existing topics that have selected partitions. */
+    Set<String> selectedNames() {
+        return selected().stream()
+                .map(key -> Objects.requireNonNull(topics.get(key.topicId())))
+                .filter(topic -> topic.existence().exists())
+                .map(Topic::name)
+                .collect(Collectors.toSet());
     }
 
     /** The names of topics that this login may not describe. */

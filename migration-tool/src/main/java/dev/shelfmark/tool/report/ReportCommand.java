@@ -13,6 +13,7 @@ import dev.shelfmark.tool.inspect.InspectCommand;
 import dev.shelfmark.tool.inspect.TopicPresence;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.repair.CheckOptions;
+import dev.shelfmark.tool.repair.CheckSummary;
 import dev.shelfmark.tool.repair.ConsistencyChecker;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -71,13 +72,12 @@ public final class ReportCommand extends InspectCommand {
         List<String> clusters = filter().clusters(listing);
         ReportFindings findings = new ReportFindings();
         for (String cluster : clusters) {
-            ConsistencyChecker.Run summary =
-                    checker(cluster, listing, brokers).check(found -> found.forEach(findings::add));
-            for (String warning : summary.doubts()) {
+            CheckSummary summary = checker(cluster, listing, brokers).check(found -> found.forEach(findings::add));
+            for (String warning : summary.warnings()) {
                 err().println("warning: " + warning);
                 warnings.add("Not everything was examined: " + warning + ".");
             }
-            if (!summary.doubts().isEmpty()) {
+            if (!summary.isComplete()) {
                 exitWith(ExitCode.REFUSED.code());
             }
         }

@@ -76,7 +76,7 @@ final class CheckCommandTest {
         healthy();
         Result result = shell.runConfigured("check").exits(0);
         assertThat(result.out()).isEmpty();
-        assertThat(result.err()).contains("no anomalies found: 2 partitions, 14 segments");
+        assertThat(result.err()).contains("no findings: 2 partitions, 14 segments");
     }
 
     @Test

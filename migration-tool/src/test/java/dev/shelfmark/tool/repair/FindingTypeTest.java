@@ -17,7 +17,7 @@ final class FindingTypeTest {
     @Test
     void thePageSaysWhatTheCommandsSay() throws IOException {
         StringBuilder table =
-                new StringBuilder("| kind | severity | what it is | what mends it |\n|---|---|---|---|\n");
+                new StringBuilder("| kind | severity | what it is | what repairs it |\n|---|---|---|---|\n");
         for (FindingType kind : FindingType.values()) {
             String command = kind.command().isEmpty() ? "" : "`" + kind.command() + "`. ";
             table.append("| `%s` | %s | %s | %s |\n"

@@ -32,7 +32,7 @@ final class ForeignBucketTest extends TieredCluster {
         SegmentRecord own = upload(segment(0, 99));
         localStart(100);
 
-        assertThat(repair(" --yes").exits(0).err()).contains("mended 1", "is ready");
+        assertThat(repair(" --yes").exits(0).err()).contains("repaired 1", "is ready");
 
         assertThat(rows()).map(SegmentRecord::segmentId).containsExactly(own.segmentId());
     }
@@ -47,7 +47,7 @@ final class ForeignBucketTest extends TieredCluster {
         assertThat(repair(" --yes").exits(1).err()).contains("has no segment", "such as prod/eu-orders-");
         assertThat(state()).isNull();
 
-        assertThat(repair(" --yes --prefix prod/eu-").exits(0).err()).contains("mended 1", "is ready");
+        assertThat(repair(" --yes --prefix prod/eu-").exits(0).err()).contains("repaired 1", "is ready");
     }
 
     @Test

@@ -103,11 +103,11 @@ final class LargeBucketTest extends TieredCluster implements ObjectStorage {
                         new Bucket(this, "", new AivenLayout(), null, null),
                         Shell.CLUSTER,
                         requests,
-                        false,
+                        BucketIndex.Depth.AS_NEEDED,
                         directory)) {
-            checker.list(index);
-            checker.run(
-                    true,
+            checker.listBucket(index);
+            checker.checkPartitions(
+                    CatalogueMode.CLOSED,
                     findings -> missing.addAndGet(findings.stream()
                             .filter(finding -> finding.kind() == FindingType.MISSING_ROW)
                             .count()));

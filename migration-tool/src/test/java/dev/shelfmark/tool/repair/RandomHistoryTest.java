@@ -73,14 +73,15 @@ final class RandomHistoryTest {
     /** Recovers a catalogue without brokers, and returns the kinds that it found. */
     private Set<FindingType> rebuild(RandomHistory history, CatalogueStore into) {
         CheckOptions options = new CheckOptions();
-        options.allTopicsAreOurs = true;
+
         ConsistencyChecker checker = new ConsistencyChecker(
                 new ConsistencyChecker.Sources(
                         RandomHistory.CLUSTER,
                         PartitionFilter.ALL,
                         into.listing(),
                         Objects.requireNonNull(administrations.get(into)),
-                        null),
+                        null,
+                        BucketOwnership.ALL_TOPICS),
                 options,
                 new ToolContext(
                         List.of(),
@@ -102,10 +103,11 @@ final class RandomHistoryTest {
         RepairExecutor executor = new RepairExecutor(into, () -> {});
         Set<FindingType> kinds = EnumSet.noneOf(FindingType.class);
         try (Workers requests = new Workers(4, 100, () -> false);
-                BucketIndex index = new BucketIndex(bucket, RandomHistory.CLUSTER, requests, true, directory)) {
-            checker.list(index);
-            checker.run(
-                    true,
+                BucketIndex index = new BucketIndex(
+                        bucket, RandomHistory.CLUSTER, requests, BucketIndex.Depth.EVERY_SEGMENT, directory)) {
+            checker.listBucket(index);
+            checker.checkPartitions(
+                    CatalogueMode.CLOSED,
                     findings -> findings.forEach(finding -> {
                         kinds.add(finding.kind());
                         if (finding.kind().remedy() == Remedy.RECOVER) {

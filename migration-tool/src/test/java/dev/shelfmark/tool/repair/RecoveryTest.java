@@ -110,17 +110,18 @@ final class RecoveryTest extends TieredCluster {
         SegmentRecord first = upload(segment(0, 99));
         localStart(200);
 
-        assertThat(repair("").exits(0).err()).contains("2 x MISSING_ROW", "would mend 2");
+        assertThat(repair("").exits(0).err()).contains("2 x MISSING_ROW", "would repair 2");
         assertThat(state()).isNull();
         assertThat(rows()).isEmpty();
 
-        assertThat(repair(" --yes --prefix prod/").exits(0).err()).contains("mended 2", "is ready", "not every broker");
+        assertThat(repair(" --yes --prefix prod/").exits(0).err())
+                .contains("repaired 2", "is ready", "not every broker");
         List<SegmentRecord> rows = rows();
         assertThat(rows)
                 .containsExactly(
                         first.toBuilder().version(2).finishedVersion(2).build(),
                         second.toBuilder().version(4).finishedVersion(4).build());
-        assertThat(repair(" --yes").exits(0).err()).contains("mended 0").doesNotContain("closed");
+        assertThat(repair(" --yes").exits(0).err()).contains("repaired 0").doesNotContain("closed");
         assertThat(rows()).isEqualTo(rows);
     }
 
@@ -327,7 +328,7 @@ final class RecoveryTest extends TieredCluster {
         assertThat(offline("repair --yes --unknown-topics --cluster " + Shell.CLUSTER)
                         .exits(0)
                         .err())
-                .contains("mended 1", "stays closed");
+                .contains("repaired 1", "stays closed");
 
         assertThat(orders.head().topicName()).isEqualTo(TOPIC);
         assertThat(shell.store().cluster(Shell.CLUSTER).orElseThrow())

@@ -162,7 +162,7 @@ final class RepairCommandTest extends TieredCluster {
                 .asString()
                 .contains("DANGLING_COPY", ",1200,warning,");
         assertThat(check(" --each").out()).hasLineCount(1_201);
-        assertThat(repair(" --yes").exits(0).err()).contains("mended 1,200");
+        assertThat(repair(" --yes").exits(0).err()).contains("repaired 1,200");
     }
 
     @Test
@@ -246,7 +246,7 @@ final class RepairCommandTest extends TieredCluster {
 
         assertThat(repair(" --yes --compare --retire * --wide").out())
                 .contains("CONTRADICTION", "size 1 in the catalogue, 4711 in the bucket", "EPOCHS_OUTSIDE_SEGMENT");
-        assertThat(repair(" --rewrite").exits(0).err()).contains("would mend 2", "closed meanwhile");
+        assertThat(repair(" --rewrite").exits(0).err()).contains("would repair 2", "closed meanwhile");
         assertThat(rows()).isEqualTo(before);
 
         assertThat(repair(" --yes --rewrite").exits(0).err()).contains("is closed", "is ready");
@@ -288,7 +288,7 @@ final class RepairCommandTest extends TieredCluster {
             assertThat(state()).isEqualTo(ClusterState.READY);
             assertThat(error).contains("would stay closed", LOSE, "Nothing was changed");
         }
-        assertThat(repair(" --yes" + LOSE).exits(0).err()).contains("mended 1");
+        assertThat(repair(" --yes" + LOSE).exits(0).err()).contains("repaired 1");
     }
 
     @Test
@@ -315,7 +315,7 @@ final class RepairCommandTest extends TieredCluster {
         localStart(200);
 
         assertThat(repair(" --yes --retire orders --trust-bucket").exits(1).err())
-                .contains("mended 1", "1 x ROW_WITHOUT_OBJECT", FindingType.NOT_COVERED.advice())
+                .contains("repaired 1", "1 x ROW_WITHOUT_OBJECT", FindingType.NOT_COVERED.advice())
                 .doesNotContain(FindingType.ROW_WITHOUT_OBJECT.advice());
         repair(" --yes" + LOSE).exits(0);
     }

@@ -1,0 +1,137 @@
+package dev.shelfmark.tool.repair;
+
+import dev.shelfmark.tool.bucket.Bucket;
+import dev.shelfmark.tool.cli.ResultFile;
+import dev.shelfmark.tool.cli.Workers;
+import dev.shelfmark.tool.cli.console.Formats;
+import dev.shelfmark.tool.cli.failure.CommandException;
+import dev.shelfmark.tool.cli.failure.ExitCode;
+import dev.shelfmark.tool.repair.CheckSummary.Unexamined;
+import dev.shelfmark.tool.repair.FindingType.Remedy;
+import java.util.HashSet;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * One run of {@code clean}: plans or deletes the objects that {@link OrphanRules} gives up. It stops at any sign that
+ * the catalogue may not know every object that is needed.
+ */
+final class Cleanup {
+
+    private static final Set<Remedy> DELETING_REMEDIES = Set.of(Remedy.CLEAN, Remedy.CLEAN_IF_NAMED);
+    private static final Set<FindingType> UNTRUSTED =
+            Set.of(FindingType.FOREIGN_BROKER, FindingType.CLOSED_BROKER, FindingType.UNREADABLE_ROW);
+
+    /** Plans or deletes the objects of some findings, and passes on each finding for which it has done so. */
+    private interface Handler {
+        void handle(List<Finding> findings, Consumer<Finding> handled);
+    }
+
+    private final CheckSession session;
+    private final ConsistencyChecker checker;
+    private final Bucket bucket;
+
+    private final LongSummaryStatistics objectSizes = new LongSummaryStatistics();
+    private long changedSegments;
+
+    Cleanup(CheckSession session, ConsistencyChecker checker) {
+        this.session = session;
+        this.checker = checker;
+        this.bucket = Objects.requireNonNull(checker.bucketIndex()).bucket();
+    }
+
+    /**
+     * Writes the plan, and returns in words how much it names.
+     *
+     * @param included the kinds that are planned besides orphans
+     */
+    String plan(Set<FindingType> included, ResultFile file) {
+        requireTrustedCatalogue();
+        Predicate<Finding> wanted =
+                finding -> finding.kind().remedy() == Remedy.CLEAN || included.contains(finding.kind());
+        file.write(out -> requireKnownCoverage(forEachPartition(wanted, Outcome.PLANNED, new CleanPlan(out)::add)));
+        return total() + " in " + bucket;
+    }
+
+    /** Deletes the objects that a plan approves and that the rules still give up. */
+    ExitCode delete(Predicate<Finding> approved, int parallelRequests) {
+        requireTrustedCatalogue();
+        // Everything is checked before anything is deleted: any partition may show that the catalogue is old.
+        requireKnownCoverage(checker.checkPartitions(Cleanup::requireTrust));
+        try (Workers requests = new Workers(
+                parallelRequests, parallelRequests, session.context().stopped())) {
+            ObjectDeleter deleter = new ObjectDeleter(checker.sources(), bucket, requests);
+            CheckSummary summary = forEachPartition(approved, Outcome.DELETED, deleter::delete);
+            return !summary.omitted(Unexamined.COVERAGE) && changedSegments == 0 ? ExitCode.OK : ExitCode.REFUSED;
+        } finally {
+            String left = changedSegments > 0
+                    ? "; " + Formats.count(changedSegments, "segment") + " had changed: plan again"
+                    : "";
+            session.print("deleted " + total() + left);
+        }
+    }
+
+    private CheckSummary forEachPartition(Predicate<Finding> wanted, Outcome outcome, Handler handler) {
+        try (FindingsTable table = session.newTable()) {
+            CheckSummary summary = checker.checkPartitions(findings -> {
+                requireTrust(findings);
+                List<Finding> ofObjects = findings.stream()
+                        .filter(finding ->
+                                DELETING_REMEDIES.contains(finding.kind().remedy()))
+                        .toList();
+                List<Finding> chosen = ofObjects.stream()
+                        .filter(finding -> finding.action() != null && wanted.test(finding))
+                        .toList();
+                Set<Finding> handled = handleAndCount(chosen, outcome, handler);
+                table.add(ofObjects, finding -> handled.contains(finding) ? outcome : Outcome.LEFT);
+            });
+            table.complete(List.of(summary));
+            return summary;
+        }
+    }
+
+    private Set<Finding> handleAndCount(List<Finding> chosen, Outcome outcome, Handler handler) {
+        Set<Finding> handled = new HashSet<>();
+        handler.handle(chosen, finding -> {
+            handled.add(finding);
+            finding.objects().files().values().forEach(object -> objectSizes.accept(object.size()));
+            session.progress().soFar(() -> outcome.label() + " " + total());
+        });
+        changedSegments += chosen.size() - handled.size();
+        return handled;
+    }
+
+    private String total() {
+        return Formats.count(objectSizes.getCount(), "object") + " of " + Formats.bytes(objectSizes.getSum());
+    }
+
+    private void requireTrustedCatalogue() {
+        requireTrust(checker.clusterFindings());
+        ObjectDeleter.requireReadyClusters(checker.sources());
+        // Also the unreadable heads of other clusters: it must be known which topics they have.
+        requireTrust(checker.topics().unreadable());
+        session.requireRightBucket(checker, CatalogueMode.IN_USE);
+    }
+
+    private static void requireTrust(List<Finding> findings) {
+        for (Finding finding : findings) {
+            if (finding.needsRecovery() || UNTRUSTED.contains(finding.kind())) {
+                throw finding.toRefusal(
+                        "This catalogue may not know every object that is needed, so nothing is deleted"
+                                + " until that is resolved. Is it the one that the brokers use? 'shelfmark check' names the next step");
+            }
+        }
+    }
+
+    private static void requireKnownCoverage(CheckSummary summary) {
+        if (summary.omitted(Unexamined.COVERAGE)) {
+            throw CommandException.refused(
+                    String.join("; ", summary.warnings()) + ". Objects may be the last copy of records that"
+                            + " brokers miss, so nothing is deleted; run this again when every partition has a leader");
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package dev.shelfmark.tool.repair;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+
+import dev.shelfmark.store.SegmentRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides which finished rows stay in the catalogue, and compares those with their objects. */
+final class FinishedRowRules {
+
+    private FinishedRowRules() {}
+
+    static SegmentRules.Step evaluate(PartitionSnapshot snapshot) {
+        List<Finding> findings = new ArrayList<>();
+        List<SegmentRecord> readable = new ArrayList<>();
+        for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
+            Optional<Finding> removal = reasonToRemove(snapshot, row);
+            if (removal.isPresent()) {
+                findings.add(removal.get());
+            } else {
+                readable.add(row);
+                compareWithObjects(snapshot, row).ifPresent(findings::add);
+            }
+        }
+        List<SegmentRecord> intact =
+                readable.stream().filter(row -> isIntact(snapshot, row)).toList();
+        return new SegmentRules.Step(findings, new SegmentCoverage(readable, intact));
+    }
+
+    private static Optional<Finding> reasonToRemove(PartitionSnapshot snapshot, SegmentRecord row) {
+        if (snapshot.isClosed() && snapshot.isBelowLogStart(row)) {
+            return Optional.of(expired(snapshot, row));
+        }
+        if (snapshot.isInFlight(row)) {
+            return Optional.empty();
+        }
+        if (snapshot.isLost(row)) {
+            return Optional.of(withoutObjects(snapshot, row).withAction(snapshot.retirementOf(row)));
+        }
+        return snapshot.whyOutsideLog(row)
+                .map(why ->
+                        snapshot.finding(FindingType.ROW_OUTSIDE_LOG, row, why).withAction(snapshot.retirementOf(row)));
+    }
+
+    private static Finding expired(PartitionSnapshot snapshot, SegmentRecord row) {
+        Finding finding = snapshot.finding(
+                FindingType.EXPIRED_ROW,
+                row,
+                "the log starts at " + snapshot.log().start());
+        boolean objectsAreGone = snapshot.objects() != null && snapshot.objectsOf(row) == null;
+        if (objectsAreGone) {
+            return finding.withAction(snapshot.retirementOf(row));
+        }
+        // Brokers finish this deletion, and delete the objects that are left.
+        return finding.withAction(snapshot.transitionOf(row, DELETE_SEGMENT_STARTED));
+    }
+
+    private static Finding withoutObjects(PartitionSnapshot snapshot, SegmentRecord row) {
+        BucketIndex.Segment objects = snapshot.objectsOf(row);
+        String detail = objects == null ? "none of its objects is there" : objects.problem();
+        return snapshot.finding(FindingType.ROW_WITHOUT_OBJECT, row, detail);
+    }
+
+    private static boolean isIntact(PartitionSnapshot snapshot, SegmentRecord row) {
+        BucketIndex.Segment objects = snapshot.objectsOf(row);
+        return !snapshot.lacksObjects(row) && (objects == null || !objects.hasProblem());
+    }
+
+    private static Optional<Finding> compareWithObjects(PartitionSnapshot snapshot, SegmentRecord row) {
+        BucketIndex.Segment objects = snapshot.objectsOf(row);
+        if (objects == null || !objects.complete() || snapshot.isBelowLogStart(row)) {
+            return Optional.empty();
+        }
+        if (objects.hasProblem()) {
+            return Optional.of(snapshot.finding(FindingType.CONTRADICTION, row, objects.problem()));
+        }
+        return objects.row(snapshot.now())
+                .flatMap(described -> ContradictionRule.evaluate(snapshot, row, described)
+                        .or(() -> missingCustomMetadata(snapshot, row, described)));
+    }
+
+    private static Optional<Finding> missingCustomMetadata(
+            PartitionSnapshot snapshot, SegmentRecord row, SegmentRecord described) {
+        if (row.customMetadata() != null || described.customMetadata() == null) {
+            return Optional.empty();
+        }
+        SegmentRecord filled =
+                row.toBuilder().customMetadata(described.customMetadata()).build();
+        return Optional.of(snapshot.finding(FindingType.MISSING_CUSTOM_METADATA, row, "the row has none")
+                .withAction(new Finding.PutRow(row, filled)));
+    }
+}

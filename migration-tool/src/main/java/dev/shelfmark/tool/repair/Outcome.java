@@ -1,0 +1,28 @@
+package dev.shelfmark.tool.repair;
+
+/** What a command has done about a finding: the column {@code result}. Scripts read these labels. */
+enum Outcome {
+    FOUND("found"),
+    LEFT("left"),
+    NEEDS_RETIRE("needs --retire"),
+    WOULD_REPAIR("would repair"),
+    REPAIRED("repaired"),
+    NOT_APPLIED("not applied"),
+    PLANNED("planned"),
+    DELETED("deleted");
+
+    private final String label;
+
+    Outcome(String label) {
+        this.label = label;
+    }
+
+    String label() {
+        return label;
+    }
+
+    /** Whether the finding is gone, so that it needs no advice. */
+    boolean isResolved() {
+        return this == REPAIRED || this == DELETED;
+    }
+}

@@ -1,0 +1,13 @@
+package dev.shelfmark.tool.repair;
+
+import dev.shelfmark.tool.cli.failure.ExitCode;
+
+/** A way to repair a cluster's catalogue. {@link RepairPlanner} chooses one. */
+interface Repair {
+
+    /** Prints what {@link #apply} would do, and changes nothing. */
+    ExitCode preview();
+
+    /** Changes the rows. Can be repeated after a failure. */
+    ExitCode apply();
+}

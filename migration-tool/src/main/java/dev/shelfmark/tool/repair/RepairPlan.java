@@ -1,0 +1,120 @@
+package dev.shelfmark.tool.repair;
+
+import dev.shelfmark.tool.repair.CheckSummary.Unexamined;
+import dev.shelfmark.tool.repair.FindingType.Remedy;
+import dev.shelfmark.tool.repair.FindingType.Severity;
+import dev.shelfmark.tool.repair.RepairPolicy.Permission;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What follows from the findings of one pass: whether the catalogue must be closed to repair them, what is left
+ * afterwards, and whether it may then be opened.
+ *
+ * @param reasonToRecover the first finding that can be repaired only while the catalogue is closed, or null
+ * @param topicsToRetire the topics with rows that wait for {@code --retire}
+ * @param losses the kinds of loss that are left after the repair
+ * @param notApplied how many changes the store has refused
+ */
+record RepairPlan(
+        RepairPolicy policy,
+        CheckSummary summary,
+        @Nullable Finding reasonToRecover,
+        List<String> topicsToRetire,
+        List<FindingType> losses,
+        long notApplied) {
+
+    /** Whether the repair of a catalogue in use leaves nothing for the operator to decide. */
+    boolean isResolved() {
+        return notApplied == 0
+                && topicsToRetire.isEmpty()
+                && (losses.isEmpty() || policy.permits(Permission.LOSE_HISTORY));
+    }
+
+    /** Says why a closed catalogue must not open after the repair; empty if it may. */
+    Optional<String> reasonToStayClosed(String clusterId) {
+        String omissions = String.join("; ", summary.warnings());
+        if (losses.stream().anyMatch(kind -> kind.remedy() == Remedy.RETIRE)) {
+            return Optional.of(
+                    "consumers would get stuck at rows that they cannot read; restore what is missing, or add --retire");
+        }
+        if (summary.omitted(Unexamined.PARTITIONS)) {
+            return Optional.of(omissions);
+        }
+
+        // The operator can accept everything below, and nothing above.
+        if (policy.permits(Permission.LOSE_HISTORY)) {
+            return Optional.empty();
+        }
+        String howToAccept = ". To give up what is missing for good, add --yes-lose-history-of " + clusterId;
+        if (summary.omitted(Unexamined.COVERAGE)) {
+            return Optional.of(omissions + howToAccept);
+        }
+        if (!losses.isEmpty()) {
+            return Optional.of("records cannot be read: 'shelfmark check' shows " + losses
+                    + ". Make sure that --bucket names the brokers' own bucket, and no copy of it" + howToAccept);
+        }
+        if (notApplied > 0) {
+            return Optional.of("not all changes applied; run this again" + howToAccept);
+        }
+        return Optional.empty();
+    }
+
+    /** Returns this plan with a loss that was found outside its pass. */
+    RepairPlan withLoss(FindingType kind) {
+        List<FindingType> all =
+                Stream.concat(losses.stream(), Stream.of(kind)).distinct().toList();
+        return new RepairPlan(policy, summary, reasonToRecover, topicsToRetire, all, notApplied);
+    }
+
+    /** Collects a plan without keeping the findings, of which there may be millions. */
+    static final class Builder {
+
+        private final RepairPolicy policy;
+        private final Set<String> topicsToRetire = new TreeSet<>();
+        private final Set<FindingType> losses = EnumSet.noneOf(FindingType.class);
+        private @Nullable Finding reasonToRecover;
+        private long notApplied;
+
+        Builder(RepairPolicy policy) {
+            this.policy = policy;
+        }
+
+        /** Adds the findings of one partition. */
+        void add(List<Finding> findings) {
+            if (reasonToRecover == null) {
+                reasonToRecover = findings.stream()
+                        .filter(finding -> finding.needsRecovery() || policy.rewrites(finding))
+                        .findFirst()
+                        .orElse(null);
+            }
+            if (findings.stream()
+                    .anyMatch(finding -> finding.kind() == FindingType.UNREADABLE_ROW && policy.rewrites(finding))) {
+                // The gaps that unreadable rows leave mean nothing until those are rewritten.
+                return;
+            }
+            for (Finding finding : findings) {
+                if (policy.needsRetireOption(finding)) {
+                    topicsToRetire.add(finding.place().topic());
+                }
+                if (finding.kind().severity() == Severity.LOSS && !policy.retires(finding)) {
+                    losses.add(finding.kind());
+                }
+            }
+        }
+
+        void addNotApplied(int changes) {
+            notApplied += changes;
+        }
+
+        RepairPlan build(CheckSummary summary) {
+            return new RepairPlan(
+                    policy, summary, reasonToRecover, List.copyOf(topicsToRetire), List.copyOf(losses), notApplied);
+        }
+    }
+}

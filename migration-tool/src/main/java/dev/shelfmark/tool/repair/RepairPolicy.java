@@ -1,0 +1,84 @@
+package dev.shelfmark.tool.repair;
+
+import dev.shelfmark.tool.cli.PartitionFilter;
+import dev.shelfmark.tool.repair.FindingType.Remedy;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What the operator permits {@code repair} to do. It decides which findings are repaired.
+ *
+ * @param retirableTopics the topics of {@code --retire}: names, patterns or ids
+ */
+record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
+
+    /** What {@code repair} does only on request. */
+    enum Permission {
+        /** Overwrite rows that are unreadable or contradict their objects: {@code --rewrite}. */
+        REWRITE_ROWS,
+        /** Open a catalogue that lacks records: {@code --yes-lose-history-of}. */
+        LOSE_HISTORY,
+        /** Recover without listing the bucket: {@code --no-bucket-check}. */
+        SKIP_BUCKET
+    }
+
+    RepairPolicy {
+        retirableTopics = List.copyOf(retirableTopics);
+        permissions = Set.copyOf(permissions);
+    }
+
+    boolean permits(Permission permission) {
+        return permissions.contains(permission);
+    }
+
+    RepairPolicy without(Permission permission) {
+        Set<Permission> remaining = new HashSet<>(permissions);
+        remaining.remove(permission);
+        return new RepairPolicy(retirableTopics, remaining);
+    }
+
+    /** Returns those of one partition's findings that are repaired. */
+    List<Finding> select(List<Finding> findings, CatalogueMode mode) {
+        if (findings.stream().anyMatch(finding -> finding.kind() == FindingType.UNREADABLE_ROW)) {
+            // The store changes nothing else in a partition that it cannot read.
+            return findings.stream().filter(this::rewrites).toList();
+        }
+        return findings.stream()
+                .filter(finding -> finding.action() != null && repairs(finding, mode))
+                .toList();
+    }
+
+    private boolean repairs(Finding finding, CatalogueMode mode) {
+        return switch (finding.kind().remedy()) {
+            case REPAIR -> true;
+            case RECOVER -> mode == CatalogueMode.CLOSED;
+            case RETIRE -> !needsRetireOption(finding);
+            case REWRITE -> rewrites(finding);
+            case CLEAN, CLEAN_IF_NAMED, BY_HAND -> false;
+        };
+    }
+
+    /** Whether a finding's row is removed, to be restored from its objects. */
+    boolean rewrites(Finding finding) {
+        return permits(Permission.REWRITE_ROWS)
+                && finding.kind().remedy() == Remedy.REWRITE
+                && finding.action() != null;
+    }
+
+    /** Whether a finding's row would be retired if the operator named its topic. */
+    boolean needsRetireOption(Finding finding) {
+        return finding.kind().remedy() == Remedy.RETIRE && !isRetirable(finding.place());
+    }
+
+    /** Whether a finding's row is retired, because the operator has named its topic. */
+    boolean retires(Finding finding) {
+        return finding.kind().remedy() == Remedy.RETIRE && finding.action() != null && isRetirable(finding.place());
+    }
+
+    private boolean isRetirable(Finding.Place place) {
+        return retirableTopics.stream()
+                .map(topic -> new PartitionFilter(null, topic, Set.of()))
+                .anyMatch(filter -> filter.passes(place.key(), place.topic()));
+    }
+}

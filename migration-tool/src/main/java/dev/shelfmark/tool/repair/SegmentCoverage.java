@@ -1,0 +1,56 @@
+package dev.shelfmark.tool.repair;
+
+import dev.shelfmark.store.SegmentRecord;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The segments of a partition that consumers can read once it is repaired. Immutable. */
+final class SegmentCoverage {
+
+    static final SegmentCoverage EMPTY = new SegmentCoverage(List.of(), List.of());
+
+    private final List<SegmentRecord> readable;
+    private final List<SegmentRecord> intact;
+    private final Set<UUID> ids;
+
+    /**
+     * Creates the coverage of some segments.
+     *
+     * @param readable the segments that brokers send consumers to
+     * @param intact those of them with whose objects nothing is known to be wrong
+     */
+    SegmentCoverage(List<SegmentRecord> readable, List<SegmentRecord> intact) {
+        this.readable = readable.stream()
+                .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
+                .toList();
+        this.intact = List.copyOf(intact);
+        this.ids = readable.stream().map(SegmentRecord::segmentId).collect(Collectors.toSet());
+    }
+
+    /** Returns a coverage that also has these intact segments. */
+    SegmentCoverage with(List<SegmentRecord> restored) {
+        return new SegmentCoverage(
+                Stream.concat(readable.stream(), restored.stream()).toList(),
+                Stream.concat(intact.stream(), restored.stream()).toList());
+    }
+
+    /** The readable segments, by start offset. */
+    List<SegmentRecord> segments() {
+        return readable;
+    }
+
+    boolean contains(UUID segmentId) {
+        return ids.contains(segmentId);
+    }
+
+    /** Returns a new set with the records of the intact segments. Only these make another segment a duplicate. */
+    RecordSet intactRecords() {
+        RecordSet records = new RecordSet();
+        intact.forEach(records::add);
+        return records;
+    }
+}

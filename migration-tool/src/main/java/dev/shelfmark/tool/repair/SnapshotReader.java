@@ -1,0 +1,99 @@
+package dev.shelfmark.tool.repair;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.kafka.LogRange;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the snapshots of the selected partitions for one pass. Memory holds one partition at a time. */
+final class SnapshotReader {
+
+    private static final Comparator<PartitionKey> ORDER =
+            Comparator.comparing(PartitionKey::topicId).thenComparingInt(PartitionKey::partition);
+
+    private final ConsistencyChecker checker;
+    private final Topics topics;
+    private final @Nullable BucketIndex index;
+    private final CatalogueMode mode;
+    private final Runnable pageCounter;
+
+    SnapshotReader(ConsistencyChecker checker, CatalogueMode mode) {
+        this.checker = checker;
+        this.topics = checker.topics();
+        this.index = checker.bucketIndex();
+        this.mode = mode;
+        this.pageCounter = checker.progressCounter("pages read");
+    }
+
+    /**
+     * Passes on a snapshot of each selected partition that the catalogue, the brokers or the bucket know.
+     *
+     * @param localStarts gives {@link PartitionSnapshot#localStart}
+     */
+    void forEach(ToLongFunction<PartitionKey> localStarts, Consumer<PartitionSnapshot> action) {
+        Set<PartitionKey> keys = new TreeSet<>(ORDER);
+        keys.addAll(topics.selected());
+        if (index != null) {
+            index.partitions().stream().filter(topics::isSelected).forEach(keys::add);
+        }
+        Map<PartitionKey, LogRange> logs = topics.logs(keys);
+        for (PartitionKey key : keys) {
+            Map<UUID, BucketIndex.Segment> objects = index == null ? null : index.segments(key);
+            action.accept(new PartitionSnapshot(
+                    key,
+                    topics.topic(key.topicId(), () -> topicNameIn(objects)),
+                    readRows(key),
+                    logs.getOrDefault(key, LogRange.UNKNOWN),
+                    localStarts.applyAsLong(key),
+                    objects,
+                    mode,
+                    checker.now(),
+                    checker.options()));
+        }
+    }
+
+    private Optional<String> topicNameIn(@Nullable Map<UUID, BucketIndex.Segment> objects) {
+        if (index == null || objects == null) {
+            return Optional.empty();
+        }
+        return index.topicName(objects);
+    }
+
+    PartitionRows readRows(PartitionKey key) {
+        PartitionRows rows = PartitionRows.read(checker.sources().listing(), key, topics.version(key), pageCounter);
+        if (index != null && mode == CatalogueMode.CLOSED) {
+            // Restored rows get the same fields of custom metadata as those that are left.
+            for (SegmentRecord row : rows.in(COPY_SEGMENT_FINISHED)) {
+                index.bucket().learnFrom(row.customMetadata());
+            }
+        }
+        return rows;
+    }
+
+    /** Adds to a snapshot's objects what the rules need to know of them beyond the listing. */
+    void readObjects(PartitionSnapshot snapshot) {
+        if (index == null) {
+            return;
+        }
+        if (snapshot.topic().existence().exists()) {
+            index.readDescriptions(snapshot);
+        }
+        index.searchLostObjects(snapshot);
+    }
+
+    /** Asks the leader again where the log begins and ends. */
+    PartitionSnapshot withCurrentLog(PartitionSnapshot snapshot) {
+        return snapshot.withLog(topics.logs(List.of(snapshot.key())).getOrDefault(snapshot.key(), snapshot.log()));
+    }
+}
