@@ -91,10 +91,9 @@ final class FindingsTable implements AutoCloseable {
         Long start = known(same, Finding::startOffset).min(Long::compare).orElse(null);
         Long end = known(same, Finding::endOffset).max(Long::compare).orElse(null);
         Instant since = known(same, Finding::since).min(Instant::compareTo).orElse(null);
-        rows.add(new Row(
-                same.get(0).withOffsets(start, end, same.get(0).epoch()).withSince(since),
-                same.size(),
-                result.label()));
+        Finding widened =
+                same.get(0).withOffsets(start, end, same.get(0).epoch()).withSince(since);
+        rows.add(new Row(widened, same.size(), text ? result.label() : result.releasedLabel()));
     }
 
     private static <T> Stream<T> known(List<Finding> findings, Function<Finding, @Nullable T> value) {

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.repair;
 
-/** What a command has done about a finding: the column {@code result}. Scripts read these labels. */
+/** What a command has done about a finding: the column {@code result}.  */
 enum Outcome {
     FOUND("found"),
     LEFT("left"),
@@ -19,6 +19,15 @@ enum Outcome {
 
     String label() {
         return label;
+    }
+
+    /** The value in JSON and CSV. Scripts read it, so it stays as it was released. */
+    String releasedLabel() {
+        return switch (this) {
+            case WOULD_REPAIR -> "would mend";
+            case REPAIRED -> "mended";
+            default -> label;
+        };
     }
 
     /** Whether the finding is gone, so that it needs no advice. */
