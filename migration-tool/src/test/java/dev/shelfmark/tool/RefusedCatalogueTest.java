@@ -28,6 +28,7 @@ final class RefusedCatalogueTest {
             "state forget-broker", " " + Shell.CLUSTER + " 1",
             "state delete", " " + Shell.CLUSTER,
             "explain", " orders",
+            "clean", " --bucket DIRECTORY --plan DIRECTORY/plan",
             "report", " --file DIRECTORY/report.html",
             "restore cluster", " --cluster c --kafka-home DIRECTORY --nodes DIRECTORY/node --to DIRECTORY",
             "restore finish", " --from DIRECTORY");
