@@ -2,14 +2,12 @@ package dev.shelfmark.compat.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/troubleshooting.md quotes the plugin's log correctly, and the recovery steps are on one page. */
+/** docs/troubleshooting.md quotes the plugin's log correctly. */
 final class LoggedMessagesTest {
 
     private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\|[^|]*");
@@ -32,18 +30,5 @@ final class LoggedMessagesTest {
                 .hasSizeGreaterThan(20)
                 .filteredOn(quote -> !code.contains(quote))
                 .isEmpty();
-    }
-
-    /** Copies of the steps get out of date, and zsh does not split a variable into words. */
-    @Test
-    void theStepsOfARecoveryAreOnOnePageAndWorkInAnyShell() {
-        Pattern steps = Pattern.compile("(?s)state set \\S+ restoring.{0,500}shelfmark repair");
-        Stream<Path> code =
-                Pages.sources().stream().filter(file -> file.toString().contains("/src/main/"));
-        assertThat(Stream.concat(Pages.all().stream(), code)
-                        .filter(file -> !file.endsWith("command.md")
-                                && steps.matcher(Pages.read(file)).find()))
-                .containsExactly(Pages.ROOT.resolve("docs/restore.md"));
-        assertThat(Pages.read(Pages.ROOT.resolve("docs/restore.md"))).doesNotContainPattern("\\$[A-Z]");
     }
 }

@@ -1,4 +1,4 @@
-/** Checks that the documentation is true: links, names of classes, settings, and the words it may not use. */
+/** Checks that the documentation is true: links, names of classes, settings, commands and quoted messages. */
 @NullMarked
 package dev.shelfmark.compat.docs;
 
