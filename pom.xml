@@ -58,6 +58,10 @@
     <tests.excluded>long</tests.excluded>
     <!-- JVMs with tests at a time, because tests wait more than they compute. -->
     <tests.forks>2</tests.forks>
+    <!-- How often a failed test is repeated. Those that then pass are listed as "Flakes" at the end. -->
+    <tests.reruns>1</tests.reruns>
+    <!-- What tests print goes to target/surefire-reports/*-output.txt. -->
+    <tests.logs.to.files>true</tests.logs.to.files>
     <!-- A language with digits of its own: stored keys and printed numbers must not depend on it. -->
     <tests.language>-Duser.language=ar -Duser.country=EG</tests.language>
 
@@ -610,8 +614,8 @@
             <trimStackTrace>false</trimStackTrace>
             <excludedGroups>${tests.excluded}</excludedGroups>
             <forkCount>${tests.forks}</forkCount>
-            <!-- Those that needed it are listed as "Flakes" at the end. -->
-            <rerunFailingTestsCount>1</rerunFailingTestsCount>
+            <redirectTestOutputToFile>${tests.logs.to.files}</redirectTestOutputToFile>
+            <rerunFailingTestsCount>${tests.reruns}</rerunFailingTestsCount>
           </configuration>
         </plugin>
         <plugin>

@@ -12,6 +12,11 @@
   <name>Shelfmark: plugin, catalogue and store SPI</name>
   <description>The RemoteLogMetadataManager, the catalogue with its rules, and the interface of stores.</description>
 
+  <properties>
+    <!-- A test that fails once has found a race. -->
+    <tests.reruns>0</tests.reruns>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>

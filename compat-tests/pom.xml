@@ -15,6 +15,8 @@
   <properties>
     <!-- junit-platform.properties runs classes at the same time. -->
     <tests.forks>1</tests.forks>
+    <!-- A contract that fails once has found a race. -->
+    <tests.reruns>0</tests.reruns>
   </properties>
 
   <dependencies>
@@ -231,4 +233,38 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The long tests run after the others. Only they are repeated: whole clusters can time out on a busy machine. -->
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <excludedGroups>long</excludedGroups>
+                </configuration>
+              </execution>
+              <execution>
+                <id>long-tests</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>long</groups>
+                  <reportNameSuffix>long</reportNameSuffix>
+                  <rerunFailingTestsCount>1</rerunFailingTestsCount>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

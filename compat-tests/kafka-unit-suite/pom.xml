@@ -147,7 +147,6 @@
             <include>org/apache/kafka/server/log/remote/metadata/storage/RemoteLogSegmentLifecycleTest</include>
           </includes>
           <failIfNoTests>true</failIfNoTests>
-          <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
         </configuration>
         <executions>

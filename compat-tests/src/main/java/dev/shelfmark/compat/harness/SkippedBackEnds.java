@@ -1,5 +1,6 @@
 package dev.shelfmark.compat.harness;
 
+import dev.shelfmark.servers.BuildConsole;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 
@@ -14,7 +15,7 @@ public final class SkippedBackEnds {
     public static void abortIfNamed(String backEnd) {
         if (List.of(System.getProperty(PROPERTY, "").split(",", -1)).contains(backEnd)) {
             String loud = "NOT TESTED: '" + backEnd + "', because of -D" + PROPERTY;
-            System.err.println("**** " + loud + " ****");
+            BuildConsole.warn(loud);
             Assumptions.abort(loud);
         }
     }

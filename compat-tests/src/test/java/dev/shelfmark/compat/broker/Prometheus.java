@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.shelfmark.servers.BuildConsole;
 import dev.shelfmark.servers.ChildProcess;
 import dev.shelfmark.servers.Ports;
 import java.io.File;
@@ -45,7 +46,7 @@ final class Prometheus implements AutoCloseable {
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, "prometheus")));
         if (!there && System.getenv("CI") == null) {
             String loud = "NOT TESTED: alert rules and dashboard, because 'prometheus' is not on the PATH";
-            System.err.println("**** " + loud + " ****");
+            BuildConsole.warn(loud);
             Assumptions.abort(loud);
         }
     }

@@ -5,6 +5,7 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.servers.BuildConsole;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
@@ -154,8 +155,7 @@ final class ReportCommandTest {
     static boolean chromiumIsThere() {
         boolean there = Browser.driver().isPresent();
         if (!there) {
-            System.err.println(
-                    "**** NOT TESTED: the report in a browser, because this machine has no chromedriver ****");
+            BuildConsole.warn("NOT TESTED: the report in a browser, because this machine has no chromedriver");
         }
         return there || System.getenv("CI") != null;
     }
