@@ -72,8 +72,7 @@ public final class Quickstart implements Callable<Integer> {
             names = "--store",
             defaultValue = "jdbc",
             description = "Where the catalogue is kept: jdbc (PostgreSQL) or dynamodb (an emulator: the one whose"
-                    + " endpoint COMPAT_DYNAMODB_ENDPOINT names, else one in Docker, else one from npm; with --keep none in"
-                    + " Docker). Default: ${DEFAULT-VALUE}.")
+                    + " endpoint COMPAT_DYNAMODB_ENDPOINT names, else one from npm). Default: ${DEFAULT-VALUE}.")
     private Store store = Store.jdbc;
 
     @Option(

@@ -29,7 +29,8 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  *
  * <ol>
  *   <li>the endpoint that {@code -Dcompat.dynamodb.endpoint} or the variable {@code COMPAT_DYNAMODB_ENDPOINT} names;
- *   <li>{@code amazon/dynamodb-local} in Docker, when an engine answers;
+ *   <li>{@code amazon/dynamodb-local} in Docker, if {@code -Dcompat.dynamodb.docker} or {@code COMPAT_DYNAMODB_DOCKER}
+ *       is {@code true}. It is never the default, because it has licence terms of its own;
  *   <li>{@code dynoxide}, a single binary that npm installs into the user's cache.
  * </ol>
  *
@@ -50,7 +51,7 @@ public record DynamoDbServer(URI endpoint, String description, Runnable stop) im
      * @throws MissingPrerequisite if none is available
      */
     public static DynamoDbServer start() {
-        return external().orElseGet(() -> Machine.hasDocker() ? container() : dynoxide(null));
+        return external().orElseGet(() -> isDockerRequested() ? container() : dynoxide(null));
     }
 
     /**
@@ -60,7 +61,13 @@ public record DynamoDbServer(URI endpoint, String description, Runnable stop) im
      * @param lasting whether the server must outlive this JVM, which rules out a container
      */
     public static DynamoDbServer startIn(Path directory, boolean lasting) {
-        return external().orElseGet(() -> !lasting && Machine.hasDocker() ? container() : dynoxide(directory));
+        return external().orElseGet(() -> !lasting && isDockerRequested() ? container() : dynoxide(directory));
+    }
+
+    private static boolean isDockerRequested() {
+        return Machine.setting("compat.dynamodb.docker")
+                .map(Boolean::parseBoolean)
+                .orElse(false);
     }
 
     private static Optional<DynamoDbServer> external() {
@@ -70,6 +77,9 @@ public record DynamoDbServer(URI endpoint, String description, Runnable stop) im
 
     @SuppressWarnings("resource") // Closed by close(), or by Testcontainers when the JVM ends.
     private static DynamoDbServer container() {
+        if (!Machine.hasDocker()) {
+            throw new MissingPrerequisite("Amazon's emulator needs Docker; start it, or unset COMPAT_DYNAMODB_DOCKER");
+        }
         GenericContainer<?> container = new GenericContainer<>(IMAGE)
                 .withExposedPorts(IMAGE_PORT)
                 .withCommand("-jar", "DynamoDBLocal.jar", "-inMemory", "-sharedDb");
@@ -109,7 +119,7 @@ public record DynamoDbServer(URI endpoint, String description, Runnable stop) im
                     .resolve("node_modules/" + dynoxide + "/dynoxide");
         } catch (IllegalStateException | UncheckedIOException e) {
             throw new MissingPrerequisite("npm could not install " + dynoxide
-                    + ". For the DynamoDB store, start Docker, install npm (it comes with Node.js), or set"
+                    + ". For the DynamoDB store, install npm (it comes with Node.js), or set COMPAT_DYNAMODB_DOCKER=true or"
                     + " COMPAT_DYNAMODB_ENDPOINT; in tests, -Dcompat.skip=dynamodb leaves the store untested. "
                     + e.getMessage());
         }
