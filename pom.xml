@@ -114,6 +114,8 @@
 
     <!-- Build -->
     <checker-qual.version>3.55.1</checker-qual.version>
+    <!-- The last major version that runs on Java 17. -->
+    <checkstyle.version>12.3.1</checkstyle.version>
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
@@ -678,6 +680,33 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-checkstyle-plugin</artifactId>
+        <version>3.6.0</version>
+        <configuration>
+          <configLocation>${maven.multiModuleProjectDirectory}/.mvn/checkstyle.xml</configLocation>
+          <includeResources>false</includeResources>
+          <includeTestResources>false</includeTestResources>
+        </configuration>
+        <dependencies>
+          <dependency>
+            <groupId>com.puppycrawl.tools</groupId>
+            <artifactId>checkstyle</artifactId>
+            <version>${checkstyle.version}</version>
+          </dependency>
+        </dependencies>
+        <executions>
+          <execution>
+            <id>complexity</id>
+            <goals>
+              <goal>check</goal>
+            </goals>
+            <!-- Not earlier, so that the commands in bin/ need not download it. -->
+            <phase>verify</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
@@ -707,6 +736,7 @@
       <!-- Only what the commands in bin/ run: no checks, no tests, no downloads. -->
       <id>quick</id>
       <properties>
+        <checkstyle.skip>true</checkstyle.skip>
         <compiler.checks>-proc:none</compiler.checks>
         <downloads.phase>none</downloads.phase>
         <enforcer.skip>true</enforcer.skip>
