@@ -22,7 +22,9 @@ await linter.setLintConfig(Object.fromEntries(Object.keys(known).map(rule => [ru
 
 // Made from the code.
 const generated = ['command.md', 'configuration.md'];
-const pages = readdirSync('docs').filter(page => page.endsWith('.md') && !generated.includes(page)).sort();
+const pages = readdirSync('docs', { recursive: true })
+  .filter(page => page.endsWith('.md') && !generated.includes(page))
+  .sort();
 let found = 0;
 for (const page of ['README.md', 'CONTRIBUTING.md', ...pages.map(name => `docs/${name}`)]) {
   const text = readFileSync(page, 'utf8');

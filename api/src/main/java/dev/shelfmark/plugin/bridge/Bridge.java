@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * record names as the source of truth. It acts on a poll of that record only for the duration of its lease. While the
  * cluster drains, each read polls first.
  *
- * <p>docs/why-the-bridge-is-safe.md has the argument.
+ * <p>docs/design/why-the-bridge-is-safe.md has the argument.
  */
 public final class Bridge implements ClusterWatch.ClusterObserver {
 

@@ -3,7 +3,7 @@
  *
  * <p>{@link dev.shelfmark.plugin.bridge.Bridge} is the entry point. It uses Kafka's
  * {@code TopicBasedRemoteLogMetadataManager} from the broker's class path, and
- * {@link dev.shelfmark.plugin.CataloguePlugin}. docs/why-the-bridge-is-safe.md has the argument for its correctness.
+ * {@link dev.shelfmark.plugin.CataloguePlugin}. docs/design/why-the-bridge-is-safe.md has the argument for its correctness.
  */
 @NullMarked
 package dev.shelfmark.plugin.bridge;

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 /** The classes, methods and packages that ARCHITECTURE.md and the design pages name in backticks exist. */
 final class DocumentedClassesTest {
 
-    private static final List<String> PAGES =
-            List.of("ARCHITECTURE.md", "why-the-bridge-is-safe.md", "unknown-outcomes.md", "reliability.md");
+    private static final List<String> PAGES = List.of(
+            "ARCHITECTURE.md", "design/why-the-bridge-is-safe.md", "design/unknown-outcomes.md", "reliability.md");
 
     /** Matches {@code Name}, {@code Name.member} and {@code Name.member()}, but no constants. */
     private static final Pattern CLASS = Pattern.compile("`([A-Z]\\w*[a-z]\\w*)(?:\\.(\\w+))?(?:\\([^`]*\\))?`");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class LinksTest {
 
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
-    private static final Pattern NAMED_IN_CODE = Pattern.compile("docs/[\\w-]+\\.md(?:#[\\w-]+)?");
+    private static final Pattern NAMED_IN_CODE = Pattern.compile("docs/[\\w/-]+\\.md(?:#[\\w-]+)?");
     private static final Pattern HEADING = Pattern.compile("(?m)^#{1,6} +(.+?)\\s*$");
 
     private final Map<Path, Set<String>> anchors = new HashMap<>();

@@ -31,7 +31,7 @@ class ReleasedNamesTest {
     void every_release_of_the_changelog_is_recorded() throws IOException {
         assertThat(found(page("../CHANGELOG.md"), "(?m)^## (\\d\\S*) - "))
                 .allSatisfy(version -> assertThat(Releases.DIRECTORY.resolve(version))
-                        .as("see docs/release.md#make-a-release")
+                        .as("see docs/development/release.md#make-a-release")
                         .isDirectory());
     }
 

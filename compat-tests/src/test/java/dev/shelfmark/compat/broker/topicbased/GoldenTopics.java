@@ -24,7 +24,7 @@ import org.awaitility.Awaitility;
 
 /**
  * Records what a Kafka version writes to {@code __remote_log_metadata}: uploads, several leader epochs, retention, a
- * deleted topic and an unfinished upload. The import's tests read the result. See docs/compatibility-suite.md for how
+ * deleted topic and an unfinished upload. The import's tests read the result. See docs/development/compatibility-suite.md for how
  * to run this program.
  */
 final class GoldenTopics {
