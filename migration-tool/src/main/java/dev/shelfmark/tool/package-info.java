@@ -16,7 +16,7 @@
  *   cli       the commands' base class, their options, the store, the terminal, exit codes
  * </pre>
  *
- * <p>{@link dev.shelfmark.tool.Shelfmark} is the entry point. Each command is a thin class next to the code that it
+ * <p>{@link dev.shelfmark.tool.Shelfmark} is the entry point. Each command is a class next to the code that it
  * runs.
  */
 @NullMarked

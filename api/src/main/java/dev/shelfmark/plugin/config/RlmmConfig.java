@@ -153,7 +153,7 @@ public final class RlmmConfig {
                         1_000_000L,
                         atLeast(1_000),
                         HIGH,
-                        "The most segments held in memory, about 120 bytes each. Should cover the partitions that this "
+                        "The most segments held in memory, about 80 bytes each plus custom metadata. Should cover the partitions that this "
                                 + "broker leads: their lists are read by the broker every 30 seconds, and one that "
                                 + "does not fit is read from the store each time.")
                 .define(
