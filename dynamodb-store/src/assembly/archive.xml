@@ -6,5 +6,6 @@
   <includeBaseDirectory>true</includeBaseDirectory>
   <componentDescriptors>
     <componentDescriptor>src/assembly/contents.xml</componentDescriptor>
+    <componentDescriptor>../distribution/pages.xml</componentDescriptor>
   </componentDescriptors>
 </assembly>
