@@ -15,14 +15,23 @@ jobs:
     if: github.event_name == 'push' || github.event_name == 'pull_request'
     runs-on: ubuntu-24.04
     timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        java: [17, 21]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: ${{ matrix.java }}
           cache: maven
       - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-logs-${{ matrix.java }}
+          path: '**/target/surefire-reports/'
 
   everything:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
@@ -37,3 +46,8 @@ jobs:
           cache: maven
       - run: .ci/run -Pfull
       - run: bin/release --verify
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-logs
+          path: '**/target/surefire-reports/'
