@@ -24,7 +24,11 @@ final class Execution {
 
     private Execution() {}
 
-    /** @param piped whether the standard output is a pipe, whose reader may end early, as {@code head} does */
+    /**
+     * Runs the parsed command and returns its exit code.
+     *
+     * @param piped whether the standard output is a pipe, whose reader may end early, as {@code head} does
+     */
     static int run(ParseResult parsed, boolean piped) {
         CommandLine root = parsed.commandSpec().commandLine();
         try {

@@ -187,7 +187,11 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root {
         return commandLine(context, out, err, "");
     }
 
-    /** @param wanted if it names a subcommand, the others are left out: reading all their options takes long */
+    /**
+     * Builds the parser of the command line.
+     *
+     * @param wanted if it names a subcommand, the others are left out: reading all their options takes long
+     */
     private static CommandLine commandLine(ToolContext context, PrintWriter out, PrintWriter err, String wanted) {
         CommandLine root = new CommandLine(new Shelfmark(context));
         List<Class<?>> named = COMMANDS.stream()

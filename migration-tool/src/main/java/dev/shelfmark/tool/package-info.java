@@ -1,5 +1,5 @@
 /**
- * The {@code shelfmark} command, with one package per task and a few that they share:
+ * The {@code shelfmark} command, with one package per task and a few that they share.
  *
  * <pre>
  *   setup     prepare a store, register a cluster, change its state

@@ -92,7 +92,11 @@ public final class DynamoDbStoreConfig {
 
     private final Map<String, Object> values;
 
-    /** @throws ConfigException if settings contradict each other */
+    /**
+     * Wraps the parsed settings.
+     *
+     * @throws ConfigException if settings contradict each other
+     */
     public DynamoDbStoreConfig(Map<String, Object> values) {
         this.values = values;
         endpoint();

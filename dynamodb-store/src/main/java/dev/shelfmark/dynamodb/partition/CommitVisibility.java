@@ -31,7 +31,11 @@ final class CommitVisibility {
     private boolean later;
     private long removedAt;
 
-    /** @param segments receives each segment as it is read */
+    /**
+     * Begins a read that is compared with the given head.
+     *
+     * @param segments receives each segment as it is read
+     */
     CommitVisibility(HeadItem head, Consumer<SegmentRecord> segments) {
         this.head = head;
         this.segments = segments;

@@ -47,7 +47,11 @@ public final class SchemaMigrator {
     private final Deadline deadline;
     private final String limit;
 
-    /** @param limit the setting that limits the time from now on */
+    /**
+     * Creates a migrator and starts its time limit.
+     *
+     * @param limit the setting that limits the time from now on
+     */
     public SchemaMigrator(DynamoDbTable items, String limit) {
         this.items = items;
         this.table = items.name();

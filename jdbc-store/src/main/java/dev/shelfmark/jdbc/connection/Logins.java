@@ -14,7 +14,11 @@ final class Logins {
 
     private Logins() {}
 
-    /** @throws ConfigException if the named class cannot be used */
+    /**
+     * Returns the source of credentials that the settings name.
+     *
+     * @throws ConfigException if the named class cannot be used
+     */
     static CredentialsProvider of(JdbcStoreConfig config) {
         String password = config.text(JdbcStoreConfig.PASSWORD);
         String file = config.text(JdbcStoreConfig.PASSWORD_FILE);

@@ -39,7 +39,11 @@ record PostgresUrl(String text, Properties parsed) {
             PGProperty.SSL_PASSWORD_CALLBACK,
             PGProperty.XML_FACTORY_FACTORY);
 
-    /** @throws ConfigException if the URL is refused */
+    /**
+     * Parses and validates a JDBC URL.
+     *
+     * @throws ConfigException if the URL is refused
+     */
     static PostgresUrl of(String url) {
         String hint = "the URL has the form jdbc:postgresql://host:port/database?parameter=value&...";
         if (!url.startsWith("jdbc:postgresql:")) {

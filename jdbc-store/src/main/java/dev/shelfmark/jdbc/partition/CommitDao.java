@@ -168,7 +168,11 @@ public final class CommitDao {
     private final Database database;
     private final long historyMillis;
 
-    /** @param historyMillis for how long changes are kept in the history; 0 keeps none */
+    /**
+     * Creates the DAO without connecting.
+     *
+     * @param historyMillis for how long changes are kept in the history; 0 keeps none
+     */
     public CommitDao(Database database, long historyMillis) {
         this.database = database;
         this.historyMillis = historyMillis;

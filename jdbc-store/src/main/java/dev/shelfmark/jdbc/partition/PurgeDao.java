@@ -54,7 +54,11 @@ public final class PurgeDao {
     private final Database database;
     private final long retentionMillis;
 
-    /** @param retentionMillis for how long the rows of deleted segments are kept */
+    /**
+     * Creates the DAO without connecting.
+     *
+     * @param retentionMillis for how long the rows of deleted segments are kept
+     */
     public PurgeDao(Database database, long retentionMillis) {
         this.database = database;
         this.retentionMillis = retentionMillis;

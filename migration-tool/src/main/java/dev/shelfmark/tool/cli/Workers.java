@@ -25,6 +25,8 @@ public final class Workers implements AutoCloseable {
     private final BooleanSupplier stopped;
 
     /**
+     * Creates a pool with a fixed number of threads.
+     *
      * @param backlog how many tasks and results may be in memory
      * @param stopped becomes true when the command was asked to stop
      */

@@ -62,7 +62,7 @@ public final class CatalogueReader {
      * Returns the selected partitions by topic and number.
      *
      * @param others partitions to include if the catalogue does not list them
-     * @throws CommandException if there are partitions, but none matches
+     * @throws dev.shelfmark.tool.cli.failure.CommandException if there are partitions, but none matches
      */
     public List<PartitionSummary> partitions(PartitionFilter filter, Collection<PartitionSummary> others) {
         Map<PartitionKey, PartitionSummary> selected = new LinkedHashMap<>();

@@ -90,6 +90,7 @@ public interface Brokers extends AutoCloseable {
     @Override
     void close();
 
+    /** Creates the client for a cluster. */
     @FunctionalInterface
     interface Connector {
         /** Returns without connecting. If the cluster is unreachable, the first call fails. */

@@ -51,7 +51,11 @@ public final class KafkaBrokers implements Brokers {
     private final Admin admin;
     private final PartitionLogs logs;
 
-    /** @param notices receives a message for the user when the brokers are slow to answer */
+    /**
+     * Creates a client for a Kafka cluster.
+     *
+     * @param notices receives a message for the user when the brokers are slow to answer
+     */
     public KafkaBrokers(KafkaConnection connection, Consumer<String> notices) {
         this.connection = connection;
         this.kafka = new KafkaClients(connection, notices);

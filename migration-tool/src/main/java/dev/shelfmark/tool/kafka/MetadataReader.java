@@ -19,7 +19,11 @@ public final class MetadataReader implements AutoCloseable {
     private final Consumer<byte[], byte[]> consumer;
     private final Duration stall;
 
-    /** @param stall how long the brokers may send nothing before the end is reached */
+    /**
+     * Creates a reader of the metadata topic.
+     *
+     * @param stall how long the brokers may send nothing before the end is reached
+     */
     MetadataReader(KafkaConnection connection, Consumer<byte[], byte[]> consumer, Duration stall) {
         this.connection = connection;
         this.consumer = consumer;

@@ -99,7 +99,11 @@ final class BrokerAcknowledgements {
                 + "): is it still in bridge mode, and does it reach the store?";
     }
 
-    /** @param still whether the broker has stopped writing heartbeats */
+    /**
+     * Returns why a broker holds up the next step, or an empty string if it does not.
+     *
+     * @param still whether the broker has stopped writing heartbeats
+     */
     private static String objection(int id, @Nullable BrokerHeartbeat beat, ClusterRecord record, boolean still) {
         if (beat == null) {
             return "broker " + id + " has never written a heartbeat: it is not in bridge mode "

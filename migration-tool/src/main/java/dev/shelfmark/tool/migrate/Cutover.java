@@ -27,7 +27,11 @@ final class Cutover implements Switchover.Work {
     private boolean resumed;
     private boolean fenced;
 
-    /** @param garbage the unreadable records to skip, each as "partition:offset" */
+    /**
+     * Prepares a cutover without changing anything.
+     *
+     * @param garbage the unreadable records to skip, each as "partition:offset"
+     */
     Cutover(Migration run, SkippedEvents skipped, Set<String> garbage) {
         this.run = run;
         this.skipped = skipped;

@@ -20,7 +20,11 @@ final class EventDecoder {
     private final RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
     private final Predicate<MetadataRecord> skip;
 
-    /** @param skip asked about each record that cannot be read, which is an error unless this returns true */
+    /**
+     * Creates a decoder for the records of the metadata topic.
+     *
+     * @param skip asked about each record that cannot be read, which is an error unless this returns true
+     */
     EventDecoder(Predicate<MetadataRecord> skip) {
         this.skip = skip;
     }

@@ -47,6 +47,8 @@ final class MissingEvents {
     private final List<RemoteLogMetadata> events = new ArrayList<>();
 
     /**
+     * Prepares the comparison of one partition.
+     *
      * @param partition the partition, with the topic's name in Kafka
      * @param kafka Kafka's cache of the topic's current content. The missing events are applied to it
      */

@@ -134,7 +134,11 @@ final class Rollback implements Switchover.Work {
         return complete;
     }
 
-    /** @param cache null if the topic has no event of the partition */
+    /**
+     * Returns the events of a partition that the metadata topic lacks.
+     *
+     * @param cache null if the topic has no event of the partition
+     */
     private List<RemoteLogMetadata> missing(
             TopicIdPartition partition, boolean exists, @Nullable KafkaCache cache, Verification verification) {
         Map<UUID, SegmentRecord> rows = new LinkedHashMap<>();

@@ -62,7 +62,11 @@ final class TopicImport {
         static final Limits DEFAULT = new Limits(25_000, new Backoff(Duration.ofMillis(200), Duration.ofSeconds(20)));
     }
 
-    /** @param topic the topic's state at the start; {@link #run} reads to its end offsets */
+    /**
+     * Prepares an import.
+     *
+     * @param topic the topic's state at the start; {@link #run} reads to its end offsets
+     */
     TopicImport(
             Migration run,
             BulkLoader loader,

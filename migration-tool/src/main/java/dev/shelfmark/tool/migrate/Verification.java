@@ -50,7 +50,11 @@ final class Verification {
     private long holes;
     private @Nullable String lastHole;
 
-    /** @param proceed called often; throws to end the comparison */
+    /**
+     * Prepares a comparison of the catalogue with the metadata topic.
+     *
+     * @param proceed called often; throws to end the comparison
+     */
     Verification(Migration run, EventDecoder decoder, Runnable proceed) {
         this.run = run;
         // The cached partition must stay valid during its comparison. Background loads are not needed.

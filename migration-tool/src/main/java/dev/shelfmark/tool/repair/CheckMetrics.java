@@ -39,7 +39,11 @@ final class CheckMetrics {
         }
     }
 
-    /** @param completed when the check ended */
+    /**
+     * Writes the metrics file.
+     *
+     * @param completed when the check ended
+     */
     void write(Instant completed) {
         Map<String, Long> ended = Map.of("", completed.getEpochSecond());
         Map<String, Long> total = Map.of("", counts.values().stream().reduce(0L, Long::sum));

@@ -12,7 +12,11 @@ public final class StopSignal implements BooleanSupplier {
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean stopped;
 
-    /** @param patience how long the exit of the process is delayed at most */
+    /**
+     * Creates a signal that is not yet raised.
+     *
+     * @param patience how long the exit of the process is delayed at most
+     */
     public StopSignal(Duration patience) {
         this.patience = patience;
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "shelfmark-stop"));

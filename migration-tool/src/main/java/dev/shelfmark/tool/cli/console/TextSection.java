@@ -27,7 +27,11 @@ final class TextSection<R> {
     private final Map<Column<R>, Integer> widths = new LinkedHashMap<>();
     private boolean begun;
 
-    /** @param rows the first rows, at least one, which decide the layout */
+    /**
+     * Lays out a table's columns.
+     *
+     * @param rows the first rows, at least one, which decide the layout
+     */
     TextSection(OutputOption options, List<Column<R>> columns, List<R> rows, PrintWriter out) {
         this.raw = options.raw;
         this.out = out;
