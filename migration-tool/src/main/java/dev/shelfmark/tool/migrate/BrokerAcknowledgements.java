@@ -272,18 +272,8 @@ final class BrokerAcknowledgements {
                     missing.add(stoodStill(id, beat, record, question));
                 }
             });
-            for (BrokerHeartbeat beat : beats.values()) {
-                boolean serves = registered.getOrDefault(beat.brokerId(), false);
-                long left = beat.lease().plus(MARGIN).toNanos() - waitedNanos;
-                if (question != Question.OF_THOSE_THAT_SERVE
-                        && !serves
-                        && !run.options.absent.contains(beat.brokerId())
-                        && beat.acknowledgedRevision() != record.revision()
-                        && left > 0) {
-                    String line = "broker " + beat.brokerId() + " is gone; its lease may last for another "
-                            + (Duration.ofNanos(left).toSeconds() + 1) + " s";
-                    missing.add(new Missing(line, true));
-                }
+            if (question != Question.OF_THOSE_THAT_SERVE) {
+                missing.addAll(unexpiredLeases(beats, registered, record, waitedNanos));
             }
             return missing;
         } catch (StoreException.Unavailable | StoreException.OutcomeUnknown e) {
@@ -294,5 +284,27 @@ final class BrokerAcknowledgements {
             }
             throw e;
         }
+    }
+
+    /** Returns the brokers that are gone without an acknowledgement, but may still write under their lease. */
+    private List<Missing> unexpiredLeases(
+            Map<Integer, BrokerHeartbeat> beats,
+            Map<Integer, Boolean> registered,
+            ClusterRecord record,
+            long waitedNanos) {
+        List<Missing> missing = new ArrayList<>();
+        for (BrokerHeartbeat beat : beats.values()) {
+            boolean serves = registered.getOrDefault(beat.brokerId(), false);
+            long left = beat.lease().plus(MARGIN).toNanos() - waitedNanos;
+            if (!serves
+                    && !run.options.absent.contains(beat.brokerId())
+                    && beat.acknowledgedRevision() != record.revision()
+                    && left > 0) {
+                String line = "broker " + beat.brokerId() + " is gone; its lease may last for another "
+                        + (Duration.ofNanos(left).toSeconds() + 1) + " s";
+                missing.add(new Missing(line, true));
+            }
+        }
+        return missing;
     }
 }
