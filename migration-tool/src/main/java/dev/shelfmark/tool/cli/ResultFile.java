@@ -6,10 +6,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
@@ -54,6 +58,27 @@ public record ResultFile(String option, Path file) {
         replace(content, "rw-------");
     }
 
+    /** With another group, the same permissions would let other people read the file. */
+    private void keepGroup(Path next) throws IOException {
+        if (!Files.exists(file)) {
+            return;
+        }
+        GroupPrincipal group =
+                Files.readAttributes(file, PosixFileAttributes.class).group();
+        PosixFileAttributeView attributes = Files.getFileAttributeView(next, PosixFileAttributeView.class);
+        if (attributes.readAttributes().group().equals(group)) {
+            return;
+        }
+        try {
+            attributes.setGroup(group);
+        } catch (FileSystemException e) {
+            throw CommandException.usage(
+                    option + ": can't keep the group " + group.getName() + " of " + file
+                            + "; run the command as a member of it, or remove the file",
+                    e);
+        }
+    }
+
     private void replace(Content content, String permissions) {
         Set<PosixFilePermission> mode = PosixFilePermissions.fromString(permissions);
         try {
@@ -64,6 +89,7 @@ public record ResultFile(String option, Path file) {
             Path next = Files.createTempFile(
                     file.resolveSibling("."), ".shelfmark-", ".tmp", PosixFilePermissions.asFileAttribute(mode));
             try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
+                keepGroup(next);
                 content.writeTo(Channels.newOutputStream(channel));
                 channel.force(true);
                 if (Files.exists(file)) {

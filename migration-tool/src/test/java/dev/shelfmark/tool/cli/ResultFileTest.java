@@ -2,11 +2,15 @@ package dev.shelfmark.tool.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.security.auth.module.UnixSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +28,28 @@ final class ResultFileTest {
 
         assertThat(file).hasContent("old");
         assertThat(directory.toFile().list()).containsExactly("result");
+    }
+
+    @Test
+    void aReplacedFileKeepsItsGroup(@TempDir Path directory) throws IOException {
+        Path file = Files.createFile(directory.resolve("result"));
+        int group = anotherGroup((Integer) Files.getAttribute(file, "unix:gid"));
+        Files.setAttribute(file, "unix:gid", group);
+
+        new ResultFile("--file", file).write(out -> out.write('a'));
+
+        assertThat(Files.getAttribute(file, "unix:gid")).isEqualTo(group);
+    }
+
+    private static int anotherGroup(int usual) {
+        UnixSystem user = new UnixSystem();
+        if (user.getUid() == 0) {
+            return usual + 1;
+        }
+        OptionalLong other =
+                LongStream.of(user.getGroups()).filter(group -> group != usual).findFirst();
+        assumeTrue(other.isPresent(), "left out: needs a user with two groups");
+        return (int) other.orElseThrow();
     }
 
     @Test
