@@ -6,6 +6,7 @@ import com.zaxxer.hikari.SQLExceptionOverride;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.LogThrottle;
+import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -41,7 +42,7 @@ final class ConnectionPool implements AutoCloseable {
 
     ConnectionPool(PostgresDataSource source, JdbcStoreConfig config, String applicationName) {
         this.source = source;
-        wait = config.duration(JdbcStoreConfig.POOL_WAIT);
+        wait = waitLimit(config, applicationName);
         this.config = config;
         HikariConfig hikari = new HikariConfig();
         hikari.setPoolName(applicationName);
@@ -60,6 +61,19 @@ final class ConnectionPool implements AutoCloseable {
         // as well.
         hikari.setExceptionOverride(new KeepUntilLost());
         pool = new HikariDataSource(hikari);
+    }
+
+    /**
+     * A broker's request may fail while the driver is still working through the hosts, because the next one finds the
+     * connection. A command has only one try, so it also waits for each host that may be silent.
+     */
+    private static Duration waitLimit(JdbcStoreConfig config, String applicationName) {
+        Duration configured = config.duration(JdbcStoreConfig.POOL_WAIT);
+        if (applicationName.startsWith(StoreContext.BROKER)) {
+            return configured;
+        }
+        int otherHosts = config.url().hostCount() - 1;
+        return configured.plus(config.duration(JdbcStoreConfig.CONNECT_TIMEOUT).multipliedBy(otherHosts));
     }
 
     /** Never evicts a connection. */
@@ -94,7 +108,7 @@ final class ConnectionPool implements AutoCloseable {
     }
 
     /**
-     * Borrows a connection, within {@link JdbcStoreConfig#POOL_WAIT} in all. Tries again while another attempt fits into
+     * Borrows a connection, within {@link #waitLimit} in all. Tries again while another attempt fits into
      * that, and throws a permanent failure at once.
      */
     Connection borrow() throws ConnectionFailedException {

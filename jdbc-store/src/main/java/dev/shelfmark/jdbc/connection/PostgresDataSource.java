@@ -4,9 +4,11 @@ import dev.shelfmark.jdbc.connection.CredentialsProvider.Login;
 import dev.shelfmark.store.StoreContext;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 import org.postgresql.PGProperty;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -118,6 +120,12 @@ public final class PostgresDataSource extends PGSimpleDataSource {
             throw new ConnectionFailedException(
                     url, user, ConnectAdvice.of(e, login.password(), readOnce), e.getSQLState(), e);
         }
+    }
+
+    /** Always fails. The inherited method would send the login to the driver's default address instead of the URL's. */
+    @Override
+    public Connection getConnection(@Nullable String user, @Nullable String password) throws SQLException {
+        throw new SQLFeatureNotSupportedException("the login comes from the store's settings");
     }
 
     private Login login() throws ConnectionFailedException {

@@ -95,6 +95,10 @@ record PostgresUrl(String text, Properties parsed) {
         return parsed.getProperty(PGProperty.SSL_MODE.getName(), "").startsWith("verify-");
     }
 
+    int hostCount() {
+        return list(PGProperty.PG_HOST).length;
+    }
+
     CredentialsProvider.Address firstServer(String user) {
         int port = Integer.parseInt(list(PGProperty.PG_PORT)[0]);
         String database = parsed.getProperty(PGProperty.PG_DBNAME.getName(), user);
