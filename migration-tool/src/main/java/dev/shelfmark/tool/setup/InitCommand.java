@@ -76,7 +76,7 @@ public final class InitCommand extends ToolCommand {
         StoreAdministration administration = target().schemaAdministration();
         NewCluster cluster;
         try (Brokers kafka = brokers.connect(context(), clusterId)) {
-            cluster = kafka == null ? vouchedFor() : checked(kafka);
+            cluster = kafka == null ? confirmedByOperator() : checkWithBrokers(kafka);
         }
         String id = cluster.id();
         boolean known = administration.schema().current() > 0
@@ -95,6 +95,11 @@ public final class InitCommand extends ToolCommand {
             out().println("cluster " + id + " is registered as ready");
             return;
         }
+        reportRegistered(id);
+    }
+
+    /** Accepts a repeated run for a ready cluster, and refuses a cluster in any other state. */
+    private void reportRegistered(String id) {
         ClusterRecord record = target().clusters().get(id);
         String state = "cluster " + id + " is already registered as " + StateMeaning.name(record.state()) + " ("
                 + record.changedAt() + " by " + record.changedBy() + ")";
@@ -137,7 +142,7 @@ public final class InitCommand extends ToolCommand {
     private record NewCluster(
             String id, String howChecked, @Nullable String objection) {}
 
-    private NewCluster vouchedFor() {
+    private NewCluster confirmedByOperator() {
         if (clusterId == null) {
             throw CommandException.usage(
                     "which cluster? Give --bootstrap-server, which also checks that it is new, or --cluster-id");
@@ -154,7 +159,7 @@ public final class InitCommand extends ToolCommand {
                 null);
     }
 
-    private static NewCluster checked(Brokers kafka) {
+    private static NewCluster checkWithBrokers(Brokers kafka) {
         MetadataTopic topic = kafka.metadataTopic().orElse(null);
         List<Coverage.Gap> remoteOnly = Coverage.remoteOnly(kafka);
         String name = "topic " + MetadataTopic.NAME;
