@@ -47,6 +47,7 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
     /** DynamoDB's limit on the writes in one BatchWriteItem. */
     private static final int WRITE_BATCH = 25;
 
+    /** Returns the item with this partition key and sort key, if it exists. */
     public Optional<Item> get(String pk, String sk) {
         var request = GetItemRequest.builder()
                 .tableName(table.name())
@@ -75,6 +76,7 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
         } while (query.hasMore());
     }
 
+    /** Returns every item that a query finds, from all pages. */
     public List<Item> list(Query query) {
         List<Item> found = new ArrayList<>();
         query(query, found::add);

@@ -22,6 +22,7 @@ public final class ConditionFailedException extends RuntimeException {
         return "ConditionalCheckFailed".equals(reason.code());
     }
 
+    /** Returns whether the condition of an action failed, by its index in the transaction. */
     public boolean failed(int action) {
         return conditionFailed(reasons.get(action));
     }

@@ -39,6 +39,7 @@ public final class DynamoDbClients implements AutoCloseable {
     private final DynamoDbClient client;
     private final CallTimers timers = new CallTimers();
 
+    /** Creates the clients with the plugin's class loader, without connecting. */
     public static DynamoDbClients of(
             DynamoDbStoreConfig config, String applicationName, ExecutionInterceptor... interceptors) {
         return withPluginLoader(() -> new DynamoDbClients(config, printable(applicationName), List.of(interceptors)));
@@ -72,6 +73,7 @@ public final class DynamoDbClients implements AutoCloseable {
         client = builder.build();
     }
 
+    /** Returns the SDK's client, which is closed with this object. */
     public DynamoDbClient client() {
         return client;
     }

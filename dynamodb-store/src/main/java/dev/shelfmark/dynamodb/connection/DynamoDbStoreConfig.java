@@ -109,14 +109,17 @@ public final class DynamoDbStoreConfig {
         requireApart(ACCESS_KEY_ID, WEB_IDENTITY_TOKEN_FILE);
     }
 
+    /** Returns the AWS region of the table. */
     public String region() {
         return (String) value(REGION);
     }
 
+    /** Returns the value of {@code dynamodb.table}. */
     public String table() {
         return (String) value(TABLE);
     }
 
+    /** Returns the endpoint that replaces the region's own, if one is set. */
     public Optional<URI> endpoint() {
         return text(ENDPOINT).map(text -> {
             try {
@@ -153,6 +156,7 @@ public final class DynamoDbStoreConfig {
         return text.isBlank() ? Optional.empty() : Optional.of(text);
     }
 
+    /** Returns a setting that is given in milliseconds. */
     public Duration duration(String name) {
         return Duration.ofMillis((Integer) value(name));
     }

@@ -40,10 +40,12 @@ public final class DynamoDbTable implements AutoCloseable {
         this.clients = DynamoDbClients.of(config, context.applicationName(), interceptors);
     }
 
+    /** Returns the store's settings. */
     public DynamoDbStoreConfig config() {
         return config;
     }
 
+    /** Returns the table's name, as configured. */
     public String name() {
         return config.table();
     }
@@ -58,6 +60,7 @@ public final class DynamoDbTable implements AutoCloseable {
         return reading(operation, about, deadline(DynamoDbStoreConfig.CALL_TIMEOUT));
     }
 
+    /** Describes a read that shares the deadline of a larger task. */
     public Call reading(String operation, String about, Deadline deadline) {
         return new Call(this, operation, about, false, deadline);
     }

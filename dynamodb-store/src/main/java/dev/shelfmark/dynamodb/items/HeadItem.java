@@ -69,10 +69,12 @@ public record HeadItem(PartitionHead head, String lastCommit, long from, int liv
         return new HeadItem(commit.head(), commitId, commit.expectedVersion(), live.size(), highestItems, gone);
     }
 
+    /** Returns the partition's version. */
     public long version() {
         return head.version();
     }
 
+    /** Encodes the head under this partition key. */
     public Item toItem(String partition) {
         return Item.of(partition, ItemKeys.HEAD)
                 .with(CURRENT_VERSION, head.version())
@@ -87,6 +89,7 @@ public record HeadItem(PartitionHead head, String lastCommit, long from, int liv
                 .with(DELETED, deleted.isEmpty() ? null : concatenated(deleted));
     }
 
+    /** Decodes a head. A malformed item is reported as corrupt. */
     public static HeadItem parse(Item item) {
         PartitionHead head = item.parse(() -> new PartitionHead(
                 item.number(CURRENT_VERSION),
@@ -109,6 +112,7 @@ public record HeadItem(PartitionHead head, String lastCommit, long from, int liv
         return new HeadItem(head, lastCommit, version(), 0, 0, Set.of());
     }
 
+    /** Returns the head with its highest offsets, which are stored in other items. */
     public PartitionHead toHead(NavigableMap<Integer, Long> highestOffsets) {
         return head.with(version(), highestOffsets);
     }

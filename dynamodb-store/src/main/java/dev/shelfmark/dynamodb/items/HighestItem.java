@@ -24,6 +24,7 @@ public final class HighestItem {
 
     private HighestItem() {}
 
+    /** Returns whether the item holds highest offsets. */
     public static boolean is(Item item) {
         return item.sortKey().startsWith(ItemKeys.HIGHEST_PREFIX);
     }
@@ -41,6 +42,7 @@ public final class HighestItem {
         return buckets.size() <= maxActions ? buckets : Map.of(ItemKeys.highestAt(version), raised);
     }
 
+    /** Returns the action that stores the raised offsets, which are given by leader epoch. */
     public static Write write(String partition, String sortKey, long version, Map<Integer, Long> raised) {
         Item item = Item.of(partition, sortKey).with(ItemKeys.VERSION, version);
         raised.forEach((epoch, offset) -> item.with(epoch.toString(), offset));

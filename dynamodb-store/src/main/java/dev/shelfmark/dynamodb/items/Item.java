@@ -47,22 +47,27 @@ public record Item(Map<String, AttributeValue> attributes) {
         return (AttributeValue) value;
     }
 
+    /** Returns the item's key within its partition key. */
     public String sortKey() {
         return text(ItemKeys.SK);
     }
 
+    /** Returns whether the item has the attribute. */
     public boolean has(String name) {
         return attributes.containsKey(name);
     }
 
+    /** Returns a string attribute. A missing one or another type is reported as corrupt. */
     public String text(String name) {
         return typed(name, attribute(name).s(), "text");
     }
 
+    /** Returns a number attribute. A missing one or another type is reported as corrupt. */
     public long number(String name) {
         return number(name, attribute(name).n());
     }
 
+    /** Returns a number attribute that must fit into 32 bits. */
     public int integer(String name) {
         long number = number(name);
         if (number != (int) number) {
@@ -75,6 +80,7 @@ public record Item(Map<String, AttributeValue> attributes) {
         return typed(name, attribute(name).bool(), "a boolean");
     }
 
+    /** Returns a binary attribute, if the item has it. */
     public Optional<byte[]> bytes(String name) {
         return has(name)
                 ? Optional.of(typed(name, attribute(name).b(), "binary").asByteArray())
@@ -122,6 +128,7 @@ public record Item(Map<String, AttributeValue> attributes) {
         }
     }
 
+    /** Returns a failure that names the item, the attribute and what is wrong with it. */
     public StoreException.Corrupt corrupt(String name, String what, @Nullable Throwable cause) {
         return new StoreException.Corrupt(
                 "item " + key() + ": attribute " + name + " " + what + "; inspect it before you change anything",

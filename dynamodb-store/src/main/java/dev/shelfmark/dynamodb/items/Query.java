@@ -19,6 +19,7 @@ public final class Query {
         placeholders.values.put(":pk", Item.value(pk));
     }
 
+    /** Reads a local index instead of the table. */
     public Query index(ItemKeys.Index index) {
         request.indexName(index.indexName);
         return this;
@@ -30,6 +31,7 @@ public final class Query {
         return this;
     }
 
+    /** Leaves out items that do not meet a condition. They are still read and billed. */
     public Query filter(String condition, Object... values) {
         request.filterExpression(placeholders.expression(condition, values));
         return this;
@@ -57,6 +59,7 @@ public final class Query {
         return hasMore() ? new Item(last).text(attribute) : null;
     }
 
+    /** Returns the request for the next page. */
     public QueryRequest.Builder request() {
         return request.exclusiveStartKey(hasMore() ? last : null)
                 .expressionAttributeNames(Placeholders.orNull(placeholders.names))

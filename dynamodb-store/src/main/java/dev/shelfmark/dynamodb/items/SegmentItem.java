@@ -51,6 +51,7 @@ public final class SegmentItem {
 
     private SegmentItem() {}
 
+    /** Returns whether the item is a segment's. */
     public static boolean is(Item item) {
         return item.sortKey().startsWith(ItemKeys.SEGMENT_PREFIX);
     }
@@ -82,6 +83,7 @@ public final class SegmentItem {
                 .with(ItemKeys.TXN_POSITION, segment.finished() && !segment.txnIndexEmpty() ? position : null);
     }
 
+    /** Decodes a segment. A malformed item is reported as corrupt. */
     public static SegmentRecord parse(Item item) {
         UUID id = item.parse(() -> TextualId.parse(id(item)));
         return item.parse(() -> SegmentRecord.builder(

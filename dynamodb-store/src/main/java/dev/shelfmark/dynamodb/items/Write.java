@@ -43,10 +43,12 @@ public final class Write {
         return update;
     }
 
+    /** Returns an action that deletes the item with this key. */
     public static Write delete(Item key) {
         return new Write(Kind.DELETE, key);
     }
 
+    /** Returns an action that only tests a condition on the item with this key. */
     public static Write check(Item key) {
         return new Write(Kind.CHECK, key);
     }
@@ -57,10 +59,12 @@ public final class Write {
         return this;
     }
 
+    /** Adds the condition that the item does not exist. */
     public Write ifAbsent() {
         return onlyIf("attribute_not_exists(pk)");
     }
 
+    /** Returns the action in the SDK's form. */
     public TransactWriteItem action(String table) {
         Map<String, AttributeValue> key = ItemKeys.of(item.text(ItemKeys.PK), item.sortKey());
         Map<String, String> names = Placeholders.orNull(placeholders.names);

@@ -22,6 +22,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 /** Discards what cannot be read of a partition. If it is registered and then lacks a head, it gets one that counts nothing. */
 public record UnreadableItems(DynamoDbTable table, PartitionKey key) {
 
+    /** Discards what cannot be read of the partition. */
     public void discard() {
         String partition = ItemKeys.partition(key);
         long newest = 1;

@@ -49,6 +49,7 @@ public final class ImportProgress {
         this.clusterId = clusterId;
     }
 
+    /** Returns the checkpoints by metadata partition. */
     public Map<Integer, Checkpoint> checkpoints() {
         Map<Integer, Checkpoint> checkpoints = new TreeMap<>();
         query(ItemKeys.CHECKPOINT_PREFIX, ItemKeys.CHECKPOINT_PREFIX + LAST, item -> {

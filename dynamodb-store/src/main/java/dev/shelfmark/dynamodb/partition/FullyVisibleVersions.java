@@ -23,6 +23,7 @@ public final class FullyVisibleVersions {
         }
     };
 
+    /** Records that all items of a version were visible, unless a later version is known. */
     public synchronized void add(PartitionKey key, long version) {
         versions.merge(key, version, Math::max);
     }

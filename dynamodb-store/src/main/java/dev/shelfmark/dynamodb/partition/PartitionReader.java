@@ -67,6 +67,7 @@ public final class PartitionReader {
         this.deadline = deadline;
     }
 
+    /** Passes on the selected segments, and returns the partition's head. */
     public PartitionHead read(Selection selection, Consumer<SegmentRecord> segments) {
         if (selection instanceof Selection.ChangedSince changed) {
             return changedSince(changed.version(), segments);

@@ -45,6 +45,7 @@ public final class PartitionWriter {
         this.retention = retention;
     }
 
+    /** Applies a commit in one transaction, if the partition is at the expected version. */
     public CommitResult commit(PartitionKey key, PartitionCommit commit) {
         commit.requireAtMost(MAX_SEGMENTS, key);
         String commitId = UUID.randomUUID().toString();

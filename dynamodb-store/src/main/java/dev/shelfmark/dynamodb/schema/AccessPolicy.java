@@ -40,6 +40,7 @@ public enum AccessPolicy {
         return lines;
     }
 
+    /** Returns the policy document for a table. */
     public String json(String tableArn) {
         List<String> statements = new ArrayList<>();
         statements.add(statement("GetItem BatchGetItem DescribeTable " + onTable, "", tableArn));

@@ -114,6 +114,7 @@ public final class SchemaMigrator {
         }
     }
 
+    /** Returns the schema's version and the pending steps, without changing anything. */
     public SchemaStatus status() {
         Optional<TableDescription> description = describe();
         if (description.isEmpty() || description.get().tableStatus() == TableStatus.CREATING) {
@@ -172,6 +173,7 @@ public final class SchemaMigrator {
         });
     }
 
+    /** Waits until the table is active. Throws {@link StoreException.Unavailable} at the deadline. */
     public TableDescription awaitActive() {
         while (true) {
             Optional<TableDescription> description = describe();

@@ -70,6 +70,7 @@ public record TableSchema(int version, int oldestBuild) {
         }
     }
 
+    /** Encodes the table's schema item. */
     public Item toItem() {
         return Item.of(ItemKeys.SHELFMARK, ItemKeys.SCHEMA)
                 .with(SCHEMA_VERSION, version)

@@ -1,4 +1,4 @@
-/** The table: its creation, layout and settings, and the rights that each role needs. */
+/** The table: its creation, layout and settings, and the permissions that each role needs. */
 @NullMarked
 package dev.shelfmark.dynamodb.schema;
 

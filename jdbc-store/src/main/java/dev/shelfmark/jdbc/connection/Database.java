@@ -59,6 +59,7 @@ public final class Database implements AutoCloseable {
         return patient;
     }
 
+    /** Returns the store's settings. */
     public JdbcStoreConfig config() {
         return config;
     }
@@ -110,6 +111,7 @@ public final class Database implements AutoCloseable {
         }
     }
 
+    /** Translates a failure of work that ran through {@link #connected}. */
     public StoreException translate(Request request, Exception failure) {
         return SqlErrors.translate(request, failure, dataSource.toString(), config.statementTimeoutSetting());
     }

@@ -62,6 +62,7 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
             },
             () -> "names of roles");
 
+    /** Returns the settings with their defaults, validators and documentation. */
     public static ConfigDef definition() {
         return new ConfigDef()
                 .define(URL, ConfigDef.Type.STRING, ConfigDef.NO_DEFAULT_VALUE, VALID_URL, Importance.HIGH, """
@@ -190,6 +191,7 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
         return values.get(name) instanceof Password secret ? secret.value() : (String) values.get(name);
     }
 
+    /** Returns the schema that holds the catalogue. */
     public SchemaName schema() {
         return new SchemaName((String) value(SCHEMA));
     }
@@ -198,10 +200,12 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
         return (Integer) value(POOL_MAX_SIZE);
     }
 
+    /** Returns a setting that is given in milliseconds. */
     public Duration duration(String name) {
         return Duration.ofMillis((Long) value(name));
     }
 
+    /** Returns a setting that is a list of names. */
     public List<String> list(String name) {
         return ((List<?>) value(name)).stream().map(String.class::cast).toList();
     }

@@ -10,14 +10,17 @@ package dev.shelfmark.jdbc.connection;
  */
 public record Request(String operation, Object subject, boolean changes, boolean owners) {
 
+    /** Describes a request whose failure leaves nothing in doubt. */
     public static Request read(String operation, Object subject) {
         return new Request(operation, subject, false, false);
     }
 
+    /** Describes a change that a broker may make. */
     public static Request change(String operation, Object subject) {
         return new Request(operation, subject, true, false);
     }
 
+    /** Describes a change that only the schema's owner may make. */
     public static Request ownersChange(String operation, Object subject) {
         return new Request(operation, subject, true, true);
     }

@@ -21,6 +21,7 @@ public record SchemaName(String name) {
         }
     }
 
+    /** Returns the name as an SQL identifier. */
     public String quoted() {
         return '"' + name + '"';
     }
@@ -30,6 +31,7 @@ public record SchemaName(String name) {
         return name + "_audit";
     }
 
+    /** Returns the name of the audit schema as an SQL identifier. */
     public String auditQuoted() {
         return '"' + audit() + '"';
     }

@@ -1,4 +1,4 @@
-/** Listings of partitions, segments and history, page by page, with an auditor's rights. */
+/** Listings of partitions, segments and history, page by page, with an auditor's privileges. */
 @NullMarked
 package dev.shelfmark.jdbc.listing;
 

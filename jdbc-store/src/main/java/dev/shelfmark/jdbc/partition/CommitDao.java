@@ -178,6 +178,7 @@ public final class CommitDao {
         this.historyMillis = historyMillis;
     }
 
+    /** Applies a commit of at most {@link #MAX_SEGMENTS} segments, if the partition is at the expected version. */
     public CommitResult commit(PartitionKey key, PartitionCommit commit) {
         int segments = commit.segments().size();
         commit.requireAtMost(MAX_SEGMENTS, key);

@@ -159,6 +159,7 @@ public final class PartitionDao {
         throw new IllegalArgumentException("unknown selection " + selection);
     }
 
+    /** Passes on the selected segments, and returns the head of the same snapshot. */
     public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         Select select = selectFor(selection);
         Request request = Request.read(select.operation(), key);
@@ -187,6 +188,7 @@ public final class PartitionDao {
         }
     }
 
+    /** Returns the versions of those partitions that have a head. */
     public Map<PartitionKey, Long> versions(String clusterId, List<PartitionKey> keys) {
         return database.run(Request.read("read.versions", clusterId), session -> {
             Query query = session.query(VERSIONS).bind("clusterId", clusterId);

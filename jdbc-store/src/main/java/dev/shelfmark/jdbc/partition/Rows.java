@@ -25,14 +25,17 @@ public final class Rows {
 
     private Rows() {}
 
+    /** Reads the columns {@code topic_id} and {@code partition}. */
     public static PartitionKey key(String clusterId, ResultSet row) throws SQLException {
         return new PartitionKey(clusterId, row.getObject("topic_id", UUID.class), row.getInt("partition"));
     }
 
+    /** Reads a {@code timestamptz} column that is not null. */
     public static Instant instant(ResultSet row, String column) throws SQLException {
         return row.getObject(column, OffsetDateTime.class).toInstant();
     }
 
+    /** Reads a row of the list of partitions. */
     public static PartitionSummary summary(ResultSet row) throws SQLException {
         return new PartitionSummary(
                 key(row.getString("cluster_id"), row),
@@ -59,6 +62,7 @@ public final class Rows {
                 highestOffsets);
     }
 
+    /** Reads a row of the history. */
     public static RecordedChange change(ResultSet row) throws SQLException {
         long version = row.getLong("version");
         UUID segmentId = row.getObject("segment_id", UUID.class);
@@ -85,6 +89,7 @@ public final class Rows {
         return new RecordedChange(change, instant(row, "recorded_at"));
     }
 
+    /** Reads a row of the table {@code segment}. */
     public static SegmentRecord segment(ResultSet row) throws SQLException {
         UUID segmentId = row.getObject("segment_id", UUID.class);
         return SegmentRecord.builder(

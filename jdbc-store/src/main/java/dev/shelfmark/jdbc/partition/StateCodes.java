@@ -17,6 +17,7 @@ public final class StateCodes {
 
     private StateCodes() {}
 
+    /** Returns the stored code; null if the partition is not being deleted. */
     public static @Nullable Integer code(PartitionDeletion deletion) {
         return switch (deletion) {
             case NONE -> null;
@@ -26,6 +27,7 @@ public final class StateCodes {
         };
     }
 
+    /** Decodes the column {@code deletion}. */
     public static PartitionDeletion partitionDeletion(@Nullable Integer code) {
         return constant(PartitionDeletion.values(), StateCodes::code, "partition deletion", code);
     }
@@ -35,10 +37,12 @@ public final class StateCodes {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
+    /** Decodes a cluster's stored state. */
     public static ClusterState clusterState(String word) {
         return constant(ClusterState.values(), StateCodes::word, "cluster state", word);
     }
 
+    /** Decodes the mode in a heartbeat. */
     public static BrokerHeartbeat.Mode mode(String word) {
         return constant(BrokerHeartbeat.Mode.values(), StateCodes::word, "broker's mode", word);
     }

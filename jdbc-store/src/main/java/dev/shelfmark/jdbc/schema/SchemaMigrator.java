@@ -76,6 +76,7 @@ public final class SchemaMigrator {
                 .load();
     }
 
+    /** Returns the schema's version and the pending steps, without changing anything. */
     public SchemaStatus status() {
         return guarded(
                 Request.read("schema", schema.name()),

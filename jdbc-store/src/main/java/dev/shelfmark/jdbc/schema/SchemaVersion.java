@@ -14,6 +14,7 @@ public record SchemaVersion(int oldest, int supported) {
 
     public static final SchemaVersion CURRENT = new SchemaVersion(1, 1);
 
+    /** Throws {@link StoreException.SchemaMismatch} unless this build can work with the version found. */
     public void require(int found, SchemaName schema) {
         if (found > supported) {
             throw newer(found, schema);

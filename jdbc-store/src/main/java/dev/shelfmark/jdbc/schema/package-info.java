@@ -1,4 +1,4 @@
-/** The database schema: its migrations and version, the rights of each role, and the checks when a broker starts. */
+/** The database schema: its migrations and version, the privileges of each role, and the checks when a broker starts. */
 @NullMarked
 package dev.shelfmark.jdbc.schema;
 

@@ -62,6 +62,7 @@ public final class StoreHandle {
         }
     }
 
+    /** Returns the cluster records, whose changes carry the command's user and time. */
     public ClusterRecords clusters() {
         return new ClusterRecords(administration(), context.clock(), context.user());
     }

@@ -46,6 +46,7 @@ public record ToolContext(
         return version == null ? "(unpackaged build)" : version;
     }
 
+    /** Returns the time of the command's clock. */
     public Instant now() {
         return clock.instant();
     }

@@ -46,6 +46,7 @@ public record Column<R>(String name, String title, Function<R, @Nullable Object>
                 name, all.contains(Form.TIME) || all.contains(Form.DATE) ? words + " (UTC)" : words, getter, forms);
     }
 
+    /** Creates a column whose title in tables differs from its name in JSON and CSV. */
     public static <R> Column<R> titled(String name, String title, Function<R, @Nullable Object> getter, Form... forms) {
         return new Column<>(name, title, getter, Set.of(forms));
     }

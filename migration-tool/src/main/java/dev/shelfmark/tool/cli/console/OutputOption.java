@@ -38,6 +38,7 @@ public final class OutputOption {
     @Option(names = "--raw", description = "Show exact bytes, milliseconds and times in the table.")
     boolean raw;
 
+    /** Returns whether the output is for people rather than programs. */
     public boolean isTable() {
         return format == Format.TABLE;
     }

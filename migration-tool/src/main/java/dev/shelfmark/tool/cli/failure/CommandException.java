@@ -69,10 +69,12 @@ public final class CommandException extends RuntimeException {
                 .orElse(otherwise);
     }
 
+    /** Returns whether the command failed because its output could not be written. */
     public boolean isOutputLost() {
         return OUTPUT_LOST.equals(getMessage());
     }
 
+    /** Returns how the process ends. */
     public ExitCode exitCode() {
         return exitCode;
     }

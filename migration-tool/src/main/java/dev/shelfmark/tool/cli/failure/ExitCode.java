@@ -28,6 +28,7 @@ public enum ExitCode {
         return failure instanceof StoreException ? STORE : INTERNAL;
     }
 
+    /** Returns the exit status of the process. */
     public int code() {
         return code;
     }
