@@ -58,7 +58,7 @@ class BatchedVersionCheckTest {
         return List.copyOf(store.asked);
     }
 
-    /** Told anew that it leads, a broker trusts nothing that it read before. */
+    /** Told again that it leads, a broker trusts nothing that it read before. */
     private void leadAnew() {
         broker.onBecomeLeader(Set.copyOf(PARTITIONS));
     }

@@ -4,14 +4,14 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import java.util.UUID;
 
-/** A harness for a back end that has a schema and access rights, and whose records a test can corrupt. */
+/** A harness for a back end that has a schema and access privileges, and whose records a test can corrupt. */
 public interface CorruptibleHarness extends StoreHarness {
 
-    /** Opens a store with a broker's rights where no schema exists. The test closes it. */
+    /** Opens a store with a broker's privileges where no schema exists. The test closes it. */
     CatalogueStore openWithoutSchema();
 
     /**
-     * Opens a store whose credentials are wrong or have no rights. The test closes it.
+     * Opens a store whose credentials are wrong or have no privileges. The test closes it.
      *
      * @param secret the password or key to configure
      */

@@ -29,10 +29,10 @@ public interface StoreHarness extends AutoCloseable {
     /** The longest time that any call of an {@link #openFaulty} store can take. */
     Duration callLimit();
 
-    /** Opens the administration, with the owner's rights. */
+    /** Opens the administration, with the owner's privileges. */
     StoreAdministration administration();
 
-    /** Opens a listing, with only an auditor's rights. */
+    /** Opens a listing, with only an auditor's privileges. */
     CatalogueListing listing(StoreListener listener);
 
     /** Whether the database expires records by itself, so that {@link CatalogueStore#purgeDeleted} has no work. */

@@ -11,10 +11,10 @@ public final class PostgresDatabase implements AutoCloseable {
     /** May create the schema. */
     public static final String OWNER = "shelfmark_test_owner";
 
-    /** Is given a broker's rights by {@link #ownerSettings}. */
+    /** Is given a broker's privileges by {@link #ownerSettings}. */
     public static final String BROKER = "shelfmark_test_broker";
 
-    /** Is given an auditor's rights by {@link #ownerSettings}. */
+    /** Is given an auditor's privileges by {@link #ownerSettings}. */
     public static final String AUDITOR = "shelfmark_test_auditor";
 
     private final PostgresServer server;

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** {@link CatalogueListing}, with an auditor's rights. */
-@DisplayName("Listing: everything in the store, page by page, with an auditor's rights")
+/** {@link CatalogueListing}, with an auditor's privileges. */
+@DisplayName("Listing: everything in the store, page by page, with an auditor's privileges")
 public abstract class ListingContract extends StoreContract {
 
     private final CountingListener counted = new CountingListener();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Failures that need an operator are distinct from transient ones. Requires a {@link CorruptibleHarness}. */
-@DisplayName("Refusals: a missing schema, missing rights and corrupt records each have their own exception")
+@DisplayName("Refusals: a missing schema, missing privileges and corrupt records each have their own exception")
 public abstract class RefusalsContract extends StoreContract {
 
     private CorruptibleHarness corruptible() {
@@ -36,7 +36,7 @@ public abstract class RefusalsContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Without rights, every call throws AccessDenied, and no message or cause contains the secret")
+    @DisplayName("Without privileges, every call throws AccessDenied, and no message or cause contains the secret")
     void withoutRights() {
         String secret = "s3cr3t-" + UUID.randomUUID();
         CatalogueStore store = closeLater(corruptible().openWithoutRights(secret));

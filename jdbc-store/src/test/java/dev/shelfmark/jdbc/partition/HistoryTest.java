@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What only PostgreSQL's history has: rights, rows of several changes, rows that somebody holds. */
+/** What only PostgreSQL's history has: privileges, rows of several changes, rows that somebody holds. */
 final class HistoryTest {
 
     private final TestDatabase database = TestServer.shared().database();

@@ -40,13 +40,13 @@ public interface CatalogueServer extends AutoCloseable {
     /** The catalogue's address, for display. */
     String address();
 
-    /** The plugin's settings, with the rights of a broker. */
+    /** The plugin's settings, with the privileges of a broker. */
     Map<String, String> brokerSettings();
 
     /** The settings with which an operator prepares and changes the catalogue. */
     Map<String, String> ownerSettings();
 
-    /** The settings with an auditor's read-only rights. */
+    /** The settings with an auditor's read-only privileges. */
     Map<String, String> auditorSettings();
 
     /** Adds an empty catalogue without clusters to the server, and returns the plugin's settings for it. */
@@ -78,7 +78,7 @@ public interface CatalogueServer extends AutoCloseable {
         return KafkaDistribution.built(store + "-store", "shelfmark-" + store + "-");
     }
 
-    /** Opens the administration, with the owner's rights. */
+    /** Opens the administration, with the owner's privileges. */
     default StoreAdministration administration() {
         return provider().open(context(ownerSettings())).administration();
     }

@@ -82,7 +82,7 @@ public final class JdbcCatalogue implements CatalogueServer {
         return brokerSettings(DATABASE);
     }
 
-    /** The plugin's settings for one of the server's databases, with the rights of a broker. */
+    /** The plugin's settings for one of the server's databases, with the privileges of a broker. */
     public Map<String, String> brokerSettings(String database) {
         Map<String, String> settings = settings(database, "broker");
         settings.put("cluster.state.poll.ms", "500");
