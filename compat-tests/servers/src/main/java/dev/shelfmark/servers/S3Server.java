@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +35,9 @@ public final class S3Server implements AutoCloseable {
 
     /** The maximum number of keys in a page of a listing. */
     public volatile int pageSize = 1_000;
+
+    /** The order of the keys in a listing. Not every storage sorts them. */
+    public volatile Comparator<String> keyOrder = Comparator.naturalOrder();
 
     /** Whether lists are refused. */
     public volatile boolean denying;
@@ -125,10 +129,14 @@ public final class S3Server implements AutoCloseable {
                     request.toBuilder().maxKeys(null).continuationToken(null).build();
             String after = request.continuationToken();
             if (after == null) {
-                listed.put(whole, super.list(whole).contents());
+                listed.put(
+                        whole,
+                        super.list(whole).contents().stream()
+                                .sorted(Comparator.comparing(S3Object::key, keyOrder))
+                                .toList());
             }
             List<S3Object> rest = listed.getOrDefault(whole, List.of()).stream()
-                    .filter(object -> after == null || object.key().compareTo(after) > 0)
+                    .filter(object -> after == null || keyOrder.compare(object.key(), after) > 0)
                     .limit(pageSize + 1L)
                     .toList();
             boolean more = rest.size() > pageSize;

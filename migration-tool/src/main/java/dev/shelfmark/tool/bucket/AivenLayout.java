@@ -55,6 +55,11 @@ public final class AivenLayout implements SegmentLayout {
     }
 
     @Override
+    public boolean hasOptionalFiles() {
+        return false;
+    }
+
+    @Override
     public String topicPrefix(String topic, UUID topicId) {
         return topic + "-" + TextualId.of(topicId) + "/";
     }

@@ -1,7 +1,5 @@
 package dev.shelfmark.tool.bucket;
 
-import com.google.common.collect.Iterators;
-import com.google.common.collect.PeekingIterator;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.SegmentRecord;
@@ -9,18 +7,17 @@ import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.cli.failure.FileErrors;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
@@ -39,10 +36,11 @@ public final class Bucket implements AutoCloseable {
     private final String prefix;
     private final @Nullable Inventory inventory;
     private final SegmentLayout layout;
+    private final Path workDirectory;
     private volatile @Nullable Set<AivenCustomMetadata> aivenFields;
 
     /**
-     * Takes ownership of the storage.
+     * Creates a bucket that owns the storage, and keeps temporary files in Java's temporary directory.
      *
      * @param prefix exactly what the RemoteStorageManager puts before every key
      * @param aivenFields the plugin's {@code custom.metadata.fields.include}, or null if it is unknown
@@ -54,6 +52,17 @@ public final class Bucket implements AutoCloseable {
             SegmentLayout layout,
             @Nullable Set<AivenCustomMetadata> aivenFields,
             @Nullable Inventory inventory) {
+        this(storage, prefix, layout, aivenFields, inventory, SpillFile.DEFAULT_DIRECTORY);
+    }
+
+    Bucket(
+            ObjectStorage storage,
+            String prefix,
+            SegmentLayout layout,
+            @Nullable Set<AivenCustomMetadata> aivenFields,
+            @Nullable Inventory inventory,
+            Path workDirectory) {
+        this.workDirectory = workDirectory;
         this.storage = storage;
         this.prefix = prefix;
         this.layout = layout;
@@ -62,9 +71,9 @@ public final class Bucket implements AutoCloseable {
     }
 
     /**
-     * Lists all segments, complete or not, in bounded memory and on the calling thread. A segment comes twice only if
-     * its ids occur in keys that differ otherwise, such as in the topic's name. Listings from an inventory may be
-     * days old; all other methods ask the storage.
+     * Lists all segments, complete or not, in any order, in bounded memory and on the calling thread. A segment comes
+     * twice only if a key is listed twice, or if its ids occur in keys that differ otherwise, such as in the topic's
+     * name. Listings from an inventory may be days old; all other methods ask the storage.
      */
     public void list(Consumer<StoredSegment> segments) {
         listBelow(prefix, segments);
@@ -76,36 +85,15 @@ public final class Bucket implements AutoCloseable {
     }
 
     private void listBelow(String below, Consumer<StoredSegment> segments) {
-        if (inventory == null) {
-            group(storage.list(below), segments);
-        } else {
-            inventory.list(below, this::name, objects -> group(objects, segments));
+        try (SegmentAssembler assembler = new SegmentAssembler(layout, workDirectory, segments)) {
+            Consumer<StoredObject> add = object -> name(object.key()).ifPresent(name -> assembler.add(object, name));
+            if (inventory == null) {
+                storage.list(below).forEachOrdered(add);
+            } else {
+                inventory.list(below, add);
+            }
+            assembler.finish();
         }
-    }
-
-    /** Joins consecutive objects into segments. */
-    private void group(Stream<StoredObject> objects, Consumer<StoredSegment> segments) {
-        PeekingIterator<StoredObject> rest = Iterators.peekingIterator(objects.iterator());
-        while (rest.hasNext()) {
-            String key = Objects.requireNonNull(rest.peek()).key();
-            name(key).map(name -> take(rest, path(key, name), name.segment())).ifPresentOrElse(segments, rest::next);
-        }
-    }
-
-    /** Takes the next objects as long as their keys begin with a segment's path. Skips those that are not its files. */
-    private StoredSegment take(PeekingIterator<StoredObject> objects, String path, SegmentName name) {
-        Map<String, StoredObject> files = new HashMap<>();
-        while (objects.hasNext() && Objects.requireNonNull(objects.peek()).key().startsWith(path)) {
-            StoredObject object = Objects.requireNonNull(objects.next());
-            layout.parse(object.key())
-                    .filter(parsed -> object.key().equals(path + parsed.file()))
-                    .ifPresent(parsed -> files.put(parsed.file(), object));
-        }
-        return new StoredSegment(name, files);
-    }
-
-    private static String path(String key, ObjectName name) {
-        return key.substring(0, key.length() - name.file().length());
     }
 
     /** Parses a full key; empty unless it is that of a segment's object directly below the prefix. */
@@ -197,11 +185,17 @@ public final class Bucket implements AutoCloseable {
     /** Returns the objects that the segment of a key has now, which may be none. {@link #name} must accept the key. */
     public StoredSegment segmentOf(String key) {
         ObjectName name = name(key).orElseThrow();
-        return objectsAt(path(key, name), name.segment());
+        return objectsAt(name.segmentPath(key), name.segment());
     }
 
     private StoredSegment objectsAt(String path, SegmentName name) {
-        return take(Iterators.peekingIterator(storage.list(path).iterator()), path, name);
+        Map<String, StoredObject> files = new HashMap<>();
+        for (StoredObject object : storage.list(path).toList()) {
+            layout.parse(object.key())
+                    .filter(parsed -> object.key().equals(path + parsed.file()))
+                    .ifPresent(parsed -> files.put(parsed.file(), object));
+        }
+        return new StoredSegment(name, files);
     }
 
     /** Deletes an object if it exists. Refuses any key that {@link #name} does not accept. */

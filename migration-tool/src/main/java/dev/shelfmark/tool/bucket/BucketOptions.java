@@ -65,7 +65,7 @@ public final class BucketOptions {
             paramLabel = "DIR",
             description =
                     "Where temporary files go, about 1 KB for each segment; the default is Java's temporary directory.")
-    private Path workDirectory = Path.of(System.getProperty("java.io.tmpdir"));
+    private Path workDirectory = SpillFile.DEFAULT_DIRECTORY;
 
     /** Whether the options name a bucket. Fails if they only describe one, so that none is skipped in silence. */
     public boolean given() {
@@ -99,11 +99,11 @@ public final class BucketOptions {
         if (!path.isEmpty() && !prefix.isEmpty()) {
             throw CommandException.usage("give the prefix either in --bucket or as --prefix");
         }
-        Inventory listing = inventory == null ? null : new Inventory(inventory, workDirectory);
+        Inventory listing = inventory == null ? null : new Inventory(inventory);
         ObjectStorage storage =
                 directory ? new DirectoryStorage(Path.of(bucket)) : new S3Bucket(parts[0], region, endpoint);
         try {
-            return new Bucket(storage, exactPrefix(path + prefix, storage), chosen, fields, listing);
+            return new Bucket(storage, exactPrefix(path + prefix, storage), chosen, fields, listing, workDirectory);
         } catch (RuntimeException e) {
             storage.close();
             throw e;

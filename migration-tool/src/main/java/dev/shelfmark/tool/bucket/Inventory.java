@@ -12,43 +12,31 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 /**
  * An S3 inventory: CSV without a header, with bucket, URL-encoded key, size and last modified date, in any order of rows.
  *
  * @param file compressed if its name ends with {@code .gz}
- * @param workDirectory where temporary files go
  */
-public record Inventory(Path file, Path workDirectory) {
+public record Inventory(Path file) {
 
     private static final Pattern LINE =
             Pattern.compile("\"[^\"]*\",\"([^\"]{1,4096})\",\"([0-9]+)\",\"([^\"]+)\"(,.*)?");
 
-    /** Passes on the objects whose keys begin with a prefix, for one partition after another, in the order of their keys. */
-    void list(String prefix, Function<String, Optional<ObjectName>> names, Consumer<Stream<StoredObject>> partitions) {
-        try (SpillFile<Object, StoredObject> objects = new SpillFile<>(workDirectory, StoredObject.class);
-                InputStream raw = Files.newInputStream(file);
+    /** Passes on the objects whose keys begin with a prefix. */
+    void list(String prefix, Consumer<StoredObject> objects) {
+        try (InputStream raw = Files.newInputStream(file);
                 InputStream in = file.toString().endsWith(".gz") ? new GZIPInputStream(raw) : raw) {
             LineNumberReader lines = new LineNumberReader(new InputStreamReader(in, StandardCharsets.UTF_8));
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 StoredObject object = parse(line, lines.getLineNumber());
                 if (object.key().startsWith(prefix)) {
-                    names.apply(object.key())
-                            .map(ObjectName::segment)
-                            .ifPresent(name -> objects.add(List.of(name.topicId(), name.partition()), object));
+                    objects.accept(object);
                 }
-            }
-            for (Object partition : objects.keys()) {
-                partitions.accept(objects.get(partition).stream().sorted(Comparator.comparing(StoredObject::key)));
             }
         } catch (IOException e) {
             throw CommandException.usage("can't read the inventory " + file + ": " + FileErrors.reason(e), e);

@@ -11,4 +11,9 @@ public record ObjectName(String folder, SegmentName segment, String file) {
 
     /** A regular expression with one group, for an id as Kafka prints it. */
     public static final String ID = "([A-Za-z0-9_-]{22})";
+
+    /** Returns what the keys of all the segment's objects begin with, given this object's full key. */
+    String segmentPath(String key) {
+        return key.substring(0, key.length() - file.length());
+    }
 }

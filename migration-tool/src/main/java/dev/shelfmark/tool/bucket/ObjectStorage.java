@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  */
 public interface ObjectStorage extends AutoCloseable {
 
-    /** Lists the objects whose keys begin with a prefix, lazily, and within a folder in the order of their keys. */
+    /** Lists the objects whose keys begin with a prefix, lazily and in any order. */
     Stream<StoredObject> list(String prefix);
 
     /**

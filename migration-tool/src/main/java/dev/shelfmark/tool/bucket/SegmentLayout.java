@@ -25,6 +25,11 @@ public interface SegmentLayout {
     /** The files that every complete segment has, in the order in which they are uploaded. */
     List<String> required();
 
+    /** Whether {@link #parse} accepts files that are not {@link #required}. If not, buckets are read faster. */
+    default boolean hasOptionalFiles() {
+        return true;
+    }
+
     /** What the keys of this topic, and of no other, begin with after the RemoteStorageManager's prefix. */
     String topicPrefix(String topic, UUID topicId);
 

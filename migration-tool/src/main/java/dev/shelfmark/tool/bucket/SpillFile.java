@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SpillFile<K, T> implements AutoCloseable {
 
+    static final Path DEFAULT_DIRECTORY = Path.of(System.getProperty("java.io.tmpdir"));
+
     private record Extent(long position, int length) {}
 
     private record Link<T>(T record, @Nullable Extent previous) {}

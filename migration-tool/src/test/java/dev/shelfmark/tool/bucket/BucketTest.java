@@ -18,11 +18,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.junit.jupiter.api.Test;
@@ -121,10 +123,14 @@ final class BucketTest {
                     assertThat(list(bucket))
                             .map(bucket::missing)
                             .as(where)
-                            .containsExactly(List.of(), List.of("indexes", "rsm-manifest"), List.of("indexes", "log"));
+                            .containsExactlyInAnyOrder(
+                                    List.of(), List.of("indexes", "rsm-manifest"), List.of("indexes", "log"));
                     List<StoredSegment> ofTopic = new ArrayList<>();
                     bucket.list(TOPIC, NAME.topicId(), ofTopic::add);
-                    assertThat(ofTopic).isEqualTo(list(bucket).subList(0, 2));
+                    assertThat(ofTopic)
+                            .hasSize(2)
+                            .isSubsetOf(list(bucket))
+                            .allMatch(segment -> segment.name().topicId().equals(NAME.topicId()));
                     assertThat(bucket.hint()).contains("'kafka/'", "'kafka-2/'", "'kafka/backup/'");
                     assertThatThrownBy(() -> bucket.delete("kafka/backup/" + PATH + ".log"))
                             .hasMessageContaining("not deleting");
@@ -137,6 +143,30 @@ final class BucketTest {
                         .isInstanceOf(UnreadableSegmentException.class)
                         .hasMessageContaining("archived");
             }
+        }
+    }
+
+    @Test
+    void aStorageMayListItsKeysInAnyOrder() throws Exception {
+        for (int i = 10; i < 47; i++) {
+            String path = PATH.replace(SEGMENT_ID, i + "A".repeat(20));
+            upload(path, MANIFEST);
+            upload(path.replace("/7/", "/8/"), MANIFEST);
+        }
+        try (S3Server s3 = new S3Server(root());
+                Bucket bucket = options("--bucket s3://tiered --s3-endpoint " + s3.endpoint())
+                        .open()) {
+            s3.pageSize = 50;
+            s3.keyOrder = Comparator.comparing(key -> UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8)));
+
+            List<StoredSegment> segments = list(bucket);
+
+            assertThat(segments)
+                    .map(segment -> segment.files().size())
+                    .hasSize(74)
+                    .containsOnly(3);
+            StoredSegment any = segments.get(0);
+            assertThat(bucket.segmentOf(any.objects().get(0).key())).isEqualTo(any);
         }
     }
 
