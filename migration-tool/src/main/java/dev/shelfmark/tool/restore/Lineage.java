@@ -41,7 +41,7 @@ final class Lineage {
     private final NavigableMap<Integer, List<Run>> runs = new TreeMap<>();
     private final NavigableMap<Integer, Long> epochs = new TreeMap<>();
     private final Set<SegmentRecord> segments = new HashSet<>();
-    private final List<String> gaps = new ArrayList<>();
+    private final List<OffsetRange> gaps = new ArrayList<>();
     private @Nullable SegmentRecord last;
 
     /**
@@ -115,7 +115,7 @@ final class Lineage {
                     break;
                 }
                 if (run.start() > covered) {
-                    gaps.add(covered + " to " + (run.start() - 1));
+                    gaps.add(new OffsetRange(covered, run.start()));
                 }
                 long end = Math.min(run.end(), epochEnd);
                 if (end > covered || endsInLog(run.segment())) {
@@ -168,8 +168,8 @@ final class Lineage {
         return Optional.ofNullable(last);
     }
 
-    /** Returns the offsets within the log that no segment holds, such as "100 to 199". */
-    List<String> gaps() {
+    /** Returns the offsets within the log that no segment holds. */
+    List<OffsetRange> gaps() {
         return gaps;
     }
 }

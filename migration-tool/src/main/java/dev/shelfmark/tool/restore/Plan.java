@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the new cluster begins with. {@code restore cluster} saves it for {@code restore finish}.
@@ -49,12 +48,6 @@ record Plan(
     record Partition(String topic, String topicId, int number, List<Integer> replicas, Log log, long savedEnd) {
         TopicPartition name() {
             return new TopicPartition(topic, number);
-        }
-
-        /** How many records the backup saw that do not come back; null if that is not known. */
-        @Nullable
-        Long lostAtLeast() {
-            return savedEnd < 0 ? null : Math.max(0, savedEnd - log.end());
         }
     }
 

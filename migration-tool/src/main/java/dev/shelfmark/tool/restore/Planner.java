@@ -25,7 +25,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -49,7 +48,7 @@ final class Planner {
         final Backup.@Nullable Topic saved;
         final NavigableMap<Integer, Plan.Log> logs = new TreeMap<>();
         final List<RemoteLogSegmentMetadata> lastSegments = new ArrayList<>();
-        final List<String> gaps = new ArrayList<>();
+        final Map<Integer, List<OffsetRange>> gaps = new HashMap<>();
         long lastSeenMs;
 
         Source(String id, String name, Backup.@Nullable Topic saved, long lastSeenMs) {
@@ -57,6 +56,11 @@ final class Planner {
             this.name = name;
             this.saved = saved;
             this.lastSeenMs = lastSeenMs;
+        }
+
+        PartitionLoss lossOf(Plan.Partition partition) {
+            return new PartitionLoss(
+                    partition, savedLog(partition.number()), gaps.getOrDefault(partition.number(), List.of()));
         }
 
         Backup.Log savedLog(int partition) {
@@ -72,7 +76,6 @@ final class Planner {
     private final Map<Integer, Integer> replicaCounts = new HashMap<>();
     private final Map<String, SortedSet<String>> notes = new LinkedHashMap<>();
     private int placed;
-    private Collection<Source> planned = List.of();
 
     Planner(Backup backup, List<Node> nodes) {
         this.backup = backup;
@@ -94,7 +97,7 @@ final class Planner {
         Source source = sources.computeIfAbsent(
                 TextualId.of(partition.key().topicId()), id -> new Source(id, partition.topicName(), null, 0));
         source.logs.put(number, lineage.log());
-        lineage.gaps().forEach(gap -> source.gaps.add(source.name + "-" + number + " (offsets " + gap + ")"));
+        source.gaps.put(number, lineage.gaps());
         lineage.last().ifPresent(last -> {
             TopicIdPartition name = new TopicIdPartition(Uuid.fromString(source.id), number, source.name);
             source.lastSegments.add(KafkaMapping.segment(name, last));
@@ -107,13 +110,20 @@ final class Planner {
      *
      * @param excluded the names or ids of topics to leave out
      */
-    Plan plan(String lostClusterId, Set<String> excluded, Instant now) {
-        planned = choose(excluded);
-        List<Plan.Topic> topics = planned.stream().map(this::topic).toList();
+    Proposal plan(String lostClusterId, Set<String> excluded, Instant now) {
+        List<Plan.Topic> topics = new ArrayList<>();
+        List<PartitionLoss> losses = new ArrayList<>();
+        List<RemoteLogSegmentMetadata> lastSegments = new ArrayList<>();
+        for (Source source : choose(excluded)) {
+            Plan.Topic topic = topic(source);
+            topics.add(topic);
+            topic.partitions().forEach(partition -> losses.add(source.lossOf(partition)));
+            lastSegments.addAll(source.lastSegments);
+        }
         // A broker that remembers a producer id acknowledges the records of its next owner as duplicates, and drops
         // them. No cluster uses up a block of 1,000 ids in each millisecond, so this also holds for a second restore.
         long firstProducerId = now.toEpochMilli() * 1_000;
-        return new Plan(
+        Plan plan = new Plan(
                 JsonFile.VERSION,
                 lostClusterId,
                 Uuid.randomUuid().toString(),
@@ -122,6 +132,7 @@ final class Planner {
                 backup.acls(),
                 backup.quotas(),
                 groups(topics));
+        return new Proposal(plan, losses, notes(), lastSegments);
     }
 
     private Collection<Source> choose(Set<String> excluded) {
@@ -189,6 +200,9 @@ final class Planner {
         Backup.Log saved = source.savedLog(number);
         Plan.Log log = source.logs.computeIfAbsent(
                 number, untiered -> new Lineage(PartitionHead.NEW, List.of(), saved.start()).log());
+        if (log.segments() == 0 && !source.lastSegments.isEmpty()) {
+            note("partitions that come back empty, because they have no readable segment", source.name + "-" + number);
+        }
         return new Plan.Partition(source.name, source.id, number, place(replicas), log, saved.end());
     }
 
@@ -250,6 +264,9 @@ final class Planner {
                 if (saved.offset() > log.end()) {
                     note("groups that had read records that are lost, and go on with the first new one", group);
                 }
+                if (saved.offset() < log.start()) {
+                    note("groups that skip unread records, because the log starts after their offset", group);
+                }
                 long offset = Math.max(log.start(), Math.min(saved.offset(), log.end()));
                 int epoch = offset == saved.offset() && log.epochs().containsKey(saved.leaderEpoch())
                         ? saved.leaderEpoch()
@@ -266,20 +283,10 @@ final class Planner {
     }
 
     /** Returns what the plan assumes or leaves out, one line for each cause. */
-    List<String> notes() {
+    private List<String> notes() {
         return notes.entrySet().stream()
                 .map(note -> note.getKey() + ": " + some(note.getValue()))
                 .toList();
-    }
-
-    /** Returns the offsets within the planned logs that no segment holds. */
-    List<String> gaps() {
-        return planned.stream().flatMap(source -> source.gaps.stream()).toList();
-    }
-
-    /** Returns the last segment of each planned partition that has one. */
-    Stream<RemoteLogSegmentMetadata> lastSegments() {
-        return planned.stream().flatMap(source -> source.lastSegments.stream());
     }
 
     /** Names the first ten items, and counts the others. */

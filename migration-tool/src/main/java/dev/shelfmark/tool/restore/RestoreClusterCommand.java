@@ -49,16 +49,16 @@ import picocli.CommandLine.Option;
         })
 public final class RestoreClusterCommand extends ToolCommand {
     private static final Duration PROBE = Duration.ofSeconds(3);
-    private static final List<Column<Plan.Partition>> COLUMNS = List.of(
-            Column.of("topic", Plan.Partition::topic),
-            Column.of("topicId", Plan.Partition::topicId, Form.WIDE),
-            Column.of("partition", Plan.Partition::number),
-            Column.of("replicas", row -> Planner.some(row.replicas())),
-            Column.of("startOffset", row -> row.log().start()),
-            Column.of("nextOffset", row -> row.log().end()),
-            Column.of("segments", row -> row.log().segments(), Form.COUNT),
-            Column.of("bytes", row -> row.log().bytes(), Form.BYTES),
-            Column.of("lostAtLeast", Plan.Partition::lostAtLeast, Form.COUNT));
+    private static final List<Column<PartitionLoss>> COLUMNS = List.of(
+            Column.of("topic", row -> row.partition().topic()),
+            Column.of("topicId", row -> row.partition().topicId(), Form.WIDE),
+            Column.of("partition", row -> row.partition().number()),
+            Column.of("replicas", row -> Planner.some(row.partition().replicas())),
+            Column.of("startOffset", row -> row.partition().log().start()),
+            Column.of("nextOffset", row -> row.partition().log().end()),
+            Column.of("segments", row -> row.partition().log().segments(), Form.COUNT),
+            Column.of("bytes", row -> row.partition().log().bytes(), Form.BYTES),
+            Column.of("lostAtLeast", PartitionLoss::lostAtLeast, Form.COUNT));
 
     @Option(
             names = "--cluster",
@@ -102,8 +102,16 @@ public final class RestoreClusterCommand extends ToolCommand {
             description = "Leave out the topics with these names or ids.")
     private Set<String> excluded = new HashSet<>();
 
-    @Option(names = "--accept-gaps", description = "Restore partitions that lack segments in the middle, too.")
+    @Option(
+            names = "--accept-gaps",
+            description = "Restore partitions that lack segments in the middle or at the start, too.")
     private boolean acceptGaps;
+
+    @Option(
+            names = "--accept-later-start",
+            description =
+                    "Restore partitions that start later than in the backup, as they do if retention has deleted segments since.")
+    private boolean acceptLaterStart;
 
     @Option(
             names = "--scram-file",
@@ -146,16 +154,18 @@ public final class RestoreClusterCommand extends ToolCommand {
             }
             Planner planner = new Planner(backup, nodes);
             catalogue.read(clusterId, planner);
-            Plan plan = planner.plan(clusterId, excluded, context().now());
+            Proposal proposal = planner.plan(clusterId, excluded, context().now());
+            Plan plan = proposal.plan();
             catalogue.requireSoleOwner(plan, clusterId);
-            show(plan, planner, backup);
+            show(proposal, backup);
+            requireLossesAccepted(proposal);
             if (lost.state() == ClusterState.READY) {
                 err().println(
                                 "warning: this plan trusts the database. If that is a backup, later segments are lost unless"
                                         + " you first run 'shelfmark repair --bucket' (docs/restore.md)");
             }
             if (yes) {
-                write(kafka, nodes, plan, planner, () -> catalogue.handOver(lost, plan, planner));
+                write(kafka, nodes, plan, proposal, () -> catalogue.handOver(lost, plan, planner));
                 showNextSteps(plan, nodes);
             } else {
                 err().println("nothing was changed; add --yes to write the directories and close cluster " + clusterId);
@@ -212,13 +222,14 @@ public final class RestoreClusterCommand extends ToolCommand {
         }
     }
 
-    /** Shows the plan, and refuses one that restores nothing or has gaps. */
-    private void show(Plan plan, Planner planner, Backup backup) {
+    /** Shows the plan, and refuses one that restores nothing. */
+    private void show(Proposal proposal, Backup backup) {
+        Plan plan = proposal.plan();
         if (plan.tiered().isEmpty()) {
             throw CommandException.refused("the catalogue has no segment of cluster " + clusterId
                     + " to restore; bring them in with 'shelfmark repair --bucket'");
         }
-        output.print(COLUMNS, plan.partitions(), out());
+        output.print(COLUMNS, proposal.losses(), out());
         long bytes = plan.tiered().stream()
                 .mapToLong(partition -> partition.log().bytes())
                 .sum();
@@ -231,26 +242,40 @@ public final class RestoreClusterCommand extends ToolCommand {
                         ? "without --backup all group offsets, ACLs, quotas, and topics that are compacted or not tiered"
                         : "offsets and settings that changed after the backup of "
                                 + Instant.ofEpochMilli(backup.takenAtMs())));
-        planner.notes().forEach(err()::println);
-        if (!planner.gaps().isEmpty()) {
-            String gaps = "no segment holds " + Planner.some(planner.gaps())
-                    + ", and consumers do not get past a gap by themselves";
-            if (!acceptGaps) {
-                throw CommandException.refused(gaps + "; check that the bucket is complete, or add --accept-gaps");
-            }
-            err().println(gaps);
+        proposal.notes().forEach(err()::println);
+        if (!proposal.gaps().isEmpty()) {
+            err().println("gaps, which consumers do not get past by themselves: " + Planner.some(proposal.gaps()));
+        }
+        if (!proposal.missingStarts().isEmpty()) {
+            err().println("in the backup, but before the first readable segment: "
+                    + Planner.some(proposal.missingStarts()));
+        }
+    }
+
+    private void requireLossesAccepted(Proposal proposal) {
+        if (acceptGaps) {
+            return;
+        }
+        if (!proposal.gaps().isEmpty()) {
+            throw CommandException.refused("no segment holds " + Planner.some(proposal.gaps())
+                    + "; check that the bucket is complete, or add --accept-gaps");
+        }
+        if (!proposal.missingStarts().isEmpty() && !acceptLaterStart) {
+            throw CommandException.refused("no segment holds " + Planner.some(proposal.missingStarts())
+                    + ". If their objects are archived or missing, restore them and run 'shelfmark repair --bucket'."
+                    + " If retention has deleted them since the backup, add --accept-later-start");
         }
     }
 
     /** The nodes' directories get their names last, so nobody starts a cluster from a restore that failed. */
-    private void write(KafkaHome kafka, List<Node> nodes, Plan plan, Planner planner, Runnable handOver)
+    private void write(KafkaHome kafka, List<Node> nodes, Plan plan, Proposal proposal, Runnable handOver)
             throws IOException {
         List<String> scram = scramFile == null
                 ? List.of()
                 : Files.readAllLines(scramFile).stream()
                         .filter(line -> !line.isBlank())
                         .toList();
-        List<byte[]> lastSegments = planner.lastSegments()
+        List<byte[]> lastSegments = proposal.lastSegments().stream()
                 .map(new RemoteLogMetadataSerde()::serialize)
                 .toList();
         Path unfinished = Files.createTempDirectory(Files.createDirectories(to), "unfinished-")

@@ -117,6 +117,10 @@ class PlannerTest {
     }
 
     private static Plan plan(Planner planner, UUID topicId, long uploadedMs) {
+        return propose(planner, topicId, uploadedMs).plan();
+    }
+
+    private static Proposal propose(Planner planner, UUID topicId, long uploadedMs) {
         var partition =
                 new PartitionSummary(new PartitionKey("lost", topicId, 0), "orders", 2, 1, PartitionDeletion.NONE);
         planner.add(
@@ -134,7 +138,8 @@ class PlannerTest {
         Planner planner = planner(Map.of(
                 "retention.ms", "5", "message.format.version", "2.8", "segment.bytes", "100", "segment.ms", "7"));
 
-        Plan.Topic topic = plan(planner, ORDERS, 0).topics().get(0);
+        Proposal proposal = propose(planner, ORDERS, 0);
+        Plan.Topic topic = proposal.plan().topics().get(0);
 
         assertThat(topic.config())
                 .containsEntry("retention.ms", "-1")
@@ -143,7 +148,7 @@ class PlannerTest {
                 .containsEntry("segment.ms", "7")
                 .doesNotContainKeys("message.format.version", "segment.bytes");
         assertThat(topic.retention()).isEqualTo(Map.of("retention.ms", "5"));
-        assertThat(planner.notes()).anyMatch(note -> note.contains("segment.bytes=100"));
+        assertThat(proposal.notes()).anyMatch(note -> note.contains("segment.bytes=100"));
     }
 
     @Test
@@ -179,9 +184,12 @@ class PlannerTest {
 
     @Test
     void aSecondRestoreBeginsAboveTheProducerIdsOfTheFirst() {
-        long first = planner(Map.of()).plan("lost", Set.of(), NOW).firstProducerId();
+        long first = planner(Map.of()).plan("lost", Set.of(), NOW).plan().firstProducerId();
 
-        assertThat(planner(Map.of()).plan("lost", Set.of(), NOW.plusSeconds(60)).firstProducerId())
+        assertThat(planner(Map.of())
+                        .plan("lost", Set.of(), NOW.plusSeconds(60))
+                        .plan()
+                        .firstProducerId())
                 .isGreaterThan(first + 1_000_000);
     }
 }

@@ -192,6 +192,43 @@ class RestoreClusterCommandTest {
     }
 
     @Test
+    void aLogThatStartsLaterThanInTheBackupUnlessThatIsAccepted() {
+        tier(Shell.CLUSTER, "payments", 500);
+        String backup = backupOfPayments(new Backup.Log(0, 600));
+
+        Shell.Result refused = run(backup, "--yes", "--output=json").exits(1);
+
+        assertThat(refused.err()).contains("payments-0 (offsets 0 to 499)");
+        assertThat(refused.out()).containsIgnoringWhitespaces("\"lostAtLeast\": 500");
+        run(backup, "--accept-later-start").exits(0);
+        run(backupOfPayments(new Backup.Log(550, 600))).exits(0);
+        run(backupOfPayments(Backup.Log.UNKNOWN)).exits(0);
+    }
+
+    @Test
+    void lossesAtTheStartInTheMiddleAndAtTheEndAddUp() {
+        tier(Shell.CLUSTER, "payments", 500);
+        tier(Shell.CLUSTER, "payments", 620);
+        String backup = backupOfPayments(new Backup.Log(200, 721), new Backup.Log(0, 40));
+
+        Shell.Result accepted = run(backup, "--accept-gaps", "--output=json").exits(0);
+
+        assertThat(accepted.out()).containsIgnoringWhitespaces("\"lostAtLeast\": 321");
+        assertThat(accepted.err()).contains("have no readable segment: payments-1");
+        run(backup, "--accept-later-start").exits(1);
+    }
+
+    private String backupOfPayments(Backup.Log... logs) {
+        String id = TextualId.of(new UUID(1, "payments".hashCode()));
+        var topic = new Backup.Topic("payments", id, 1, Map.of(), List.of(logs));
+        Path file = directory.resolve("backup.json");
+        JsonFile.write(
+                new ResultFile("--file", file),
+                new Backup(1, Shell.CLUSTER, "", 0, List.of(topic), List.of(), List.of(), Map.of()));
+        return "--backup=" + file;
+    }
+
+    @Test
     void aTopicNameThatLeavesTheDirectory() {
         tier(Shell.CLUSTER, "../evil", 0);
 
