@@ -54,6 +54,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(900)
 class RestoreBrokerTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final String WEEK_MS = "604800000";
+    private static final String MONTH_MS = "2592000000";
 
     private static final AclBinding ACL = new AclBinding(
             new ResourcePattern(ResourceType.TOPIC, "secret-", PatternType.PREFIXED),
@@ -67,7 +69,8 @@ class RestoreBrokerTest {
                 TestCluster cluster = LostCluster.builder(catalogue).brokers(3).startAfter(catalogue::register)) {
             LostCluster lost = new LostCluster(cluster, catalogue);
             String brokers = cluster.bootstrapServers();
-            TieredTopic orders = cluster.create(topic("orders", 1, 2, 3).partitions(3));
+            TieredTopic orders =
+                    cluster.create(topic("orders", 1, 2, 3).partitions(3).with("retention.ms", WEEK_MS));
             TieredTopic payments = cluster.create(topic("payments", 2, 3).with("retention.bytes", "1000000"));
             cluster.create(new TopicSpec("compacted", List.of(List.of(1)), Map.of("cleanup.policy", "compact")));
             fill(orders, payments);
@@ -94,6 +97,9 @@ class RestoreBrokerTest {
             List<String> committed = read(brokers, ends, "read_committed");
             assertThat(all).hasSizeGreaterThan(50_000).hasSizeGreaterThan(committed.size());
             lost.run(Step.BACKUP).exits(0);
+            // As if the week had passed: by the saved retention, every record of orders has expired.
+            Path backup = lost.restored().resolveSibling("backup.json");
+            Files.writeString(backup, Files.readString(backup).replace(WEEK_MS, "1000"));
 
             lost.loseDisks();
             catalogue.server().dropDatabase(JdbcCatalogue.DATABASE);
@@ -106,7 +112,8 @@ class RestoreBrokerTest {
             lost.run(Step.WRITE).exits(0);
             lost.copyDirectories();
             lost.startNodes();
-            assertThat(lost.run(Step.FINISH).exits(0).output()).contains("were read: 3", "of payments-0, whose end");
+            String finished = lost.run(Step.FINISH).exits(0).output();
+            assertThat(finished).contains("were read: 3", "of payments-0, whose end");
 
             assertThat(read(brokers, ends, "read_uncommitted")).isEqualTo(all);
             assertThat(read(brokers, ends, "read_committed")).isEqualTo(committed);
@@ -129,10 +136,27 @@ class RestoreBrokerTest {
             assertThat(read(brokers, ends, "read_committed")).isEqualTo(committed);
 
             Path oldest = objects(payments).get(0);
-            lost.run(Step.RETENTION).exits(0);
+            orders.configure("retention.ms", MONTH_MS);
+            cluster.admin().deleteConsumerGroups(List.of("ahead")).all().get();
+            lost.run(Step.RETENTION, "--keep-retention=paymnets").exits(2);
+            assertThat(lost.run(Step.RETENTION, "--keep-retention=payments")
+                            .exits(0)
+                            .output())
+                    .contains("retention of 0 topics");
+            String resumed = lost.run(Step.RETENTION).exits(0).output();
             lost.run(Step.DELETE).exits(0);
             Awaitility.await("retention to delete " + oldest).atMost(LIMIT).until(() -> !Files.exists(oldest));
             assertThat(orders.offsets(0).start()).isZero();
+            assertThat(finished).containsPattern("orders: retention.ms=1000 deletes at least (\\d+) of \\1 segments");
+            assertThat(resumed)
+                    .contains(
+                            "orders: keeps retention.ms=" + MONTH_MS,
+                            "payments: retention.bytes=1000000 deletes at least");
+            assertThat(cluster.admin()
+                            .listConsumerGroupOffsets("ahead")
+                            .partitionsToOffsetAndMetadata()
+                            .get())
+                    .isEmpty();
             assertThat(lost.run(Step.BACKUP).exits(1).output()).contains("move the file away");
         }
     }

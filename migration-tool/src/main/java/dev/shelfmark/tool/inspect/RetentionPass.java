@@ -2,6 +2,7 @@ package dev.shelfmark.tool.inspect;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.cluster.RetentionLimits;
 import dev.shelfmark.tool.kafka.PartitionLog;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,6 +50,7 @@ record RetentionPass(
         PartitionLog log = partition.log();
         long limitMs = overrides.limitMs(log);
         long limitBytes = overrides.limitBytes(log);
+        RetentionLimits limits = new RetentionLimits(limitMs, limitBytes);
         long logStart = log == null ? -1 : log.start();
         long localOnlyBytes = partition.uploads().waitingBytes();
         boolean exact = !partition.damaged() && logStart >= 0 && (limitBytes < 0 || localOnlyBytes >= 0);
@@ -58,11 +60,9 @@ record RetentionPass(
         long kept = total;
         for (int deleted = 0; deleted < finished.size(); deleted++) {
             SegmentRecord segment = finished.get(deleted);
-            // Kafka counts the records that are not tiered too, and never leaves less than the limit.
+            // Kafka counts the records that are not tiered too.
             long sizeWithout = kept - segment.sizeInBytes() + Math.max(0, localOnlyBytes);
-            boolean tooBig = limitBytes >= 0 && sizeWithout >= limitBytes;
-            boolean tooOld = limitMs >= 0 && segment.maxTimestampMs() <= now.toEpochMilli() - limitMs;
-            if (!tooBig && !tooOld && segment.endOffset() >= logStart) {
+            if (!limits.deletes(segment, sizeWithout, now) && segment.endOffset() >= logStart) {
                 long toGrow = limitBytes < 0 ? -1 : limitBytes - sizeWithout;
                 return new RetentionPass(partition.number(), deleted, total - kept, kept, segment, toGrow, exact);
             }

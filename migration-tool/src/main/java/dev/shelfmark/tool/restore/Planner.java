@@ -174,8 +174,9 @@ final class Planner {
             // With the brokers' defaults, or settings that have changed since the backup, Kafka would delete at once.
             config.put("remote.storage.enable", "true");
             config.put("cleanup.policy", "delete");
-            for (String key : List.of("retention.ms", "retention.bytes")) {
-                Optional.ofNullable(config.put(key, "-1")).ifPresent(value -> retention.put(key, value));
+            for (String key : RetentionChange.KEYS) {
+                Optional.ofNullable(config.put(key, RetentionChange.UNLIMITED))
+                        .ifPresent(value -> retention.put(key, value));
             }
         }
         int wanted = saved == null ? ASSUMED_REPLICAS : saved.replicationFactor();

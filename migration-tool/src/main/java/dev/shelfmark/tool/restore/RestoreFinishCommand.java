@@ -4,13 +4,14 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cli.console.Formats;
+import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.KafkaClients;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,8 +40,15 @@ public final class RestoreFinishCommand extends ToolCommand {
     @Option(
             names = "--resume-retention",
             description =
-                    "Give the topics their saved retention.ms and retention.bytes. Brokers then delete what has expired.")
+                    "Give the topics their saved retention.ms and retention.bytes, unless these were changed after the restore. Brokers then delete what has expired; a run without this option shows how much.")
     private boolean resumeRetention;
+
+    @Option(
+            names = "--keep-retention",
+            split = ",",
+            paramLabel = "TOPIC",
+            description = "Leave the retention of these topics as it is, even if it is unlimited.")
+    private Set<String> keepRetention = new TreeSet<>();
 
     @Option(
             names = "--timeout",
@@ -56,6 +64,7 @@ public final class RestoreFinishCommand extends ToolCommand {
     protected void run() {
         RowTransfer catalogue = new RowTransfer(target(), context(), progress());
         Plan plan = JsonFile.read(from.resolve(Plan.FILE), Plan.class, "restore cluster");
+        requireKnownTopics(plan);
         boolean open = catalogue.cluster(plan.clusterId()).state() == ClusterState.READY;
         if (!open) {
             catalogue.requireCopied(plan);
@@ -67,35 +76,67 @@ public final class RestoreFinishCommand extends ToolCommand {
             catalogue.requireSoleOwner(plan, plan.clusterId());
             if (!open) {
                 cluster.requireRestoredLogs();
-            }
-            report("groups whose offsets were committed: " + cluster.commitOffsets());
-            cluster.abortOpenTransactions(this::report);
-            if (!open) {
+                restoreClientState(cluster);
                 catalogue.open(plan);
+            } else if (!resumeRetention) {
+                // Retention may be resumed days later. Offsets that someone has deleted by then must stay deleted.
+                restoreClientState(cluster);
             }
             report("cluster " + plan.clusterId() + " is ready");
             report("partitions whose first and last tiered record were read: " + Formats.count(cluster.readEnds()));
-            retention(plan, cluster);
+            handleRetention(plan, cluster, catalogue);
         }
     }
 
-    private void retention(Plan plan, RestoredCluster cluster) {
-        if (resumeRetention) {
-            cluster.resumeRetention();
+    private void restoreClientState(RestoredCluster cluster) {
+        report("groups whose offsets were committed: " + cluster.commitOffsets());
+        cluster.abortOpenTransactions(this::report);
+    }
+
+    /** Shows what the saved retention deletes, and then sets it if the operator asks for that. */
+    private void handleRetention(Plan plan, RestoredCluster cluster, RowTransfer catalogue) {
+        List<RetentionChange> all = cluster.planRetention();
+        showUnchangedRetention(all);
+        List<RetentionChange> changes = all.stream()
+                .filter(change -> !change.toSet().isEmpty())
+                .filter(change -> !keepRetention.contains(change.topic().name()))
+                .toList();
+        for (RetentionChange change : changes) {
+            RetentionChange.Expiry expiry = catalogue.forecast(plan.clusterId(), change);
+            report(change.topic().name() + ": " + Planner.some(change.toSet().entrySet()) + " deletes at least "
+                    + Formats.count(expiry.segments()) + " of " + Formats.count(expiry.totalSegments(), "segment")
+                    + " (" + Formats.bytes(expiry.bytes()) + ") at once");
         }
-        Set<String> tiered = plan.tiered().stream().map(Plan.Partition::topic).collect(Collectors.toSet());
-        Map<Map<String, String>, List<String>> topics = plan.topics().stream()
-                .filter(topic -> tiered.contains(topic.name()))
-                .collect(Collectors.groupingBy(
-                        Plan.Topic::retention, Collectors.mapping(Plan.Topic::name, Collectors.toList())));
-        topics.forEach((saved, names) -> {
-            if (saved.isEmpty()) {
-                report("no retention was saved, so nothing is deleted until you set it for " + Planner.some(names));
-            } else {
-                report((resumeRetention ? "set " : "--resume-retention would set ") + Planner.some(saved.entrySet())
-                        + " for " + Planner.some(names));
+        if (resumeRetention) {
+            cluster.resumeRetention(changes);
+            report("resumed the retention of " + Formats.count(changes.size(), "topic"));
+        } else if (!changes.isEmpty()) {
+            report("retention is still suspended; --resume-retention sets these limits");
+        }
+    }
+
+    private void showUnchangedRetention(List<RetentionChange> all) {
+        List<String> notSaved = new ArrayList<>();
+        for (RetentionChange change : all) {
+            if (!change.toKeep().isEmpty()) {
+                report(change.topic().name() + ": keeps "
+                        + Planner.some(change.toKeep().entrySet()) + ", which was set after the restore");
+            } else if (change.topic().retention().isEmpty()) {
+                notSaved.add(change.topic().name());
             }
-        });
+        }
+        if (!notSaved.isEmpty()) {
+            report("no retention was saved, so nothing is deleted until you set it for " + Planner.some(notSaved));
+        }
+    }
+
+    /** A misspelt name would cost the records that it should protect. */
+    private void requireKnownTopics(Plan plan) {
+        Set<String> unknown = new TreeSet<>(keepRetention);
+        plan.topics().forEach(topic -> unknown.remove(topic.name()));
+        if (!unknown.isEmpty()) {
+            throw CommandException.usage("--keep-retention: the restore has no topic " + Planner.some(unknown));
+        }
     }
 
     private void report(String line) {

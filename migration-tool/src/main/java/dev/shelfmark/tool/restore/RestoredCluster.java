@@ -4,6 +4,7 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.cli.console.ProgressDisplay;
 import dev.shelfmark.tool.cli.failure.CommandException;
 import dev.shelfmark.tool.kafka.KafkaClients;
+import dev.shelfmark.tool.kafka.TopicInfo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -228,13 +229,30 @@ final class RestoredCluster {
         }
     }
 
-    /** Gives the topics the retention that was held back. */
-    void resumeRetention() {
-        for (List<Plan.Topic> batch : KafkaClients.batches(plan.topics(), KafkaClients.PER_REQUEST)) {
+    /** Decides for each topic with restored segments which of its saved limits can be set again. */
+    List<RetentionChange> planRetention() {
+        Set<String> tiered = plan.tiered().stream().map(Plan.Partition::topic).collect(Collectors.toSet());
+        Function<String, TopicInfo> current = kafka.settings(tiered);
+        return plan.topics().stream()
+                .filter(topic -> tiered.contains(topic.name()))
+                .map(topic ->
+                        RetentionChange.of(topic, current.apply(topic.name()).config()))
+                .toList();
+    }
+
+    /** Sets the saved limits. Brokers then delete what has expired. */
+    void resumeRetention(List<RetentionChange> planned) {
+        // Kafka has no conditional change, and the forecast for a large cluster takes a while.
+        if (!Set.copyOf(planRetention()).containsAll(planned)) {
+            throw CommandException.refused(
+                    "someone has just changed a topic's retention, so none was resumed; run this again");
+        }
+        for (List<RetentionChange> batch : KafkaClients.batches(planned, KafkaClients.PER_REQUEST)) {
             Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
-            for (Plan.Topic topic : batch) {
-                ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
-                topic.retention()
+            for (RetentionChange change : batch) {
+                ConfigResource resource = new ConfigResource(
+                        ConfigResource.Type.TOPIC, change.topic().name());
+                change.toSet()
                         .forEach((key, value) -> changes.computeIfAbsent(resource, unused -> new ArrayList<>())
                                 .add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
             }

@@ -31,6 +31,7 @@ import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -153,6 +154,27 @@ final class RowTransfer {
             workers.finish();
         }
         progress.end();
+    }
+
+    /** Computes how much of a topic's restored partitions a change of its retention deletes at once. */
+    RetentionChange.Expiry forecast(String clusterId, RetentionChange change) {
+        RetentionChange.Expiry total = RetentionChange.Expiry.NONE;
+        for (Plan.Partition partition : change.topic().partitions()) {
+            context.requireRunning();
+            progress.soFar(() -> "reading " + partition.name());
+            var key = new PartitionKey(clusterId, TextualId.parse(partition.topicId()), partition.number());
+            total = total.plus(change.expiry(finishedSegments(key), context.now()));
+        }
+        return total;
+    }
+
+    private List<SegmentRecord> finishedSegments(PartitionKey key) {
+        Map<UUID, SegmentRecord> rows = new HashMap<>();
+        store.read(key, new Selection.All(), row -> rows.put(row.segmentId(), row));
+        return rows.values().stream()
+                .filter(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED)
+                .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
+                .toList();
     }
 
     private Lineage lineage(PartitionKey key, Planner planner) {
