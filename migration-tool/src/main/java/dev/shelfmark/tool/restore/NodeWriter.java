@@ -275,7 +275,7 @@ final class NodeWriter {
             throw CommandException.storage(
                     "cannot read the last segment of "
                             + segment.topicIdPartition().topicPartition() + " with the settings in " + broker + ": "
-                            + reason(e) + "; check the bucket, the permissions to it and the plugin's encryption keys,"
+                            + reason(e) + "; check the bucket, its permissions and the plugin's encryption keys,"
                             + " or run 'shelfmark check --bucket'",
                     e);
         }
