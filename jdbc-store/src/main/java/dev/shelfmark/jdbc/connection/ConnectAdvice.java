@@ -25,6 +25,10 @@ final class ConnectAdvice {
     private static final String AUTHORITY = "set sslrootcert in " + JdbcStoreConfig.URL
             + " to the certificate of the authority that signed the server's";
 
+    private static final String CLEAR_TEXT = "only a verified server gets a password in clear text: set"
+            + " sslmode=verify-full and sslrootcert in " + JdbcStoreConfig.URL
+            + ", or, if a connector or local proxy secures the connection, add requireAuth=password to it";
+
     private ConnectAdvice() {}
 
     /**
@@ -49,6 +53,10 @@ final class ConnectAdvice {
         String tls = tls(failure, message);
         if (tls != null) {
             return tls;
+        }
+        // The driver has no SQLSTATE of its own for this, but names the parameter in every language.
+        if (message.contains("requireAuth")) {
+            return message + "; " + CLEAR_TEXT;
         }
         String state = SqlErrors.state(failure);
         String next = password != null && state.equals("28P01")

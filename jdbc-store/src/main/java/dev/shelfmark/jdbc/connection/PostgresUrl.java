@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigException;
 import org.postgresql.Driver;
 import org.postgresql.PGProperty;
+import org.postgresql.ssl.NonValidatingFactory;
 
 /**
  * The value of {@link JdbcStoreConfig#URL}, as pgjdbc parses it. URLs appear in logs, process lists and
@@ -92,7 +93,13 @@ record PostgresUrl(String text, Properties parsed) {
 
     /** Whether TLS proves whose server it is. Any other server could ask for the password itself, and would get it. */
     boolean provesTheServer() {
-        return parsed.getProperty(PGProperty.SSL_MODE.getName(), "").startsWith("verify-");
+        String mode = PGProperty.SSL_MODE.getOrDefault(parsed);
+        if (mode != null) {
+            return mode.toLowerCase(Locale.ROOT).startsWith("verify-");
+        }
+        // For pgjdbc, ssl=true alone means verify-full. It often comes with the factory that trusts every certificate.
+        return PGProperty.SSL.getBoolean(parsed)
+                && !NonValidatingFactory.class.getName().equals(PGProperty.SSL_FACTORY.getOrDefault(parsed));
     }
 
     int hostCount() {

@@ -47,9 +47,10 @@ final class TlsTest {
         certificates.signed("elsewhere", "db.example.com", "-1d", 30);
         certificates.signed("client", "client", "-1d", 30);
         postgres.execute("postgres", "create role client login");
+        postgres.createRole("token", postgres.password());
         Files.writeString(
                 postgres.data().resolve("pg_hba.conf"),
-                "host all postgres all scram-sha-256\nhostssl all client all cert\n");
+                "host all postgres all scram-sha-256\nhostssl all client all cert\nhost all token all password\n");
         postgres.execute("postgres", "alter system set ssl_ca_file = '" + directory.resolve("ca.pem") + "'");
         postgres.execute("postgres", "alter system set ssl_cert_file = '" + directory.resolve("server.crt") + "'");
         postgres.execute("postgres", "alter system set ssl_key_file = '" + directory.resolve("server.key") + "'");
@@ -136,5 +137,18 @@ final class TlsTest {
         assertThatThrownBy(() -> connect(settings("client", verifyFull())))
                 .hasMessageContaining(" as client: ")
                 .hasMessageContaining("sslcert and sslkey in jdbc.url");
+    }
+
+    @Test
+    void aClearTextPasswordGoesToAVerifiedServerOrWhereTheUrlAllowsIt() throws SQLException {
+        connect(settings("token", "ssl=true&sslrootcert=" + directory.resolve("ca.pem")));
+        connect(settings("token", "sslmode=disable&requireAuth=password"));
+        for (String unverified : List.of(
+                "sslmode=disable",
+                "ssl=true&sslmode=require",
+                "ssl=true&sslfactory=org.postgresql.ssl.NonValidatingFactory")) {
+            assertThatThrownBy(() -> connect(settings("token", unverified)))
+                    .hasMessageContainingAll("sslmode=verify-full", "requireAuth=password");
+        }
     }
 }
