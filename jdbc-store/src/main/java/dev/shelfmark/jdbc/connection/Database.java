@@ -6,7 +6,10 @@ import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jdbi.v3.core.Handle;
@@ -37,6 +40,9 @@ public final class Database implements AutoCloseable {
 
     /** How many of them were followed by a change that is on the standby. */
     private final AtomicLong replicated = new AtomicLong();
+
+    /** Lets one request at a time wait for the standby, so that its absence costs one session. */
+    private final Lock standbyCheck = new ReentrantLock();
 
     /** Creates a connection pool. Does not connect yet. */
     public Database(JdbcStoreConfig config, StoreContext context) {
@@ -117,19 +123,43 @@ public final class Database implements AutoCloseable {
     }
 
     private void awaitStandby() {
-        // Changes whose outcome becomes unknown from here on are not covered.
-        long before = uncertain.get();
+        lockStandbyCheck();
         try {
-            connected(session -> {
-                Replication.await(session);
-                return replicated.accumulateAndGet(before, Math::max);
-            });
+            // Changes whose outcome becomes unknown from here on are not covered.
+            long before = uncertain.get();
+            if (replicated.get() < before) {
+                connected(session -> {
+                    // An abandoned commit has waited for the whole socket timeout, a healthy one for milliseconds.
+                    Replication.requireNoStalledCommits(
+                            session,
+                            config.duration(JdbcStoreConfig.SOCKET_TIMEOUT).dividedBy(2));
+                    Replication.await(session);
+                    return replicated.accumulateAndGet(before, Math::max);
+                });
+            }
         } catch (SQLException e) {
-            throw new StoreException.Unavailable(
-                    "an earlier change may not be on the standby yet; check synchronous_standby_names, and that the standby"
-                            + " runs: " + e.getMessage(),
-                    e);
+            throw notReplicated(String.valueOf(e.getMessage()), e);
+        } finally {
+            standbyCheck.unlock();
         }
+    }
+
+    private void lockStandbyCheck() {
+        try {
+            if (!standbyCheck.tryLock(config.duration(JdbcStoreConfig.POOL_WAIT).toMillis(), TimeUnit.MILLISECONDS)) {
+                throw notReplicated("another request still waits for " + dataSource, null);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw notReplicated("interrupted", e);
+        }
+    }
+
+    private static StoreException notReplicated(String reason, @Nullable Exception cause) {
+        return new StoreException.Unavailable(
+                "an earlier change may not be on the standby yet; check synchronous_standby_names, and that the standby"
+                        + " runs: " + reason,
+                cause);
     }
 
     /**

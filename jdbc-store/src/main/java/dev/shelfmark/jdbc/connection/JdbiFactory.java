@@ -24,6 +24,7 @@ final class JdbiFactory {
     static Jdbi create(ConnectionFactory connections, SchemaName schema) {
         Jdbi jdbi = Jdbi.create(connections)
                 .setTemplateEngine(new SchemaTemplate(schema))
+                .addCustomizer(new WarningLogger())
                 .registerArgument(new DriverArguments());
         // The pool rolls back an open transaction. Jdbi's check for one would fail on a broken connection.
         jdbi.getConfig(Handles.class).setForceEndTransactions(false);

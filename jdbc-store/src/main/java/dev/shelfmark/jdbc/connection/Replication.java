@@ -4,13 +4,15 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
+import java.time.Duration;
 import org.jdbi.v3.core.statement.StatementContext;
 import org.jdbi.v3.core.statement.StatementCustomizer;
+import org.postgresql.util.PSQLWarning;
+import org.postgresql.util.ServerErrorMessage;
 
 /**
- * Notices a commit that no standby has. If somebody cancels a commit that waits for its synchronous standby, or if it
- * waits longer than the statement timeout, PostgreSQL applies it on the primary and reports success with a warning. A
- * failover would then take it back.
+ * Notices a commit that no standby has. If somebody cancels a commit that waits for its synchronous standby,
+ * PostgreSQL applies it on the primary and reports success with a warning. A failover would then take it back.
  */
 public final class Replication {
 
@@ -19,6 +21,16 @@ public final class Replication {
 
     /** Writes to the log, and so its commit waits like any other; changes nothing. */
     private static final String WAIT = "select pg_logical_emit_message(true, 'shelfmark', '')";
+
+    /** The function in PostgreSQL that waits. Unlike the text of its warning, its name is the same in every language. */
+    private static final String WAITING_ROUTINE = "SyncRepWaitForLSN";
+
+    private static final String SEES_SESSIONS = "select has_table_privilege('pg_catalog.pg_stat_activity', 'select')";
+
+    private static final String STALLED_COMMITS = """
+            select count(*) from pg_catalog.pg_stat_activity
+            where usename = session_user and wait_event = 'SyncRep'
+              and coalesce(query_start, backend_start) < now() - :millis * interval '1 millisecond'""";
 
     /** Makes a statement fail with an unknown outcome if its change may not be on the standby. */
     public static final StatementCustomizer CHECK = new StatementCustomizer() {
@@ -30,11 +42,10 @@ public final class Replication {
 
     private Replication() {}
 
-    /** Throws if the server has warned about a change that was just made. */
+    /** Throws if the server has stopped waiting for the standby to confirm a change that was just made. */
     private static void check(Statement change) throws SQLException {
         for (SQLWarning warning = change.getWarnings(); warning != null; warning = warning.getNextWarning()) {
-            String state = warning.getSQLState();
-            if (state != null && state.startsWith("01")) {
+            if (isCancelledWait(warning)) {
                 throw new SQLException(
                         "the change may not be on any standby yet: " + warning.getMessage(), UNKNOWN, warning);
             }
@@ -44,5 +55,32 @@ public final class Replication {
     /** Waits until everything that was committed before is on the standby too. Throws if the server gives up waiting. */
     static void await(Session session) {
         session.update(WAIT).addCustomizer(CHECK).execute();
+    }
+
+    /** Whether a warning may mean that the wait for the standby was cancelled. One of unknown origin may. */
+    static boolean isCancelledWait(SQLWarning warning) {
+        if (!SqlErrors.state(warning).startsWith("01")) {
+            return false;
+        }
+        ServerErrorMessage message = warning instanceof PSQLWarning sent ? sent.getServerErrorMessage() : null;
+        return message == null || message.getRoutine() == null || WAITING_ROUTINE.equals(message.getRoutine());
+    }
+
+    /**
+     * Throws if a commit of this role has waited for the standby for longer than {@code limit}. Such a session outlives its
+     * connection and the statement timeout, so every further commit would leave another one behind. Cancelling it is no
+     * way out: other brokers would then see a change that a failover can take back.
+     */
+    static void requireNoStalledCommits(Session session, Duration limit) throws SQLException {
+        if (!session.query(SEES_SESSIONS).mapTo(Boolean.class).one()) {
+            return;
+        }
+        long stalled = session.query(STALLED_COMMITS)
+                .bind("millis", limit.toMillis())
+                .mapTo(Long.class)
+                .one();
+        if (stalled > 0) {
+            throw new SQLException("commits that still wait for it: " + stalled);
+        }
     }
 }

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -87,6 +88,56 @@ final class ReplicationTest {
                 assertThat(ends).allMatch(StoreException.OutcomeUnknown.class::isInstance);
                 assertThat(readBack).hasMessageContaining("synchronous_standby_names");
             }
+        }
+    }
+
+    @Test
+    void sessionsDoNotPileUpWhileTheStandbyIsAway() {
+        try (TestServer server = new TestServer()) {
+            TestDatabase database = server.database();
+            try (CatalogueStore store = database.store(
+                            JdbcStoreConfig.POOL_MAX_SIZE,
+                            "2",
+                            JdbcStoreConfig.STATEMENT_TIMEOUT,
+                            "1000",
+                            JdbcStoreConfig.SOCKET_TIMEOUT,
+                            "2000");
+                    CatalogueStore otherBroker = database.store()) {
+                Fixtures.commit(store, key, 0);
+                standby(database, "ghost");
+
+                assertThatThrownBy(() -> Fixtures.commit(store, key, 1))
+                        .isInstanceOf(StoreException.OutcomeUnknown.class);
+                IntStream.range(0, 6)
+                        .parallel()
+                        .forEach(request -> assertThatThrownBy(() -> head(store))
+                                .hasMessageContaining("synchronous_standby_names"));
+                assertThat(database.query("select pid from pg_stat_activity where usename = 'broker'"))
+                        .hasSizeLessThanOrEqualTo(2);
+                assertThat(head(otherBroker)).as("the commit stays invisible").isEqualTo(1);
+
+                standby(database, "");
+                await().ignoreExceptions().until(() -> head(store) == 2);
+            }
+        }
+    }
+
+    /** PostgreSQL warns like this at each commit when a transaction id wraparound is near. */
+    @Test
+    void otherWarningsAreLoggedOnceAndStopNothing() {
+        TestDatabase database = TestServer.shared().database();
+        database.execute("""
+                create function shelfmark.warn() returns trigger language plpgsql as
+                $$ begin raise warning 'Datenbank muss gevacuumt werden'; return new; end $$;
+                create trigger warn before insert or update on shelfmark.topic_partition
+                for each row execute function shelfmark.warn()""");
+        try (CapturedLog log = new CapturedLog();
+                CatalogueStore store = database.store()) {
+            Fixtures.commit(store, key, 0);
+            Fixtures.commit(store, key, 1);
+
+            assertThat(head(store)).isEqualTo(2);
+            assertThat(log.lines("gevacuumt")).hasSize(1);
         }
     }
 
