@@ -91,6 +91,11 @@ public enum FindingType {
             "No readable segment holds some offsets between two others. Consumers skip ahead there, or start over"
                     + " again and again.",
             "'shelfmark check --bucket' finds the objects if they exist. Otherwise move consumer groups past the gap."),
+    UNRECOVERED_SEGMENT(
+            Severity.LOSS,
+            Remedy.BY_HAND,
+            "A recovery without brokers cannot read a segment that is archived or damaged. A restored cluster would lack its records.",
+            "Restore the objects and run 'shelfmark repair' again, or give them up with --yes-lose-history-of."),
     UNREADABLE_SEGMENT(
             Severity.WARNING,
             Remedy.CLEAN_IF_NAMED,

@@ -96,9 +96,20 @@ final class OrphanRules {
             return orphan(objects, "an upload or deletion did not end; " + objects.problem());
         }
         if (described.isEmpty()) {
-            return possibleLastCopy(FindingType.UNREADABLE_SEGMENT, objects, objects.problem());
+            return classifyUnreadable(objects);
         }
         return Optional.empty();
+    }
+
+    /**
+     * Brokers would show a loss as a gap in their log. A recovery without them has only the objects: a segment that has
+     * all of them was uploaded, while one that lacks some may have been interrupted.
+     */
+    private Optional<Finding> classifyUnreadable(BucketIndex.Segment objects) {
+        if (objects.complete() && snapshot.isClosed() && snapshot.topic().existence() == TopicExistence.ASSUMED) {
+            return Optional.of(finding(FindingType.UNRECOVERED_SEGMENT, objects, objects.problem()));
+        }
+        return possibleLastCopy(FindingType.UNREADABLE_SEGMENT, objects, objects.problem());
     }
 
     /** Version 0.1.0 put rows without a size in the place of unreadable ones. Their offsets mean nothing. */
@@ -112,7 +123,7 @@ final class OrphanRules {
 
     /** Whether the partition misses no records, so that a fragment with unknown offsets cannot be their last copy. */
     private boolean isLogProvedComplete() {
-        return gaps.isEmpty() && snapshot.localStart() >= 0;
+        return gaps.isEmpty() && snapshot.log().start() >= 0 && snapshot.localStart() >= 0;
     }
 
     /** Recent orphans are neither deleted nor reported. */

@@ -3,6 +3,7 @@ package dev.shelfmark.tool.repair;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.servers.S3Server;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.AuditFixture;
@@ -10,6 +11,7 @@ import dev.shelfmark.tool.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A lost catalogue is recovered from a bucket that holds more, or other things, than a tidy plugin writes. */
 final class ForeignBucketTest extends TieredCluster {
+
+    private static final String WITHOUT_BROKERS = "repair --yes --unknown-topics --cluster " + Shell.CLUSTER;
 
     ForeignBucketTest(@TempDir Path directory) throws IOException {
         super(directory);
@@ -73,5 +77,35 @@ final class ForeignBucketTest extends TieredCluster {
                 .doesNotContain("\u001b", "\0");
 
         assertThat(rows()).map(SegmentRecord::startOffset).containsExactly(0L, start);
+    }
+
+    @Test
+    void withoutBrokersAnArchivedSegmentStopsTheRecoveryUntilItIsRestoredOrGivenUp() {
+        Path manifest = object(orders, upload(segment(0, 499)), "rsm-manifest");
+        upload(segment(500, 599));
+        try (S3Server s3 = new S3Server(bucket)) {
+            s3.keyOrder = Comparator.comparing((String key) -> key.substring(key.lastIndexOf('.')) + key);
+            s3.archived.add(bucket.relativize(manifest).toString());
+            String repair = WITHOUT_BROKERS + " --bucket s3://bucket/prod/ --s3-endpoint " + s3.endpoint();
+
+            assertThat(shell.runConfigured(repair).exits(1).terminal())
+                    .contains("1 x UNRECOVERED_SEGMENT", "is archived", LOSE);
+            shell.runConfigured(repair + LOSE).exits(0);
+
+            s3.archived.clear();
+            shell.runConfigured(repair).exits(0);
+            assertThat(rows()).map(SegmentRecord::startOffset).containsExactlyInAnyOrder(0L, 500L);
+        }
+    }
+
+    /** A disaster interrupts uploads, so these do not stop the recovery. */
+    @Test
+    void withoutBrokersAPartitionOfIncompleteSegmentsIsNamedWhateverTheirAge() {
+        upload(segment(0, 99), "log");
+        upload(at(Shell.NOW, segment(100, 199)), "log");
+
+        assertThat(offline(WITHOUT_BROKERS).exits(0).terminal())
+                .contains("2 x UNREADABLE_SEGMENT", "prod/orders-")
+                .doesNotContain("ORPHAN");
     }
 }
