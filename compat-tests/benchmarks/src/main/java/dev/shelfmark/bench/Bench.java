@@ -1,5 +1,6 @@
 package dev.shelfmark.bench;
 
+import dev.shelfmark.bench.TopicFiller.Batching;
 import dev.shelfmark.compat.broker.Checkout;
 import dev.shelfmark.compat.broker.FileTrees;
 import dev.shelfmark.compat.broker.ShelfmarkCommand;
@@ -13,6 +14,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.console.OutputOption;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.ObjDoubleConsumer;
@@ -67,6 +70,11 @@ public final class Bench implements Callable<Integer> {
                             + " each) or deep (one partition). Default: standard, and the reads of the others at a tenth of"
                             + " the size.")
     private @Nullable Shape shape;
+
+    @Option(
+            names = "--reads-only",
+            description = "Measures the start, the heap and the reads once, and leaves out the brokers' writes.")
+    private boolean readsOnly;
 
     @Option(
             names = "--fleet",
@@ -141,7 +149,10 @@ public final class Bench implements Callable<Integer> {
     }
 
     private Series series() {
-        return quick ? Series.QUICK : Series.FULL;
+        if (quick) {
+            return Series.QUICK;
+        }
+        return readsOnly ? Series.READS_ONLY : Series.FULL;
     }
 
     private Fleet.Size fleetSize() {
@@ -184,14 +195,18 @@ public final class Bench implements Callable<Integer> {
     }
 
     static void step(String what) {
-        System.err.println("bench: " + what);
+        Duration elapsed =
+                Duration.ofMillis(ManagementFactory.getRuntimeMXBean().getUptime());
+        System.err.printf(Locale.ROOT, "bench: %d:%02d %s%n", elapsed.toMinutes(), elapsed.toSecondsPart(), what);
     }
 
     private void fillTopic(TestCluster kafka, Layout layout, Results into) throws IOException {
         step("write " + layout.liveSegments() + " segments of " + layout.partitions()
                 + " partitions into Kafka's topic");
         TopicFiller.create(kafka.admin());
-        try (TopicFiller topic = new TopicFiller(kafka.bootstrapServers(), quick)) {
+        // A request takes one batch for each metadata partition, so a single partition would take many minutes.
+        Batching batching = quick || layout.partitions() == 1 ? Batching.LARGE : Batching.ONE_RECORD_EACH;
+        try (TopicFiller topic = new TopicFiller(kafka.bootstrapServers(), batching)) {
             topic.fill(layout);
         }
         try (Stream<Path> files = Files.walk(kafka.broker(1).data())) {

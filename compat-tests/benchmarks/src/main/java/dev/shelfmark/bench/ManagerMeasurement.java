@@ -56,6 +56,9 @@ final class ManagerMeasurement {
     /** How many uploads are reported together before a deletion. */
     private static final int UPLOADS_AT_ONCE = 500;
 
+    private static final String RETENTION_THREAD = "kafka-rlm-expiration-thread-pool-0";
+    private static final String METADATA_THREAD = "kafka-1-metadata-loader-event-handler";
+
     private static final int WRITERS = 4;
     private static final int LOOKUPS_PER_SEGMENT = 4;
     private static final Duration LIMIT = Duration.ofMinutes(10);
@@ -68,6 +71,10 @@ final class ManagerMeasurement {
     private final List<TopicIdPartition> partitions;
     private final int lookups;
     private final List<String> results = new ArrayList<>();
+
+    private interface Calls {
+        void run() throws RemoteStorageException;
+    }
 
     ManagerMeasurement(Map<String, ?> settings) {
         this.settings = settings;
@@ -212,8 +219,24 @@ final class ManagerMeasurement {
         add(row + ", p99, us", nanos[(int) (count * 0.99)] / 1e3);
     }
 
-    /** Makes the calls of Kafka's retention task: list all segments, then the oldest of each epoch. */
     private void retentionPass(RemoteLogMetadataManager manager) throws RemoteStorageException {
+        runAs(RETENTION_THREAD, () -> listAsRetentionDoes(manager));
+    }
+
+    /** Shelfmark tells Kafka's threads apart by their names, and lets some wait longer than others. */
+    private static void runAs(String threadName, Calls calls) throws RemoteStorageException {
+        Thread thread = Thread.currentThread();
+        String name = thread.getName();
+        thread.setName(threadName);
+        try {
+            calls.run();
+        } finally {
+            thread.setName(name);
+        }
+    }
+
+    /** Makes the calls of Kafka's retention task: list all segments, then the oldest of each epoch. */
+    private void listAsRetentionDoes(RemoteLogMetadataManager manager) throws RemoteStorageException {
         for (TopicIdPartition partition : partitions) {
             Set<Integer> epochs = new HashSet<>();
             int segments = 0;
@@ -257,16 +280,9 @@ final class ManagerMeasurement {
             }
             awaitAll(reports);
         }
-        Thread thread = Thread.currentThread();
-        String name = thread.getName();
-        thread.setName("kafka-1-metadata-loader-event-handler");
-        try {
-            long begin = System.nanoTime();
-            deletePartition(manager, topic, partition);
-            add("deletion of a partition of " + segments + " segments, ms", millisSince(begin));
-        } finally {
-            thread.setName(name);
-        }
+        long begin = System.nanoTime();
+        runAs(METADATA_THREAD, () -> deletePartition(manager, topic, partition));
+        add("deletion of a partition of " + segments + " segments, ms", millisSince(begin));
         if (manager.listRemoteLogSegments(partition).hasNext()) {
             throw new AssertionError(partition + " still has segments after its deletion");
         }

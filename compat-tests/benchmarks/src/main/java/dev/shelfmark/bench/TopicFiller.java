@@ -29,8 +29,16 @@ final class TopicFiller implements AutoCloseable {
     private final Producer<byte[], byte[]> producer;
     private volatile @Nullable Exception failure;
 
-    /** Unless {@code batched}, which is faster, writes one batch per record as real brokers do. */
-    TopicFiller(String bootstrapServers, boolean batched) {
+    /** How records are put into batches. */
+    enum Batching {
+        /** As brokers write them. */
+        ONE_RECORD_EACH,
+        /** Much faster to write. The topic is also smaller, and Kafka's default replays it faster. */
+        LARGE
+    }
+
+    TopicFiller(String bootstrapServers, Batching batching) {
+        boolean batched = batching == Batching.LARGE;
         Map<String, Object> config = new HashMap<>();
         config.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
         config.put(ProducerConfig.LINGER_MS_CONFIG, batched ? 50 : 0);

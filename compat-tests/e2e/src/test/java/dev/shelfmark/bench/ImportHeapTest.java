@@ -53,7 +53,7 @@ final class ImportHeapTest {
 
     private static TopicFiller filler(TestCluster cluster) {
         TopicFiller.create(cluster.admin());
-        return new TopicFiller(cluster.bootstrapServers(), /* batched= */ true);
+        return new TopicFiller(cluster.bootstrapServers(), TopicFiller.Batching.LARGE);
     }
 
     private ShelfmarkCommand command(JdbcCatalogue catalogue, TestCluster cluster, String name) {

@@ -55,7 +55,7 @@ final class ImportKilledTest {
                         .brokerConfig("remote.log.storage.system.enable", "false")
                         .start()) {
             TopicFiller.create(cluster.admin());
-            try (TopicFiller topic = new TopicFiller(cluster.bootstrapServers(), /* batched= */ true)) {
+            try (TopicFiller topic = new TopicFiller(cluster.bootstrapServers(), TopicFiller.Batching.LARGE)) {
                 topic.fill(LAYOUT);
             }
             catalogue.addEmpty("whole");
