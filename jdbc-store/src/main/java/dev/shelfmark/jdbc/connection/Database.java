@@ -32,7 +32,10 @@ public final class Database implements AutoCloseable {
     private final ConnectionPool pool;
     private final JdbcStoreConfig config;
     private final StoreContext context;
-    private final Jdbi jdbi;
+
+    /** Created by the first request, so that a starting broker builds the rest of the plugin meanwhile. */
+    private volatile @Nullable Jdbi jdbi;
+
     private final VersionedStatements versioned = new VersionedStatements();
     private @Nullable Database longTimeouts;
 
@@ -49,7 +52,6 @@ public final class Database implements AutoCloseable {
     public Database(JdbcStoreConfig config, StoreContext context) {
         this.dataSource = new PostgresDataSource(config, context.applicationName());
         this.pool = new ConnectionPool(dataSource, config, context.applicationName());
-        this.jdbi = JdbiFactory.create(pool::borrow, config.schema());
         this.config = config;
         this.context = context;
     }
@@ -229,7 +231,7 @@ public final class Database implements AutoCloseable {
      * @throws SQLException the driver's own exception, also where Jdbi has wrapped it
      */
     public <T> T withConnection(Session.Work<T> work) throws SQLException {
-        try (Handle handle = jdbi.open()) {
+        try (Handle handle = jdbi().open()) {
             try {
                 return work.run(new Session(handle));
             } catch (SQLException | JdbiException e) {
@@ -243,6 +245,16 @@ public final class Database implements AutoCloseable {
             }
             throw cause;
         }
+    }
+
+    /** Two first requests may each create one. That is harmless, because it holds no connections of its own. */
+    private Jdbi jdbi() {
+        Jdbi current = jdbi;
+        if (current == null) {
+            current = JdbiFactory.create(pool::borrow, config.schema());
+            jdbi = current;
+        }
+        return current;
     }
 
     private void discardConnectionsIfBroken(Exception failure) {
