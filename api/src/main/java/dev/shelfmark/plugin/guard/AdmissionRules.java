@@ -7,6 +7,7 @@ import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
+import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.cluster.Refusal.Kind;
@@ -196,7 +197,7 @@ final class AdmissionRules {
      */
     static FailoverEvidence evidence(@Nullable CatalogueCheckpoint seen, Observation now, long trustedServerChanges) {
         if (seen == null || !seen.isAbout(now.progress())) {
-            return new FailoverEvidence(ServerChange.NONE, Set.of());
+            return new FailoverEvidence(serverChangeInMarks(now.progress()), Set.of());
         }
         ServerChange change = ServerChange.NONE;
         if (seen.server().differsFrom(now.progress().server()) || now.serverChanges() != trustedServerChanges) {
@@ -204,6 +205,24 @@ final class AdmissionRules {
             change = isLossless ? ServerChange.LOSSLESS : ServerChange.LOSSY;
         }
         return new FailoverEvidence(change, lowerCounters(seen, now.progress()));
+    }
+
+    /**
+     * Returns what the database itself says of a failover, for a broker that has no checkpoint to compare it with: brokers
+     * have worked with this catalogue on other servers, and none has written anything on this one yet.
+     */
+    private static ServerChange serverChangeInMarks(CatalogueProgress progress) {
+        List<DatabaseServer> marked = progress.statuses().values().stream()
+                .map(status -> status.mark().server())
+                .toList();
+        List<DatabaseServer> earlier =
+                marked.stream().filter(progress.server()::differsFrom).toList();
+        boolean isInUse = marked.stream().anyMatch(progress.server()::isSameAs)
+                || !progress.reportsOf(progress.latestRound()).isEmpty();
+        if (earlier.isEmpty() || isInUse) {
+            return ServerChange.NONE;
+        }
+        return earlier.stream().allMatch(DatabaseServer::synchronous) ? ServerChange.LOSSLESS : ServerChange.LOSSY;
     }
 
     /** Whether the catalogue is the source of truth. {@code restoring} names none, so the previous one still holds. */

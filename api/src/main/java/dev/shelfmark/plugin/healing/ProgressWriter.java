@@ -8,6 +8,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.JournalMark;
 import dev.shelfmark.store.cluster.SchemaOneProgress.StatusTexts;
 import java.time.Duration;
@@ -57,23 +58,23 @@ public final class ProgressWriter {
         boolean hasCommitted = uncounted.getAndSet(false);
         try {
             long counter = progress.broker(broker.brokerId()).counter() + (hasCommitted ? 1 : 0);
-            boolean needsMark = progress.supportsHealing() && (isMarkDue(status) || hasCommitted);
-            return write(progress, counter, needsMark ? status.withMark(nextMark()) : status);
+            boolean needsMark = progress.supportsHealing() && (isMarkDue(status, progress.server()) || hasCommitted);
+            return write(progress, counter, needsMark ? status.withMark(nextMark(progress.server())) : status);
         } catch (RuntimeException | Error e) {
             uncounted.compareAndSet(false, hasCommitted);
             throw e;
         }
     }
 
-    private boolean isMarkDue(BrokerStatus status) {
+    private boolean isMarkDue(BrokerStatus status, DatabaseServer server) {
         boolean gainedLeadership = assignments.takeGainedLeadership();
-        boolean lastMarkIsMissing = !status.mark().equals(new JournalMark(broker.process(), journal.mark()));
+        boolean lastMarkIsMissing = !status.mark().equals(new JournalMark(broker.process(), journal.mark(), server));
         return gainedLeadership || lastMarkIsMissing || nextIdleMark.passed();
     }
 
-    private JournalMark nextMark() {
+    private JournalMark nextMark(DatabaseServer server) {
         nextIdleMark = Deadline.in(IDLE_MARK_INTERVAL, ticker);
-        return new JournalMark(broker.process(), journal.nextMark());
+        return new JournalMark(broker.process(), journal.nextMark(), server);
     }
 
     /** Writes a counter and a status, unless the store has them. */

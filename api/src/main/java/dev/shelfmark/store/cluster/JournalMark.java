@@ -6,11 +6,13 @@ package dev.shelfmark.store.cluster;
  *
  * @param process the process, named as in its {@link BrokerRegistration}
  * @param number rises with each mark of this process, from 1
+ * @param server the server that the process was working with. A standby has a copy of the mark, so after a failover the
+ *     database itself shows that it has come from another server
  */
-public record JournalMark(String process, long number) {
+public record JournalMark(String process, long number, DatabaseServer server) {
 
     /** No process has written a mark. */
-    public static final JournalMark NONE = new JournalMark("", 0);
+    public static final JournalMark NONE = new JournalMark("", 0, DatabaseServer.UNKNOWN);
 
     /** Returns the number if that process wrote this mark, else 0. */
     public long numberOf(String writer) {

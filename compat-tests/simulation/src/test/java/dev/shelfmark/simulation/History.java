@@ -2,6 +2,7 @@ package dev.shelfmark.simulation;
 
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.JournalMark;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import java.time.Duration;
@@ -154,7 +155,7 @@ final class History {
         }
     }
 
-    /** One broker keeps its disk. Without any checkpoint, nobody can notice a failover. */
+    /** One broker keeps its disk. Without any checkpoint, nobody can notice a rollback of the same server. */
     private void loseADisk() {
         if (lostDisks == Cluster.BROKERS.size() - 1) {
             return;
@@ -335,31 +336,34 @@ final class History {
         after(down.plusSeconds(12), () -> {});
     }
 
-    /** A broker without a checkpoint cannot notice a failover, so it must not be the first to reach the new primary. */
     private void startWithNewDisk(int broker) {
-        Server primary = database.primary();
-        after(Duration.ofSeconds(7), () -> {
-            if (primary == database.primary() && othersHaveReportedOnPrimary()) {
-                cluster.start(broker, Disk.empty());
-                after(Duration.ofSeconds(12), () -> {});
-            } else {
-                startWithNewDisk(broker);
-            }
-        });
+        if (isOldPrimaryAhead() || hasLostEveryMark()) {
+            after(Duration.ofSeconds(7), () -> startWithNewDisk(broker));
+        } else {
+            cluster.start(broker, Disk.empty());
+            after(Duration.ofSeconds(12), () -> {});
+        }
     }
 
-    /** If all brokers have healed the old primary since, their reports on the new one are out of date. */
-    private boolean othersHaveReportedOnPrimary() {
-        if (!database.hasFailedOver()) {
-            return true;
-        }
-        CatalogueProgress progress = database.progress();
+    /** In a cluster's first seconds, a failover can leave a database that looks as if no broker had ever used it. */
+    private boolean hasLostEveryMark() {
+        return database.hasFailedOver()
+                && database.progress().statuses().values().stream()
+                        .allMatch(status -> status.mark().equals(JournalMark.NONE)
+                                && status.report().round() == 0);
+    }
+
+    /**
+     * Whether all brokers have left the new primary, and healed the old one. Nothing in the new one shows that, so a broker
+     * without a checkpoint must not be the first to return to it.
+     */
+    private boolean isOldPrimaryAhead() {
         Server old = database.oldPrimary();
-        boolean oldPrimaryIsAhead = old != null
+        return old != null
                 && old.progress(Database.CLUSTER).orElseThrow().statuses().values().stream()
                         .map(BrokerStatus::report)
-                        .anyMatch(report -> report.concluded() && report.round() > progress.latestRound());
-        return !oldPrimaryIsAhead && !progress.reportsOf(progress.latestRound()).isEmpty();
+                        .anyMatch(report -> report.concluded()
+                                && report.round() > database.progress().latestRound());
     }
 
     private void checkHealing() {

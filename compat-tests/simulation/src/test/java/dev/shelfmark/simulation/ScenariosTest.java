@@ -247,6 +247,45 @@ class ScenariosTest {
     }
 
     @Test
+    @DisplayName("A broker with new disks that is the first to reach the new primary does not answer from it")
+    void newDisksComeFirst() {
+        startCluster();
+        cluster.stop(cluster.process(1));
+        run(30);
+        cluster.running().forEach(process -> process.store.isCutOff = true);
+        failOverLosing(Duration.ofSeconds(20));
+
+        cluster.start(1, Disk.empty());
+        run(60);
+        assertThat(cluster.partitions())
+                .noneMatch(partition -> cluster.process(1).plugin.isReady(partition.id));
+
+        cluster.running().forEach(process -> process.store.isCutOff = false);
+        loop.runFor(HEALING_TIME);
+        assertAllTiering();
+    }
+
+    @ParameterizedTest(name = "synchronous: {0}")
+    @ValueSource(booleans = {false, true})
+    @DisplayName("If all brokers have new disks after a failover, only a synchronous standby spares them a repair")
+    void allDisksAreNew(boolean synchronous) {
+        database = new Database(loop, synchronous);
+        cluster = new Cluster(loop, database);
+        startCluster();
+        cluster.running().forEach(cluster::stop);
+        failOverLosing(Duration.ZERO);
+
+        Cluster.BROKERS.forEach(broker -> cluster.start(broker, Disk.empty()));
+        run(60);
+
+        assertThat(cluster.process(1).plugin.isReady(ledBy(1).id)).isEqualTo(synchronous);
+        if (!synchronous) {
+            repair();
+        }
+        assertAllTiering();
+    }
+
+    @Test
     @DisplayName("A broker that was missed once counts again after an orderly shutdown")
     void anOldDoubt() {
         startCluster();

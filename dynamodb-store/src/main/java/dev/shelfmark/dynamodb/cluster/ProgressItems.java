@@ -5,6 +5,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
+import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.Doubt;
 import dev.shelfmark.store.cluster.JournalMark;
 import dev.shelfmark.store.cluster.ProcessRefusal;
@@ -53,7 +54,11 @@ final class ProgressItems {
                         "mark",
                         Item.nested()
                                 .with("process", status.mark().process())
-                                .with("number", status.mark().number()))
+                                .with("number", status.mark().number())
+                                .with("serverId", status.mark().server().id())
+                                .with(
+                                        "serverSynchronous",
+                                        status.mark().server().synchronous()))
                 .with(
                         "closure",
                         status.closedBecause().map(ProgressItems::encode).orElse(null))
@@ -145,7 +150,10 @@ final class ProgressItems {
         Item notice = item.item("quarantine");
         return new BrokerStatus(
                 item.text("catalogueId"),
-                new JournalMark(mark.text("process"), mark.number("number")),
+                new JournalMark(
+                        mark.text("process"),
+                        mark.number("number"),
+                        new DatabaseServer(mark.text("serverId"), mark.flag("serverSynchronous"))),
                 item.has("closure") ? readRefusal(item.item("closure")) : null,
                 new RoundReport(
                         report.number("round"),

@@ -6,6 +6,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
+import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.Doubt;
 import dev.shelfmark.store.cluster.JournalMark;
 import dev.shelfmark.store.cluster.ProcessRefusal;
@@ -55,6 +56,8 @@ final class ProgressColumns {
         columns.put("status_catalogue_id", status.catalogueId());
         columns.put("mark_process", status.mark().process());
         columns.put("mark_number", status.mark().number());
+        columns.put("mark_server_id", status.mark().server().id());
+        columns.put("mark_server_synchronous", status.mark().server().synchronous());
         putRefusal(columns, CLOSURE, status.closure());
         RoundReport report = status.report();
         columns.put("round_number", report.round());
@@ -130,7 +133,10 @@ final class ProgressColumns {
         }
         return new BrokerStatus(
                 row.getString("status_catalogue_id"),
-                new JournalMark(row.getString("mark_process"), row.getLong("mark_number")),
+                new JournalMark(
+                        row.getString("mark_process"),
+                        row.getLong("mark_number"),
+                        new DatabaseServer(row.getString("mark_server_id"), row.getBoolean("mark_server_synchronous"))),
                 readRefusal(row, CLOSURE),
                 new RoundReport(
                         row.getLong("round_number"),

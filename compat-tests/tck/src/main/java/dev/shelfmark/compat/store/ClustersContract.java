@@ -14,6 +14,7 @@ import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.Doubt;
 import dev.shelfmark.store.cluster.JournalMark;
 import dev.shelfmark.store.cluster.ProcessRefusal;
@@ -213,7 +214,7 @@ public abstract class ClustersContract extends StoreContract {
     static BrokerStatus fullStatus(String clusterId) {
         return new BrokerStatus(
                 "first",
-                new JournalMark("4711@host/1", 11),
+                new JournalMark("4711@host/1", 11, new DatabaseServer("7/5/00000001/s", false)),
                 new Refusal(Refusal.Kind.CANNOT_HEAL, "refused", Set.of("a", "b"), "it's \"gone\", {NULL}\n✓"),
                 new RoundReport(12, "7/5/00000002/s", RoundReport.Suspicion.LOST_ROUND, Set.of(0, 2), true, 13, false),
                 new Doubt(14, Set.of(3, 4)),

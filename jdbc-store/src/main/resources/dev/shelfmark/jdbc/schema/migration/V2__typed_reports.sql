@@ -43,6 +43,8 @@ alter table broker_progress
   add column status_catalogue_id          text not null default '',
   add column mark_process                 text not null default '',
   add column mark_number                  bigint not null default 0,
+  add column mark_server_id               text not null default '',
+  add column mark_server_synchronous      boolean not null default true,
   add column closure_kind                 text,
   add column closure_catalogue_id         text,
   add column closure_seen_ids             text[],
@@ -69,6 +71,8 @@ alter table broker_progress
 comment on column broker_progress.status_catalogue_id is 'The catalogue that the status is about.';
 comment on column broker_progress.mark_process is 'The process that wrote the last mark.';
 comment on column broker_progress.mark_number is 'A database that has this mark has all commits that the process finished before it.';
+comment on column broker_progress.mark_server_id is 'The server that the process was working with. After a failover it is not this one.';
+comment on column broker_progress.mark_server_synchronous is 'Whether that server waited for a standby before it acknowledged a commit.';
 comment on column broker_progress.closure_kind is 'Why the broker has closed the whole cluster; null if it has not.';
 comment on column broker_progress.closure_catalogue_id is 'The catalogue that it refuses.';
 comment on column broker_progress.closure_seen_ids is 'The catalogues that it has worked with before.';
