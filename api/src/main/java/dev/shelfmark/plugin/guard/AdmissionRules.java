@@ -215,12 +215,18 @@ final class AdmissionRules {
         List<DatabaseServer> marked = progress.statuses().values().stream()
                 .map(status -> status.mark().server())
                 .toList();
-        List<DatabaseServer> earlier =
-                marked.stream().filter(progress.server()::differsFrom).toList();
         boolean isInUse = marked.stream().anyMatch(progress.server()::isSameAs)
                 || !progress.reportsOf(progress.latestRound()).isEmpty();
-        if (earlier.isEmpty() || isInUse) {
+        if (isInUse) {
             return ServerChange.NONE;
+        }
+        List<DatabaseServer> earlier =
+                marked.stream().filter(progress.server()::differsFrom).toList();
+        if (earlier.isEmpty()) {
+            // An earlier failover may have lost every mark. A round that has not ended is then the only trace.
+            boolean hasOpenRound = progress.statuses().values().stream()
+                    .anyMatch(status -> !status.report().concluded());
+            return hasOpenRound ? ServerChange.LOSSY : ServerChange.NONE;
         }
         return earlier.stream().allMatch(DatabaseServer::synchronous) ? ServerChange.LOSSLESS : ServerChange.LOSSY;
     }
