@@ -46,7 +46,12 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 /** A real cluster. */
 public final class KafkaBrokers implements Brokers {
 
-    private static final int RECORDS_PER_POLL = 5_000;
+    /**
+     * The reader asks only for records that exist, so brokers need not wait for any. The consumer also fetches ahead at
+     * the end of each partition, and the next partition waits for that answer.
+     */
+    private static final Map<String, Object> READER = Map.of("max.poll.records", 5_000, "fetch.max.wait.ms", 1);
+
     private static final int MOST_UNCONFIRMED = 50_000;
     private static final Duration STALL = Duration.ofSeconds(60);
 
@@ -224,7 +229,7 @@ public final class KafkaBrokers implements Brokers {
 
     @Override
     public MetadataReader reader() {
-        return new MetadataReader(connection, connection.consumer(Map.of("max.poll.records", RECORDS_PER_POLL)), STALL);
+        return new MetadataReader(connection, connection.consumer(READER), STALL);
     }
 
     @Override

@@ -12,16 +12,20 @@ import dev.shelfmark.tool.kafka.KafkaClients;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
- * Reads what an import's events start from, without asking the store for segments that it cannot have. That is known for
- * a partition that was empty when this object first saw it: it has only what was loaded since. A bitmap of fixed size
- * remembers those segments; a false match only costs a read.
+ * Reads what an import's events start from: the store's contents, as they will be after the step that is being written.
+ *
+ * <p>It does not ask the store for segments that it cannot have. That is known for a partition that was empty when this
+ * object first saw it: it has only what was loaded since. A bitmap of fixed size remembers those segments; a false match
+ * only costs a read. If someone else changes such a partition, the store refuses the next load of it.
  *
  * <p>Not thread-safe. Discard it after a failed load.
  */
@@ -36,8 +40,11 @@ final class ImportedSegments {
     private final CatalogueStore store;
     private final BitSet loadedIds = new BitSet();
 
-    /** The current version of each partition all of whose segments are in {@link #loadedIds}. */
-    private final Map<PartitionKey, Long> versions = new HashMap<>();
+    /** The current head of each partition all of whose segments are in {@link #loadedIds}. */
+    private final Map<PartitionKey, PartitionHead> heads = new HashMap<>();
+
+    /** The loads of the last step, each of which the store may or may not have yet. */
+    private final Map<PartitionKey, PartitionLoad> lastStep = new HashMap<>();
 
     ImportedSegments(CatalogueStore store) {
         this.store = store;
@@ -48,52 +55,83 @@ final class ImportedSegments {
         if (!(store instanceof BatchVersionReader reader)) {
             return;
         }
-        List<PartitionKey> unknown =
-                partitions.stream().filter(key -> !versions.containsKey(key)).toList();
+        List<PartitionKey> unknown = partitions.stream()
+                .filter(key -> !heads.containsKey(key) && !lastStep.containsKey(key))
+                .toList();
         for (List<PartitionKey> batch : KafkaClients.batches(unknown, BatchVersionReader.MAX_PARTITIONS)) {
             Set<PartitionKey> written = reader.versions(clusterId, batch).keySet();
-            batch.stream().filter(key -> !written.contains(key)).forEach(key -> versions.put(key, 0L));
+            batch.stream().filter(key -> !written.contains(key)).forEach(key -> heads.put(key, PartitionHead.NEW));
         }
     }
 
     /**
-     * Passes on those of the segments that the store has, and returns the partition's head.
+     * Passes on those of the segments that the partition has, and returns its head.
      *
-     * @throws CommandException if someone else changes the partition
+     * @throws CommandException if the store shows that someone else changes the partition
      */
     PartitionHead read(PartitionKey key, Collection<UUID> ids, Consumer<SegmentRecord> segments) {
-        Long known = versions.get(key);
-        if (known == null) {
-            PartitionHead head = readFromStore(key, List.copyOf(ids), segments);
-            if (head.version() == 0) {
-                versions.put(key, 0L);
+        PartitionHead known = heads.get(key);
+        Set<UUID> wanted = ids.stream()
+                .filter(id -> known == null || loadedIds.get(bit(id)))
+                .collect(Collectors.toCollection(HashSet::new));
+        PartitionLoad last = lastStep.get(key);
+        if (last != null && !wanted.isEmpty()) {
+            last.removed().forEach(wanted::remove);
+            for (SegmentRecord segment : last.written()) {
+                if (wanted.remove(segment.segmentId())) {
+                    segments.accept(segment);
+                }
             }
-            return head;
         }
-        if (known == 0) {
-            return PartitionHead.NEW;
+        if (known != null && (wanted.isEmpty() || known.version() == 0)) {
+            return known;
         }
-        List<UUID> candidates =
-                ids.stream().filter(id -> loadedIds.get(bit(id))).toList();
-        PartitionHead head = readFromStore(key, candidates, segments);
-        requireVersion(key, head, known);
+        PartitionHead head = readFromStore(key, List.copyOf(wanted), segments);
+        if (known != null) {
+            requireVersion(key, head, known.version());
+        } else if (head.version() == 0) {
+            heads.put(key, head);
+        }
         return head;
     }
 
-    /** Records a load, which must be in the store before the next read of its partition. */
-    void record(PartitionLoad load) {
-        if (versions.replace(load.key(), load.head().version()) != null) {
-            load.added().forEach(segment -> loadedIds.set(bit(segment.segmentId())));
+    /**
+     * Records a step before it is written. It has each partition once, and all earlier steps must be in the store.
+     */
+    void record(List<PartitionLoad> step) {
+        lastStep.clear();
+        for (PartitionLoad load : step) {
+            lastStep.put(load.key(), load);
+            if (heads.computeIfPresent(load.key(), (key, before) -> load.head().after(before)) != null) {
+                load.added().forEach(segment -> loadedIds.set(bit(segment.segmentId())));
+            }
         }
+    }
+
+    /** Frees the memory for the partitions so far, when no more of their events are expected. They can still be read. */
+    void forgetPartitions() {
+        heads.clear();
+        loadedIds.clear();
     }
 
     private PartitionHead readFromStore(PartitionKey key, List<UUID> ids, Consumer<SegmentRecord> segments) {
         int most = store.maxSegmentsPerCommit();
-        PartitionHead first = store.read(key, page(ids, 0, most), segments);
+        PartitionHead first = afterLastStep(key, store.read(key, page(ids, 0, most), segments));
         for (int from = most; first.version() > 0 && from < ids.size(); from += most) {
-            requireVersion(key, store.read(key, page(ids, from, most), segments), first.version());
+            requireVersion(key, afterLastStep(key, store.read(key, page(ids, from, most), segments)), first.version());
         }
         return first;
+    }
+
+    private PartitionHead afterLastStep(PartitionKey key, PartitionHead stored) {
+        PartitionLoad last = lastStep.get(key);
+        if (last == null) {
+            return stored;
+        }
+        PartitionHead head =
+                stored.version() == last.expectedVersion() ? last.head().after(stored) : stored;
+        requireVersion(key, head, last.head().version());
+        return head;
     }
 
     private static Selection page(List<UUID> ids, int from, int size) {

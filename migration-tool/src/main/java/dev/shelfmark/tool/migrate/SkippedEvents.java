@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes skipped events to a file for review, one line of JSON each. The file is created with the first event. A
- * resumed import appends to it, and may repeat events after a kill. Thread-safe.
+ * resumed import appends to it, and may repeat events after a kill. Not thread-safe.
  */
 final class SkippedEvents {
 
@@ -52,7 +52,7 @@ final class SkippedEvents {
         this.file = file;
     }
 
-    synchronized void add(MetadataRecord record, @Nullable TopicIdPartition partition, Reason reason, String detail) {
+    void add(MetadataRecord record, @Nullable TopicIdPartition partition, Reason reason, String detail) {
         counts.merge(reason, 1L, Long::sum);
         if (file == null) {
             return;
@@ -74,7 +74,7 @@ final class SkippedEvents {
     }
 
     /** Call this before loading what follows the skipped events, so that a kill cannot lose them. */
-    synchronized void flush() {
+    void flush() {
         if (file == null || unwritten.isEmpty()) {
             return;
         }
@@ -94,12 +94,12 @@ final class SkippedEvents {
         }
     }
 
-    synchronized long count() {
+    long count() {
         return counts.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** Says what this run has skipped, one line per reason. */
-    synchronized List<String> summary() {
+    List<String> summary() {
         return counts.entrySet().stream()
                 .map(count -> count.getValue() + " skipped events are in " + file + "; each " + count.getKey().meaning)
                 .toList();

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
@@ -24,19 +25,21 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Imports each metadata partition from its checkpoint to a given end. After a temporary failure it continues from the
  * checkpoints.
  *
- * <p>A window of records is loaded on a second thread while the next one is read, so at most two are in memory. The next
- * load begins only after the last one has succeeded, so only one thread at a time uses the store.
+ * <p>The calling thread reads a window of records and decides on its loads. A second thread writes them, a step at a
+ * time, while the next ones are decided. A step begins only after the last one has succeeded, so only one thread at a
+ * time uses the loader.
  */
 final class TopicImport {
 
-    private static final int SEGMENTS_PER_STEP = 20_000;
     private static final int ATTEMPTS_WITHOUT_PROGRESS = 8;
 
     private final Migration run;
@@ -47,15 +50,14 @@ final class TopicImport {
     private final Limits limits;
     private LongConsumer loaded = records -> {};
     private int failures;
-    private long windowBegins;
 
-    /** The load that is under way. Its result is the number of records. */
+    /** The write that is under way. Its result is the number of records by which it has moved a checkpoint. */
     private @Nullable CompletableFuture<Long> inFlight;
 
     /**
      * The limits of an import.
      *
-     * @param recordsPerWindow how many records are loaded together, while as many are read
+     * @param recordsPerWindow at most about how many records are read before their loads are decided
      * @param pauses between attempts without progress
      */
     record Limits(int recordsPerWindow, Backoff pauses) {
@@ -113,63 +115,143 @@ final class TopicImport {
     }
 
     /**
-     * Returns or throws only when no load is in flight. The failure of a load takes precedence over a failure to read
+     * Returns or throws only when no write is in flight. The failure of a write takes precedence over a failure to read
      * what follows it.
      */
     private void attempt(MetadataReader reader) {
+        ImportedSegments imported = new ImportedSegments(run.store);
+        // Asked now, because from the first write on the loader belongs to the other thread.
+        Map<Offsets, Map<PartitionKey, Long>> sources = new LinkedHashMap<>();
+        for (Offsets offsets : rest().partitions()) {
+            if (offsets.start() < offsets.end()) {
+                sources.put(offsets, loader.progress(offsets.partition()));
+            }
+        }
         try {
-            rest().partitions().forEach(offsets -> read(reader, offsets));
+            sources.forEach((offsets, applied) -> new SourceImport(offsets, applied, imported).readAll(reader));
         } catch (RuntimeException | Error later) {
             try {
-                awaitLoad();
+                awaitWrite();
             } catch (RuntimeException earlier) {
                 earlier.addSuppressed(later);
                 throw earlier;
             }
             throw later;
         }
-        awaitLoad();
-    }
-
-    private void read(MetadataReader reader, Offsets offsets) {
-        List<Event> window = new ArrayList<>();
-        ImportedSegments imported = new ImportedSegments(run.store);
-        windowBegins = offsets.start();
-        reader.read(offsets.partition(), offsets.start(), offsets.end(), (records, position) -> {
-            run.checkCancelled();
-            for (MetadataRecord record : records) {
-                decoder.decode(record, reason -> skipped.add(record, null, reason, ""))
-                        .map(read -> new Event(record, read.metadata().topicIdPartition(), read.change()))
-                        .ifPresent(window::add);
-            }
-            if (position >= offsets.end() || position - windowBegins >= limits.recordsPerWindow()) {
-                awaitLoad();
-                beginLoad(offsets.partition(), List.copyOf(window), position, imported);
-                window.clear();
-            } else if (inFlight != null && inFlight.isDone()) {
-                awaitLoad();
-            }
-        });
-    }
-
-    private void beginLoad(int partition, List<Event> window, long end, ImportedSegments imported) {
-        long records = end - windowBegins;
-        windowBegins = end;
-        Supplier<Long> load = () -> {
-            load(partition, window, end, imported);
-            return records;
-        };
-        inFlight = CompletableFuture.supplyAsync(load, task -> new Thread(task, "shelfmark-import-load").start());
+        awaitWrite();
     }
 
     /**
-     * Waits for the load in flight, if any, and rethrows its failure. An interrupt does not end the wait, because the
-     * load may still be applied.
+     * Imports the rest of one metadata partition. No event is applied twice: each partition's load records how far it
+     * has come, so after a kill only the rest of a window is applied.
      */
-    private void awaitLoad() {
+    private final class SourceImport {
+        private final Offsets offsets;
+        private final Map<PartitionKey, Long> applied;
+        private final ImportedSegments imported;
+        private final Map<PartitionKey, Queue<Event>> window = new LinkedHashMap<>();
+        private final long windowSize;
+        private long windowBegins;
+
+        /**
+         * Prepares the import of these offsets.
+         *
+         * @param applied how far earlier attempts have brought partitions beyond the checkpoint
+         */
+        SourceImport(Offsets offsets, Map<PartitionKey, Long> applied, ImportedSegments imported) {
+            this.offsets = offsets;
+            this.applied = applied;
+            this.imported = imported;
+            this.windowBegins = offsets.start();
+            // Windows of equal size, because after a short one the store would wait for the next.
+            long records = offsets.end() - offsets.start();
+            long windows = 1 + (records - 1) / limits.recordsPerWindow();
+            this.windowSize = 1 + (records - 1) / windows;
+        }
+
+        void readAll(MetadataReader reader) {
+            reader.read(offsets.partition(), offsets.start(), offsets.end(), (records, position) -> {
+                run.checkCancelled();
+                records.forEach(this::decode);
+                if (position >= offsets.end() || position - windowBegins >= windowSize) {
+                    loadWindow(position);
+                } else if (inFlight != null && inFlight.isDone()) {
+                    awaitWrite();
+                }
+            });
+            imported.forgetPartitions();
+        }
+
+        private void decode(MetadataRecord record) {
+            decoder.decode(record, reason -> skipped.add(record, null, reason, ""))
+                    .ifPresent(read -> addToWindow(record, read.metadata().topicIdPartition(), read.change()));
+        }
+
+        private void addToWindow(MetadataRecord record, TopicIdPartition partition, MetadataEvent change) {
+            PartitionKey key = run.key(partition);
+            if (record.offset() >= applied.getOrDefault(key, 0L)) {
+                Queue<Event> events = window.computeIfAbsent(key, unused -> new ArrayDeque<>());
+                // A copy of the partition in each event would be a third of the window's memory.
+                Event first = events.peek();
+                TopicIdPartition shared =
+                        first != null && first.partition().equals(partition) ? first.partition() : partition;
+                events.add(new Event(record, shared, change));
+            }
+        }
+
+        /** Decides on the window's loads. The write of the last of them moves the checkpoint to the window's end. */
+        private void loadWindow(long end) {
+            imported.findEmpty(run.clusterId, window.keySet());
+            List<PartitionLoad> step = new ArrayList<>();
+            for (Map.Entry<PartitionKey, Queue<Event>> partition : window.entrySet()) {
+                Queue<Event> pending = partition.getValue();
+                while (!pending.isEmpty()) {
+                    new PartitionReplay(imported, loader, partition.getKey(), pending)
+                            .fold(skipped)
+                            .ifPresent(step::add);
+                    // A step has each partition once: further events are decided on the result of these.
+                    if (!pending.isEmpty()) {
+                        beginWrite(step, () -> 0);
+                        step = new ArrayList<>();
+                    }
+                }
+            }
+            long records = end - windowBegins;
+            beginWrite(step, () -> {
+                require(loader.checkpoint(
+                        offsets.partition(), new Checkpoint(topic.id().toString(), end)));
+                return records;
+            });
+            window.clear();
+            windowBegins = end;
+        }
+
+        /**
+         * Waits for the write in flight, and begins the next one.
+         *
+         * @param afterwards runs once the step is written, and returns the number of records that are then imported
+         */
+        private void beginWrite(List<PartitionLoad> step, LongSupplier afterwards) {
+            awaitWrite();
+            skipped.flush();
+            imported.record(step);
+            Supplier<Long> write = () -> {
+                require(step.isEmpty() ? loader.renew() : loader.load(step));
+                return afterwards.getAsLong();
+            };
+            inFlight = CompletableFuture.supplyAsync(write, task -> new Thread(task, "shelfmark-import-load").start());
+        }
+    }
+
+    /**
+     * Waits for the write in flight, if any, and rethrows its failure. An interrupt does not end the wait, because the
+     * write may still be applied.
+     */
+    private void awaitWrite() {
         try {
-            if (inFlight != null) {
-                loaded.accept(inFlight.join());
+            long records = inFlight == null ? 0 : inFlight.join();
+            if (records > 0) {
+                loaded.accept(records);
                 failures = 0;
             }
         } catch (CompletionException e) {
@@ -180,46 +262,6 @@ final class TopicImport {
         } finally {
             inFlight = null;
         }
-    }
-
-    /**
-     * Loads a window, and moves the metadata partition's checkpoint to its end. No event is applied twice: each
-     * partition's load records how far it has come, so after a kill only the rest of the window is applied.
-     */
-    private void load(int source, List<Event> window, long end, ImportedSegments imported) {
-        Map<PartitionKey, Long> applied = loader.progress(source);
-        Map<PartitionKey, Queue<Event>> partitions = new LinkedHashMap<>();
-        for (Event event : window) {
-            PartitionKey key = run.key(event.partition());
-            if (event.record().offset() >= applied.getOrDefault(key, 0L)) {
-                partitions.computeIfAbsent(key, unused -> new ArrayDeque<>()).add(event);
-            }
-        }
-        imported.findEmpty(run.clusterId, partitions.keySet());
-        List<PartitionLoad> step = new ArrayList<>();
-        int segments = 0;
-        for (Map.Entry<PartitionKey, Queue<Event>> partition : partitions.entrySet()) {
-            Queue<Event> pending = partition.getValue();
-            while (!pending.isEmpty()) {
-                var load = new PartitionReplay(imported, loader, partition.getKey(), pending).fold(skipped);
-                load.ifPresent(imported::record);
-                load.ifPresent(step::add);
-                segments += load.map(PartitionLoad::size).orElse(0);
-                // Further events are decided on the result of these, which must be in the store by then.
-                if (!pending.isEmpty() || segments >= SEGMENTS_PER_STEP) {
-                    write(step);
-                    segments = 0;
-                }
-            }
-        }
-        write(step);
-        require(loader.checkpoint(source, new Checkpoint(topic.id().toString(), end)));
-    }
-
-    private void write(List<PartitionLoad> step) {
-        skipped.flush();
-        require(step.isEmpty() ? loader.renew() : loader.load(step));
-        step.clear();
     }
 
     /** Fails unless a change was applied. */

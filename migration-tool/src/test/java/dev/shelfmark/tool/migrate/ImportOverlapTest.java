@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A window is read while the one before it is loaded, and nothing but time is gained by it. */
+/** A window is read and decided while the one before it is written, and nothing but time is gained by it. */
 @Timeout(60)
 class ImportOverlapTest {
 
@@ -93,6 +94,28 @@ class ImportOverlapTest {
                 .as("records read until it waited: two windows, each as large as the answers that fill it")
                 .singleElement()
                 .satisfies(records -> assertThat(records).isBetween(2L * WINDOW, 3L * WINDOW));
+    }
+
+    /** Each step reaches the store as late as it can. The partitions are new, or come from an earlier run. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aWindowBuildsOnTheOneThatIsNotWrittenYet(long seed) {
+        RandomHistory history = history(seed);
+        ImportFixture whole = new ImportFixture(brokers, directory);
+        whole.runAll(EVENTS * 2);
+        ImportFixture parts = new ImportFixture(brokers, directory);
+        parts.run(brokers.upTo(seed % 2 * WINDOW), WINDOW, WatchedLoader::new);
+        Thread reading = Thread.currentThread();
+
+        run(parts, loader -> new WatchedLoader(loader) {
+            @Override
+            public LoadResult load(List<PartitionLoad> loads) {
+                awaitState(reading, Thread.State.WAITING);
+                return super.load(loads);
+            }
+        });
+
+        assertThat(parts.kept(history.partitions())).isEqualTo(whole.kept(history.partitions()));
     }
 
     /** What fails while the next window is read leaves that window for later, and is not taken for done. */
@@ -194,7 +217,7 @@ class ImportOverlapTest {
     private static void awaitState(Thread thread, Thread.State... states) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (!List.of(states).contains(thread.getState()) && System.nanoTime() < deadline) {
-            Thread.onSpinWait();
+            LockSupport.parkNanos(100_000);
         }
     }
 
