@@ -123,7 +123,8 @@ public final class MigrateCommand extends ToolCommand {
 
     /** Looks for obstacles, and makes the cluster importing if its migration has not begun. */
     private void begin(Migration run) {
-        Optional<ClusterState> stored = run.storedState();
+        boolean hasSchema = run.administration.schema().current() > 0;
+        Optional<ClusterState> stored = hasSchema ? run.storedState() : Optional.empty();
         if (stored.isPresent()) {
             target().warnOfRefusals();
         }
@@ -133,7 +134,7 @@ public final class MigrateCommand extends ToolCommand {
             return;
         }
         Preflight.require(run, goal());
-        if (run.administration.schema().current() == 0) {
+        if (!hasSchema) {
             run.administration.migrate().forEach(step -> progress().line("done: " + step));
         }
         if (run.administration.cluster(run.clusterId).isEmpty()) {

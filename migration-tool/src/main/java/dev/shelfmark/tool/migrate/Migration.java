@@ -113,11 +113,9 @@ final class Migration {
         return layout;
     }
 
-    /** Returns the cluster's state; empty if the store has no schema, or no record of the cluster. */
+    /** Returns the cluster's state; empty if the store, which must have a schema, has no record of the cluster. */
     Optional<ClusterState> storedState() {
-        return administration.schema().current() == 0
-                ? Optional.empty()
-                : records.find(clusterId).map(ClusterRecord::state);
+        return records.find(clusterId).map(ClusterRecord::state);
     }
 
     /** Registers the cluster as importing. */
