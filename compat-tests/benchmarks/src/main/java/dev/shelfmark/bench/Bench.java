@@ -224,8 +224,7 @@ public final class Bench implements Callable<Integer> {
         step("import them");
         Path collections = directory.resolve("import.gc");
         ShelfmarkCommand command = ShelfmarkCommand.in(directory, database.ownerSettings(), kafka.bootstrapServers())
-                // With both compilers, as the command runs for an operator.
-                .withJavaOptions("-XX:TieredStopAtLevel=4 -Xlog:gc:file=" + collections + ":none:filecount=0");
+                .asInProduction("-Xlog:gc:file=" + collections + ":none:filecount=0");
         long begin = System.nanoTime();
         ShelfmarkCommand.Run run = command.start("migrate", "--import-only").awaitOutput("comparing the catalogue");
         into.shelfmark(ManagerMeasurement.IMPORT_ROW, (System.nanoTime() - begin) / 1e9);
