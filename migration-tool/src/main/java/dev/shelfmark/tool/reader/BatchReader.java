@@ -25,6 +25,8 @@ public final class BatchReader implements AutoCloseable {
     /** A damaged length must not exhaust the heap, so larger batches get memory only once their CRC is known to match. */
     private static final int LARGE_BATCH = 8 << 20;
 
+    private static final int CRC_PART = 64 << 10;
+
     private static final int HEADER = Records.HEADER_SIZE_UP_TO_MAGIC;
 
     private final RemoteStorage storage;
@@ -32,12 +34,11 @@ public final class BatchReader implements AutoCloseable {
     private final List<SegmentRecord.EpochRange> epochs;
 
     private RemoteStorage.@Nullable Download download;
-    private byte[] buffer = new byte[HEADER];
     private int position;
     private long nextOffset;
 
-    /** The beginning of the batch at {@link #position}, if it was read ahead. */
-    private byte @Nullable [] header;
+    /** Batches up to this size get memory without proof. */
+    private int trustedBytes = LARGE_BATCH;
 
     /** Prepares to read a segment from its beginning. */
     public BatchReader(RemoteStorage storage, RemoteLogSegmentMetadata segment) {
@@ -68,7 +69,7 @@ public final class BatchReader implements AutoCloseable {
             if (position < segment.segmentSizeInBytes()) {
                 return Optional.of(readBatch());
             }
-            if (download().hasMore()) {
+            if (download().peek(1).hasRemaining()) {
                 throw damaged("it is longer than the " + position + " bytes of its row");
             }
             return Optional.empty();
@@ -79,65 +80,72 @@ public final class BatchReader implements AutoCloseable {
     }
 
     private RecordBatch readBatch() throws SegmentFault {
-        byte[] start = header != null ? header : readHeader();
-        header = null;
-        long length = Records.LOG_OVERHEAD + (long) ByteBuffer.wrap(start).getInt(Records.SIZE_OFFSET);
-        if (length < HEADER || length > segment.segmentSizeInBytes() - position) {
-            throw damagedBatch("has an impossible length of " + length + " bytes");
+        int size = readSize();
+        if (size > trustedBytes) {
+            checkCrcInPassing(size);
+            close();
+            trustedBytes = size;
         }
-        int size = (int) length;
-        if (size > buffer.length) {
-            growBuffer(start, size);
-        }
-        System.arraycopy(start, 0, buffer, 0, HEADER);
-        readFully(buffer, HEADER, size - HEADER);
-        RecordBatch batch = parse(size);
-        checkOffsets(batch);
+        long limit = offsetLimit(size);
+        RecordBatch batch = parse(peek(size));
+        checkOffsets(batch, limit);
         checkEpoch(batch);
+        download().skip(size);
         position += size;
         nextOffset = batch.nextOffset();
         return batch;
     }
 
-    private void growBuffer(byte[] start, int size) throws SegmentFault {
-        if (size > LARGE_BATCH) {
-            checkCrcInPassing(start, size);
-            close();
-            readHeader();
+    private int readSize() throws SegmentFault {
+        long length = Records.LOG_OVERHEAD + (long) peek(HEADER).getInt(Records.SIZE_OFFSET);
+        if (length < HEADER || length > segment.segmentSizeInBytes() - position) {
+            throw damagedBatch("has an impossible length of " + length + " bytes");
         }
-        buffer = new byte[size];
+        return (int) length;
     }
 
-    private void checkCrcInPassing(byte[] start, int size) throws SegmentFault {
-        byte[] part = new byte[1 << 16];
-        int left = size - HEADER;
-        Checksum crc;
-        int expected;
-        if (start[Records.MAGIC_OFFSET] >= RecordBatch.MAGIC_VALUE_V2) {
-            readFully(part, 0, Integer.BYTES);
-            left -= Integer.BYTES;
-            expected = ByteBuffer.wrap(part).getInt();
-            crc = new CRC32C();
-        } else {
-            expected = ByteBuffer.wrap(start).getInt(Records.LOG_OVERHEAD);
-            crc = new CRC32();
-            crc.update(start[Records.MAGIC_OFFSET]);
-        }
-        for (; left > 0; left -= part.length) {
-            int length = Math.min(left, part.length);
-            readFully(part, 0, length);
-            crc.update(part, 0, length);
+    /** Reads to the end of the batch, without keeping it. */
+    private void checkCrcInPassing(int size) throws SegmentFault {
+        ByteBuffer start = peek(HEADER + Integer.BYTES);
+        boolean oldFormat = start.get(Records.MAGIC_OFFSET) < RecordBatch.MAGIC_VALUE_V2;
+        Checksum crc = oldFormat ? new CRC32() : new CRC32C();
+        // In every format the CRC covers all that follows it.
+        int crcPosition = oldFormat ? Records.LOG_OVERHEAD : HEADER;
+        int expected = start.getInt(crcPosition);
+        int done = crcPosition + Integer.BYTES;
+        download().skip(done);
+        while (done < size) {
+            ByteBuffer part = download().peek(Math.min(size - done, CRC_PART));
+            int length = part.remaining();
+            if (length == 0) {
+                throw cutOff(done);
+            }
+            crc.update(part);
+            download().skip(length);
+            done += length;
         }
         if ((int) crc.getValue() != expected) {
             throw damagedBatch("claims " + size + " bytes, and does not match its CRC");
         }
     }
 
-    private RecordBatch parse(int size) throws SegmentFault {
+    /**
+     * Returns the highest offset that the batch may have. Offsets may have holes, because the topic may once have been
+     * compacted. After a hole, only the following batch can show that this one's offset is too high.
+     */
+    private long offsetLimit(int size) throws SegmentFault {
+        boolean afterHole = peek(HEADER).getLong(Records.OFFSET_OFFSET) > nextOffset;
+        if (afterHole && size + HEADER <= segment.segmentSizeInBytes() - position) {
+            long following = peek(size + HEADER).getLong(size + Records.OFFSET_OFFSET);
+            return Math.min(segment.endOffset(), following - 1);
+        }
+        return segment.endOffset();
+    }
+
+    private RecordBatch parse(ByteBuffer bytes) throws SegmentFault {
         try {
-            RecordBatch batch = MemoryRecords.readableRecords(ByteBuffer.wrap(buffer, 0, size))
-                    .batchIterator()
-                    .next();
+            RecordBatch batch =
+                    MemoryRecords.readableRecords(bytes).batchIterator().next();
             batch.ensureValid();
             return batch;
         } catch (KafkaException | IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -145,15 +153,7 @@ public final class BatchReader implements AutoCloseable {
         }
     }
 
-    /** Offsets may have holes, because the topic may once have been compacted. */
-    private void checkOffsets(RecordBatch batch) throws SegmentFault {
-        long limit = segment.endOffset();
-        boolean afterHole = batch.baseOffset() > nextOffset;
-        if (afterHole && position + batch.sizeInBytes() < segment.segmentSizeInBytes()) {
-            // Only the following batch can show that this one's offset is too high.
-            header = readHeader();
-            limit = Math.min(limit, ByteBuffer.wrap(header).getLong(Records.OFFSET_OFFSET) - 1);
-        }
+    private void checkOffsets(RecordBatch batch, long limit) throws SegmentFault {
         if (batch.baseOffset() < nextOffset || batch.baseOffset() > limit || batch.lastOffset() > limit) {
             throw damagedBatch("has offsets " + batch.baseOffset() + " to " + batch.lastOffset() + ", where only "
                     + nextOffset + " to " + limit + " fit");
@@ -174,18 +174,13 @@ public final class BatchReader implements AutoCloseable {
         }
     }
 
-    private byte[] readHeader() throws SegmentFault {
-        byte[] start = new byte[HEADER];
-        readFully(start, 0, HEADER);
-        return start;
-    }
-
-    private void readFully(byte[] target, int from, int length) throws SegmentFault {
-        int read = download().read(target, from, length);
-        if (read < length) {
-            throw damagedBatch("is cut off after " + (from + read) + " bytes; the row says that the segment has "
-                    + segment.segmentSizeInBytes());
+    /** Returns so many bytes from the beginning of the batch. They are valid until the next peek. */
+    private ByteBuffer peek(int length) throws SegmentFault {
+        ByteBuffer bytes = download().peek(length);
+        if (bytes.remaining() < length) {
+            throw cutOff(bytes.remaining());
         }
+        return bytes;
     }
 
     private RemoteStorage.Download download() throws SegmentFault {
@@ -193,9 +188,14 @@ public final class BatchReader implements AutoCloseable {
             // From one byte earlier: a storage refuses a position at the end of an object, which would hide a cut.
             int overlap = Math.min(position, 1);
             download = storage.fetchRecords(segment, position - overlap);
-            readFully(new byte[overlap], 0, overlap);
+            download.skip(peek(overlap).remaining());
         }
         return download;
+    }
+
+    private SegmentFault cutOff(int bytes) {
+        return damagedBatch("is cut off after " + bytes + " bytes; the row says that the segment has "
+                + segment.segmentSizeInBytes());
     }
 
     private SegmentFault damagedBatch(String problem) {
@@ -213,6 +213,5 @@ public final class BatchReader implements AutoCloseable {
             download.close();
         }
         download = null;
-        header = null;
     }
 }

@@ -36,7 +36,7 @@ public final class PluginOptions {
             names = "--read-timeout",
             paramLabel = "AGE",
             defaultValue = "1m",
-            description = "How long the storage plugin may take for an index or for one MiB, before the read is"
+            description = "How long the storage plugin may take for an index or for 4 MiB, before the read is"
                     + " tried again. The default is ${DEFAULT-VALUE}.")
     private Duration timeout = Duration.ofMinutes(1);
 

@@ -8,6 +8,7 @@ import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.console.Formats;
 import dev.shelfmark.tool.failure.CommandException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -28,7 +29,11 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType
  */
 public final class RemoteStorage implements AutoCloseable {
 
-    private static final int BLOCK_BYTES = 1 << 20;
+    /** A download begins with a small block, because its caller may want only one batch. */
+    private static final int FIRST_BLOCK_BYTES = 128 << 10;
+
+    /** Each block costs two changes of thread, which take about as long as verifying one MiB. */
+    private static final int LARGEST_BLOCK_BYTES = 4 << 20;
 
     private final StoragePlugin plugin;
     private final Duration timeout;
@@ -41,7 +46,7 @@ public final class RemoteStorage implements AutoCloseable {
     /**
      * Creates a storage that owns the plugin.
      *
-     * @param timeout how long the plugin may take for an index, or for one MiB of records
+     * @param timeout how long the plugin may take for an index, or for 4 MiB of records
      * @param bytesPerSecond may be infinite
      */
     public RemoteStorage(StoragePlugin plugin, Duration timeout, double bytesPerSecond) {
@@ -83,41 +88,57 @@ public final class RemoteStorage implements AutoCloseable {
     Download fetchRecords(RemoteLogSegmentMetadata segment, int position) throws SegmentFault {
         InputStream in = call(() -> plugin.manager().fetchLogSegment(segment, position));
         // One byte more than expected, to see the end in the same call.
-        return new Download(in, (int) Math.max(1, Math.min(BLOCK_BYTES, segment.segmentSizeInBytes() + 1L - position)));
+        long expected = Math.max(1, segment.segmentSizeInBytes() + 1L - position);
+        return new Download(in, (int) Math.min(LARGEST_BLOCK_BYTES, expected));
     }
 
-    /** A segment's bytes, fetched block by block. After a fault it can only be closed. Not thread-safe. */
+    /**
+     * A segment's bytes, fetched block by block into a window, where callers use them without a copy. After a fault it
+     * can only be closed. Not thread-safe.
+     */
     final class Download implements AutoCloseable {
         private final InputStream in;
-        private final byte[] block;
+        private final int largestBlock;
+        private byte[] window = new byte[0];
         private int next;
         private int end;
 
-        private Download(InputStream in, int blockBytes) {
+        private Download(InputStream in, int largestBlock) {
             this.in = in;
-            this.block = new byte[blockBytes];
+            this.largestBlock = largestBlock;
         }
 
-        /** Reads so many bytes, or fewer at the end, and returns their number. */
-        int read(byte[] target, int from, int length) throws SegmentFault {
-            int done = 0;
-            while (done < length && hasMore()) {
-                int part = Math.min(length - done, end - next);
-                System.arraycopy(block, next, target, from + done, part);
-                next += part;
-                done += part;
+        /** Returns the next bytes, or fewer at the end, and stays before them. They are valid until the next peek. */
+        ByteBuffer peek(int length) throws SegmentFault {
+            if (end - next < length) {
+                fill(length);
             }
-            return done;
+            return ByteBuffer.wrap(window).slice(next, Math.min(length, end - next));
         }
 
-        boolean hasMore() throws SegmentFault {
-            if (next == end) {
-                end = call(() -> in.readNBytes(block, 0, block.length));
-                next = 0;
-                bytesRead.add(end);
-                pace(end);
+        /** Moves past bytes that {@link #peek} has returned. */
+        void skip(int length) {
+            next += length;
+        }
+
+        private void fill(int length) throws SegmentFault {
+            int block = (int) Math.min(largestBlock, Math.max(FIRST_BLOCK_BYTES, 2L * window.length));
+            int capacity = Math.max(length, block);
+            byte[] target = capacity > window.length ? new byte[capacity] : window;
+            System.arraycopy(window, next, target, 0, end - next);
+            window = target;
+            end -= next;
+            next = 0;
+            while (end < length) {
+                int from = end;
+                int read = call(() -> in.readNBytes(target, from, Math.min(largestBlock, target.length - from)));
+                if (read == 0) {
+                    return;
+                }
+                end += read;
+                bytesRead.add(read);
+                pace(read);
             }
-            return next < end;
         }
 
         @Override

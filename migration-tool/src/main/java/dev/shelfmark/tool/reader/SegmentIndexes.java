@@ -10,11 +10,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.nio.file.StandardOpenOption;
+import java.util.AbstractList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.kafka.common.message.AbortedTxn;
@@ -78,7 +80,10 @@ public final class SegmentIndexes {
             return List.of();
         }
         try {
-            return read(IndexType.TRANSACTION, index -> entries(index, ABORT_ENTRY_BYTES, SegmentIndexes::abort));
+            // Copied, so that an entry that cannot be parsed fails here.
+            return read(
+                    IndexType.TRANSACTION,
+                    index -> List.copyOf(entries(index, ABORT_ENTRY_BYTES, SegmentIndexes::abort)));
         } catch (SegmentFault e) {
             if (e.kind() != SegmentFault.Kind.NOT_FOUND) {
                 throw e;
@@ -118,7 +123,8 @@ public final class SegmentIndexes {
     /** Kafka parses a snapshot only from a file. A full disk must not pass for damage. */
     private static Path temporaryFile(byte[] content) {
         try {
-            return Files.write(Files.createTempFile("shelfmark-", ".snapshot"), content);
+            // Not truncated, because ext4 would then write the file to its disk at once.
+            return Files.write(Files.createTempFile("shelfmark-", ".snapshot"), content, StandardOpenOption.WRITE);
         } catch (IOException e) {
             throw CommandException.usage(
                     "cannot write a temporary file: " + FileErrors.reason(e)
@@ -142,7 +148,10 @@ public final class SegmentIndexes {
         });
     }
 
-    /** Leaves out the zeros at the end, with which Kafka preallocates an index. */
+    /**
+     * Returns a view that parses an entry when it is used, because objects would take several times the memory. Leaves
+     * out the zeros at the end, with which Kafka preallocates an index.
+     */
     private static <T> List<T> entries(byte[] index, int entryBytes, Function<ByteBuffer, T> entry) throws IOException {
         if (index.length % entryBytes != 0) {
             throw new IOException("its " + index.length + " bytes are no multiple of " + entryBytes);
@@ -151,11 +160,19 @@ public final class SegmentIndexes {
         while (used > 0 && index[used - 1] == 0) {
             used--;
         }
-        List<T> entries = new ArrayList<>();
-        for (int from = 0; from < used; from += entryBytes) {
-            entries.add(entry.apply(ByteBuffer.wrap(index).slice(from, entryBytes)));
-        }
-        return entries;
+        int count = (used + entryBytes - 1) / entryBytes;
+        return new AbstractList<>() {
+            @Override
+            public T get(int number) {
+                return entry.apply(
+                        ByteBuffer.wrap(index).slice(Objects.checkIndex(number, count) * entryBytes, entryBytes));
+            }
+
+            @Override
+            public int size() {
+                return count;
+            }
+        };
     }
 
     private <T> T read(IndexType type, Parser<T> parser) throws SegmentFault {

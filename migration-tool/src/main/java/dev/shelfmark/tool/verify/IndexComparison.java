@@ -3,12 +3,11 @@ package dev.shelfmark.tool.verify;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.reader.Markers;
 import dev.shelfmark.tool.reader.SegmentIndexes;
-import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Queue;
 import org.apache.kafka.common.message.AbortedTxn;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +18,33 @@ import org.jspecify.annotations.Nullable;
  */
 final class IndexComparison {
 
+    /** Walks through an index without copying it. */
+    private static final class Cursor<T> {
+        private final List<T> entries;
+        private int next;
+
+        Cursor(List<T> entries) {
+            this.entries = entries;
+        }
+
+        boolean hasNext() {
+            return next < entries.size();
+        }
+
+        T peek() {
+            return entries.get(next);
+        }
+
+        T next() {
+            return entries.get(next++);
+        }
+    }
+
     private final SegmentRecord row;
     private final NavigableMap<Long, Integer> epochs;
-    private final Queue<SegmentIndexes.OffsetEntry> offsets;
-    private final Queue<SegmentIndexes.TimeEntry> times;
-    private final Queue<AbortedTxn> aborts;
+    private final Cursor<SegmentIndexes.OffsetEntry> offsets;
+    private final Cursor<SegmentIndexes.TimeEntry> times;
+    private final Cursor<AbortedTxn> aborts;
 
     /** The first offset in this segment of each open transaction, by producer id. */
     private final Map<Long, Long> openSince = new HashMap<>();
@@ -37,9 +58,9 @@ final class IndexComparison {
     IndexComparison(SegmentRecord row, SegmentVerifier.Indexes indexes) {
         this.row = row;
         this.epochs = indexes.epochs();
-        this.offsets = new ArrayDeque<>(indexes.offsets());
-        this.times = new ArrayDeque<>(indexes.times());
-        this.aborts = new ArrayDeque<>(indexes.aborts());
+        this.offsets = new Cursor<>(indexes.offsets());
+        this.times = new Cursor<>(indexes.times());
+        this.aborts = new Cursor<>(indexes.aborts());
     }
 
     /** Takes the next batch, which begins at this position in bytes. */
@@ -55,8 +76,8 @@ final class IndexComparison {
 
     /** A follower appends several batches at once, and may index the last offset of them all. */
     private void compareOffsets(RecordBatch batch, int position) {
-        while (!offsets.isEmpty() && offsets.element().position() <= position) {
-            SegmentIndexes.OffsetEntry entry = offsets.remove();
+        while (offsets.hasNext() && offsets.peek().position() <= position) {
+            SegmentIndexes.OffsetEntry entry = offsets.next();
             long lowest = Math.max(batch.baseOffset(), lastIndexedOffset + 1);
             if (entry.position() != position || entry.offset() < lowest || entry.offset() > row.endOffset()) {
                 report("its OFFSET index wrongly puts offset " + entry.offset() + " at byte " + entry.position());
@@ -67,8 +88,8 @@ final class IndexComparison {
 
     private void compareTimes(RecordBatch batch) {
         highestTimestamp = Math.max(highestTimestamp, batch.maxTimestamp());
-        while (!times.isEmpty() && times.element().offset() <= batch.lastOffset()) {
-            SegmentIndexes.TimeEntry entry = times.remove();
+        while (times.hasNext() && times.peek().offset() <= batch.lastOffset()) {
+            SegmentIndexes.TimeEntry entry = times.next();
             if (entry.timestampMs() != highestTimestamp) {
                 report("its TIMESTAMP index has " + entry.timestampMs() + " at offset " + entry.offset()
                         + ", where the records have " + highestTimestamp);
@@ -83,8 +104,8 @@ final class IndexComparison {
         if (!Markers.isAbort(marker)) {
             return;
         }
-        if (!aborts.isEmpty() && aborts.element().lastOffset() == marker.lastOffset()) {
-            AbortedTxn entry = aborts.remove();
+        if (aborts.hasNext() && aborts.peek().lastOffset() == marker.lastOffset()) {
+            AbortedTxn entry = aborts.next();
             long earliest = previousMarker == null ? 0 : previousMarker + 1;
             long latest = firstSeen == null ? marker.lastOffset() : firstSeen;
             boolean startFits = earliest <= entry.firstOffset() && entry.firstOffset() <= latest;
@@ -99,15 +120,15 @@ final class IndexComparison {
 
     /** Returns the first mismatch, once all batches were added. */
     Optional<String> finish() {
-        if (!offsets.isEmpty()) {
-            report("its OFFSET index has byte " + offsets.element().position() + ", where no batch begins");
+        if (offsets.hasNext()) {
+            report("its OFFSET index has byte " + offsets.peek().position() + ", where no batch begins");
         }
-        if (!times.isEmpty()) {
-            report("its TIMESTAMP index has offset " + times.element().offset() + ", after the last record");
+        if (times.hasNext()) {
+            report("its TIMESTAMP index has offset " + times.peek().offset() + ", after the last record");
         }
-        if (!aborts.isEmpty()) {
+        if (aborts.hasNext()) {
             report("its TRANSACTION index has an abort at offset "
-                    + aborts.element().lastOffset() + ", where there is none");
+                    + aborts.peek().lastOffset() + ", where there is none");
         }
         for (SegmentRecord.EpochRange range : row.epochRanges()) {
             // The index begins at the log start, which may have moved during the upload.

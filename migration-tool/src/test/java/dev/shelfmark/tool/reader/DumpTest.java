@@ -7,10 +7,12 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.console.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -144,6 +146,26 @@ final class DumpTest {
             orders.damage(middle, "OFFSET", index -> index.limit(8).putInt(4, wrong));
             assertThat(offsets(dump("--from-offset 35 --to-offset 36"))).containsExactly(35, 36);
         }
+    }
+
+    @Test
+    void batchesMayLieAcrossTheBlocksOfADownload() throws IOException {
+        List<String> values = new ArrayList<>();
+        for (int size : List.of(700_000, 700_000, 1_200_000, 3, 400_000)) {
+            values.add(Integer.toString(values.size()).repeat(size));
+            // After a hole the reader looks ahead, and that must not move the bytes of the batch.
+            orders.write(new SimpleRecord(1, values.get(values.size() - 1).getBytes(StandardCharsets.UTF_8)));
+            orders.skip(values.size() < 5 ? 1 : 0);
+        }
+        orders.upload();
+
+        List<String> printed = new ArrayList<>();
+        for (String line : dump("").exits(0).out().lines().toList()) {
+            printed.add(Json.MAPPER.readTree(line).get("value").asText());
+        }
+
+        assertThat(printed.equals(values)).as("the values are equal").isTrue();
+        assertThat(orders.plugin.fetches).containsExactly("0.log@0");
     }
 
     @Test
