@@ -171,6 +171,7 @@ public final class Bench implements Callable<Integer> {
         step("repair from a bucket");
         try (JdbcCatalogue database = JdbcCatalogue.startDurable()) {
             Rebuilding.measure(database, directory, quick ? 100 : 10_000, results);
+            Verifying.measure(database, directory, quick ? Verifying.Size.QUICK : Verifying.Size.FULL, results);
         }
     }
 

@@ -2,14 +2,18 @@ package dev.shelfmark.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.tool.console.OutputOption;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The short form of {@code bin/bench} measures every row. The bench itself checks every answer; no time is judged. */
@@ -23,7 +27,7 @@ final class BenchTest {
 
     @Test
     void everyRowIsMeasured() {
-        assertThat(rowsOf("--quick")).hasSize(18).noneMatch(row -> row.endsWith(","));
+        assertThat(rowsOf("--quick")).hasSize(24).noneMatch(row -> row.endsWith(","));
     }
 
     @Test
@@ -33,6 +37,13 @@ final class BenchTest {
                 .hasSize(7)
                 .filteredOn(row -> row.contains("connections") || row.contains("p99"))
                 .noneMatch(row -> row.endsWith(",0"));
+    }
+
+    @Test
+    void segmentsOfOneGibAreVerifiedInASmallHeap(@TempDir Path directory) throws IOException {
+        try (JdbcCatalogue database = JdbcCatalogue.start()) {
+            new Verifying(database, directory, 1 << 30).checkInOwnJvm(4, "-Xmx64m");
+        }
     }
 
     private static List<String> rowsOf(String... arguments) {
