@@ -56,6 +56,12 @@ public final class Shell {
     public MemoryBrokers brokers = new MemoryBrokers(CLUSTER, 3);
     public volatile boolean stopped;
 
+    /** Whether commands take their error stream for a terminal, and show their progress. */
+    public boolean onTerminal;
+
+    /** The error stream of the latest command, which may still be running. */
+    public volatile StringWriter latestErr = new StringWriter();
+
     /** What an operator types; null if there is no terminal. */
     public @Nullable String typed;
 
@@ -160,6 +166,7 @@ public final class Shell {
         List<String> all = new ArrayList<>(List.of(args[0].split(" ")));
         all.addAll(List.of(args).subList(1, args.length));
         StringWriter err = new StringWriter();
+        latestErr = err;
         StringBuilder terminal = new StringBuilder();
         ToolContext context = new ToolContext(
                 List.of(provider),
@@ -167,7 +174,7 @@ public final class Shell {
                 Clock.fixed(NOW, ZoneOffset.UTC),
                 environment,
                 "ada",
-                false,
+                onTerminal,
                 () -> stopped,
                 Optional.ofNullable(typed).map(keys -> new Keyboard(new StringReader(keys))));
         // As in the command itself, results are buffered and messages are not.

@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import dev.shelfmark.compat.broker.Checkout;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -110,6 +111,15 @@ final class ArchitectureTest {
                                 "dev.shelfmark.store.cluster",
                                 "dev.shelfmark.retry")))
                 .check(PRODUCT);
+    }
+
+    @Test
+    void noBrokerGetsAClientOfAnObjectStorage() {
+        for (String store : List.of("jdbc", "dynamodb")) {
+            assertThat(Checkout.built(store + "-store", "shelfmark-" + store + "-"))
+                    .isDirectoryContaining("glob:**/shelfmark-*.jar")
+                    .isDirectoryNotContaining("glob:**/{azure,google,s3}-*.jar");
+        }
     }
 
     @Test

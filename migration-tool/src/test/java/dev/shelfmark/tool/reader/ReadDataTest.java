@@ -16,15 +16,19 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import javax.crypto.AEADBadTagException;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -266,6 +270,48 @@ final class ReadDataTest {
         assertThat(orders.run("check --verify-keys").exits(0).err()).contains("only opened: 2 segments");
 
         assertThat(orders.plugin.fetches).containsExactlyInAnyOrder("0.LEADER_EPOCH", "12.LEADER_EPOCH");
+    }
+
+    @Test
+    void readsSideBySideAndShowsItsProgressInBytes() {
+        orders.shell.onTerminal = true;
+        CountDownLatch bothOpen = new CountDownLatch(2);
+        String progress = " of " + Formats.bytes(first.sizeInBytes() + second.sizeInBytes()) + ", ";
+        orders.plugin.fault = (fetch, content) -> {
+            if (fetch.contains(".log")) {
+                bothOpen.countDown();
+                Awaitility.await().until(() -> bothOpen.getCount() == 0);
+            }
+            if (fetch.startsWith("12.log")) {
+                Awaitility.await()
+                        .until(() -> orders.shell
+                                .latestErr
+                                .toString()
+                                .contains("read " + Formats.bytes(first.sizeInBytes()) + progress));
+            }
+            return content;
+        };
+
+        orders.run("check --read-data").exits(0);
+
+        assertThat(orders.plugin.fetches).doesNotHaveDuplicates();
+    }
+
+    /** A slow machine only makes the pause longer. The limit allows a burst of one second. */
+    @Test
+    void keepsToItsRate() throws IOException {
+        orders.write(new SimpleRecord(40_000, new byte[3 << 19])).upload();
+        orders.write(1).upload();
+        Map<String, Long> fetchedAt = new ConcurrentHashMap<>();
+        orders.plugin.fault = (fetch, content) -> {
+            fetchedAt.put(fetch, System.nanoTime());
+            return content;
+        };
+
+        orders.run("check --read-data --readers 1 --mib-per-second 1").exits(0);
+
+        assertThat(Duration.ofNanos(fetchedAt.getOrDefault("33.log@0", 0L) - fetchedAt.getOrDefault("32.log@0", 0L)))
+                .isGreaterThan(Duration.ofMillis(450));
     }
 
     @Test

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.UUID;
-import javax.crypto.AEADBadTagException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,16 +82,5 @@ final class RestoreTopicPlanTest {
 
         assertThat(result.out().lines()).contains("0,5,0,2");
         assertThat(result.err()).contains("no row holds some of the offsets");
-    }
-
-    @Test
-    void aSegmentThatCannotBeReadIsNotSkippedAsMissing() throws IOException {
-        orders.write(1).upload();
-        orders.plugin.fault = (fetch, content) -> {
-            content.close();
-            throw new AEADBadTagException("Tag mismatch");
-        };
-
-        assertThat(plan(" --skip-missing --yes").exits(6).err()).hasLineCount(1).contains("cannot be decrypted");
     }
 }

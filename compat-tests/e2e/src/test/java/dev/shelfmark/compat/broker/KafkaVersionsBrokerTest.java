@@ -8,6 +8,7 @@ import dev.shelfmark.compat.harness.WriteFault;
 import dev.shelfmark.compat.remote.StoragePoint;
 import dev.shelfmark.plugin.BrokerThread;
 import dev.shelfmark.servers.ChildProcess;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +41,7 @@ final class KafkaVersionsBrokerTest {
 
     @ParameterizedTest
     @MethodSource("versions")
-    void readsBackWhatItTieredAfterAKillAndARestart(String version) {
+    void readsBackWhatItTieredAfterAKillAndARestart(String version) throws IOException {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
                         .kafka(release(version))
@@ -63,7 +64,10 @@ final class KafkaVersionsBrokerTest {
                 cluster.restart(broker);
                 ledger.verify();
                 tierMore(topic, ledger);
+
+                ledger.commit(60).abort(70).write(200);
             }
+            ReadingScenarios.assertReadsAsAConsumer(topic, topic.awaitTiered(0).latestTiered());
             // Under the first leader, the only answer that Kafka has received is that nothing is tiered.
             TieredTopic limited = cluster.create(new TopicSpec("limited", spec.replicas(), spec.config()));
             try (Ledger ledger = new Ledger(limited, 0)) {

@@ -36,8 +36,12 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class ReadingScenarios {
 
     private static ShelfmarkCommand.Result run(TwoBrokers brokers, String line) {
+        return run(brokers.cluster(), line);
+    }
+
+    private static ShelfmarkCommand.Result run(TestCluster cluster, String line) {
         return ShelfmarkCommand.inProcess(
-                Clock.systemUTC(), (line + " --config " + brokers.broker(1).propertiesFile()).split(" "));
+                Clock.systemUTC(), (line + " --config " + cluster.broker(1).propertiesFile()).split(" "));
     }
 
     /** Reads a partition to its end, as a {@code read_committed} consumer. */
@@ -99,13 +103,7 @@ abstract class ReadingScenarios {
             }
             tiered.add(contents(topic, partition, topic.awaitTiered(partition).latestTiered() + 1));
         }
-        Path bucket = brokers.cluster().remoteTier();
-        Path folder = bucket.resolve("undelete-" + topic.id());
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, kept.resolve(bucket.relativize(file)));
-            }
-        }
+        keepObjects(topic, kept);
         topic.delete();
         brokers.awaitAllDeleted(topic);
         TwoBrokers.eventually(
@@ -117,9 +115,7 @@ abstract class ReadingScenarios {
                 + brokers.cluster().bootstrapServers() + " --to ";
 
         assertThat(run(brokers, restore + "undeleted --yes").exits(1).output()).contains("objects first, such as");
-        for (String key : Files.readAllLines(objects)) {
-            Files.copy(kept.resolve(key), bucket.resolve(key), StandardCopyOption.REPLACE_EXISTING);
-        }
+        undelete(topic, kept, objects);
         assertThat(run(brokers, restore + "undeleted --yes").exits(1).output()).contains("retention.ms would delete");
         target.configure("retention.ms", "-1");
         TwoBrokers.eventually(
@@ -127,6 +123,9 @@ abstract class ReadingScenarios {
                 () -> assertThat(run(brokers, restore + "undeleted").output())
                         .contains("new offsets", "nothing was changed"));
         assertThat(target.offsets(0).end()).isZero();
+
+        killWhileCopying(brokers, topic, target);
+        assertThat(target.offsets(0).end()).isLessThan(tiered.get(0).size());
 
         // The large record stops the copy within the second partition.
         run(brokers, restore + "undeleted --yes").exits(4);
@@ -147,7 +146,74 @@ abstract class ReadingScenarios {
         produce(used, 1, "another record");
         assertThat(run(brokers, restore + "used --yes").exits(1).output()).contains("used-1 is not empty");
         assertThat(used.offsets(0).end()).isZero();
-        FileTrees.delete(folder);
+        FileTrees.delete(folderOf(topic));
+    }
+
+    private static Path folderOf(TieredTopic topic) {
+        return topic.cluster().remoteTier().resolve(topic.name() + "-" + topic.id());
+    }
+
+    /** Copies a topic's objects, as a bucket with versioning keeps them. */
+    private static void keepObjects(TieredTopic topic, Path kept) throws IOException {
+        try (Stream<Path> files = Files.walk(folderOf(topic))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, kept.resolve(topic.cluster().remoteTier().relativize(file)));
+            }
+        }
+    }
+
+    private static void undelete(TieredTopic topic, Path kept, Path keys) throws IOException {
+        for (String key : Files.readAllLines(keys)) {
+            Files.copy(
+                    kept.resolve(key), topic.cluster().remoteTier().resolve(key), StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    /** Copies about one segment a second in a process of its own, and kills that once the first have arrived. */
+    private static void killWhileCopying(TwoBrokers brokers, TieredTopic source, TieredTopic target) {
+        ShelfmarkCommand.Run copy = brokers.command()
+                .start(
+                        "restore",
+                        "topic",
+                        "--topic=" + source.name(),
+                        "--to=" + target.name(),
+                        "--broker-config=" + brokers.broker(1).propertiesFile(),
+                        "--mib-per-second=0.004",
+                        "--yes");
+        try {
+            copy.awaitOutput("new offsets");
+            target.await(0, "begun", now -> now.end() > 0);
+        } finally {
+            copy.kill();
+        }
+    }
+
+    @Test
+    void aWrongRetentionIsUndone(TwoBrokers brokers, @TempDir Path kept) throws IOException {
+        TieredTopic topic = brokers.create(TopicSpec.named("expired", 1));
+        long lastWeek = Instant.now().minus(Duration.ofDays(7)).toEpochMilli();
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            ledger.write(200, lastWeek).write(200);
+        }
+        topic.awaitTiered(0);
+        List<String> all = contents(topic, 0, Long.MAX_VALUE);
+        keepObjects(topic, kept);
+        topic.configure("retention.ms", Long.toString(Duration.ofDays(1).toMillis()));
+        TwoBrokers.eventually(
+                "the old segments to be deleted",
+                () -> assertThat(brokers.records(topic))
+                        .noneMatch(row -> row.state().live() && row.maxTimestampMs() == lastWeek));
+        int lost = Math.toIntExact(topic.offsets(0).start());
+        TieredTopic target = createTarget(brokers, "unexpired", "retention.ms", "-1");
+        Path objects = kept.resolve("objects.txt");
+        String restore = "restore topic --topic expired --to unexpired --yes --objects " + objects
+                + " --bootstrap-server " + brokers.cluster().bootstrapServers();
+
+        run(brokers, restore).exits(1);
+        undelete(topic, kept, objects);
+        run(brokers, restore).exits(0);
+
+        assertThat(contents(target, 0, Long.MAX_VALUE)).hasSizeGreaterThan(100).isEqualTo(all.subList(0, lost));
     }
 
     private static String incompressible() {
@@ -175,12 +241,20 @@ abstract class ReadingScenarios {
                         .all(),
                 "deleting records");
 
-        assertThat(run(brokers, "check --topic reading --read-data").exits(0).output())
+        assertReadsAsAConsumer(topic, tiered);
+    }
+
+    /** Verifies the segments of a topic with one partition, and compares its dump with what a consumer gets. */
+    static void assertReadsAsAConsumer(TieredTopic topic, long tiered) throws IOException {
+        TestCluster cluster = topic.cluster();
+        assertThat(run(cluster, "check --read-data --topic " + topic.name())
+                        .exits(0)
+                        .output())
                 .containsPattern("intact: \\d\\d+ segments");
         String dump = run(
-                        brokers,
-                        "dump --topic reading --bootstrap-server "
-                                + brokers.cluster().bootstrapServers())
+                        cluster,
+                        "dump --topic " + topic.name() + " --to-offset " + tiered + " --bootstrap-server "
+                                + cluster.bootstrapServers())
                 .exits(0)
                 .output();
 

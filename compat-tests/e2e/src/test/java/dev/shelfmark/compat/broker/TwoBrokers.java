@@ -70,10 +70,15 @@ final class TwoBrokers implements AutoCloseable {
                 KafkaMapping.key(cluster.clusterId(), new TopicIdPartition(topic.id(), topic.partition(0))), 0);
     }
 
+    /** Returns the packaged command, with the owner's login. */
+    ShelfmarkCommand command() {
+        return ShelfmarkCommand.in(
+                cluster.directory().resolve("tool"), catalogue.ownerSettings(), cluster.bootstrapServers());
+    }
+
     /** Runs a command for one topic, with the owner's login, the brokers and the bucket. */
     ShelfmarkCommand.Result shelfmark(String command, TieredTopic topic) {
-        Path tool = ShelfmarkCommand.in(cluster.directory().resolve("tool"), catalogue.ownerSettings(), "")
-                .directory();
+        Path tool = command().directory();
         String line = command + " --topic " + topic.name() + " --config " + tool.resolve(ShelfmarkCommand.CONFIG)
                 + " --bootstrap-server " + cluster.bootstrapServers() + " --bucket "
                 + cluster.remoteTier().toAbsolutePath() + " --aiven-custom-metadata REMOTE_SIZE,OBJECT_KEY";
