@@ -295,7 +295,7 @@ class RecoveryBrokerTest {
                 run(elect);
                 assertThat(run(showLeaderless)).isBlank();
             });
-            empty.format(cluster.clusterId());
+            empty.format(cluster.clusterId(), List.of());
             empty.start();
             cluster.awaitUp(empty);
             assertThat(commands.stream().skip(2).map(this::run).collect(Collectors.joining()))
