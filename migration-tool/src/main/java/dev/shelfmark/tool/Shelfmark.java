@@ -38,6 +38,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -148,6 +149,8 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root {
         }
         // Kafka's cache logs every event that it drops. 'migrate' counts and reports these.
         System.setProperty(KAFKA_CACHE_LOG_LEVEL, "off");
+        // Kafka's SCRAM client signs a number in the locale's digits, so with Arabic ones every login is refused.
+        Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         List<StoreProvider> providers = ServiceLoader.load(StoreProvider.class).stream()
                 .map(ServiceLoader.Provider::get)
                 .toList();
