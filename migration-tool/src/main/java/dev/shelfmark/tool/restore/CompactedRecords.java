@@ -7,11 +7,16 @@ import dev.shelfmark.tool.kafka.KafkaClients;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -39,7 +44,11 @@ final class CompactedRecords {
     private final Map<PartitionAndKey, Backup.SavedRecord> latest = new LinkedHashMap<>();
     private long bytes;
 
-    private record PartitionAndKey(int partition, ByteBuffer key) {}
+    private record PartitionAndKey(int partition, ByteBuffer key) {
+        PartitionAndKey(int partition, byte[] key) {
+            this(partition, ByteBuffer.wrap(key));
+        }
+    }
 
     CompactedRecords(String topic) {
         this.topic = topic;
@@ -52,12 +61,31 @@ final class CompactedRecords {
      */
     static List<Backup.SavedRecord> read(KafkaClients kafka, String topic, List<TopicPartition> partitions) {
         CompactedRecords records = new CompactedRecords(topic);
-        kafka.consume("serve the records of " + topic, Map.of("isolation.level", "read_committed"), consumer -> {
-            for (TopicPartition partition : partitions) {
-                records.addAll(consumer, partition);
+        forEachRecord(kafka, topic, partitions, records::add);
+        return records.toList();
+    }
+
+    /** Counts the records of a restored topic that are not from the backup, and so were written by a client. */
+    static long countUnsaved(KafkaClients kafka, Plan.Topic topic) {
+        Predicate<ConsumerRecord<byte[], byte[]>> unsaved = unsaved(topic.records());
+        List<TopicPartition> partitions =
+                topic.partitions().stream().map(Plan.Partition::name).toList();
+        LongAdder count = new LongAdder();
+        forEachRecord(kafka, topic.name(), partitions, record -> {
+            if (unsaved.test(record)) {
+                count.increment();
             }
         });
-        return records.toList();
+        return count.sum();
+    }
+
+    /** Tombstones do not count: they add nothing to an empty topic, and a schema registry writes one at each start. */
+    static Predicate<ConsumerRecord<byte[], byte[]>> unsaved(List<Backup.SavedRecord> saved) {
+        Map<PartitionAndKey, byte[]> values = new HashMap<>();
+        saved.forEach(each -> values.put(new PartitionAndKey(each.partition(), each.key()), each.value()));
+        return record -> record.key() != null
+                && record.value() != null
+                && !Arrays.equals(record.value(), values.get(new PartitionAndKey(record.partition(), record.key())));
     }
 
     /** Writes a topic's saved records. Doing so twice changes nothing for a reader of a compacted topic. */
@@ -69,7 +97,22 @@ final class CompactedRecords {
                         .toList());
     }
 
-    private void addAll(KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition) {
+    private static void forEachRecord(
+            KafkaClients kafka,
+            String topic,
+            List<TopicPartition> partitions,
+            Consumer<ConsumerRecord<byte[], byte[]>> action) {
+        kafka.consume("serve the records of " + topic, Map.of("isolation.level", "read_committed"), consumer -> {
+            for (TopicPartition partition : partitions) {
+                readToEnd(consumer, partition, action);
+            }
+        });
+    }
+
+    private static void readToEnd(
+            KafkaConsumer<byte[], byte[]> consumer,
+            TopicPartition partition,
+            Consumer<ConsumerRecord<byte[], byte[]>> action) {
         Set<TopicPartition> only = Set.of(partition);
         consumer.assign(only);
         consumer.seekToBeginning(only);
@@ -77,7 +120,7 @@ final class CompactedRecords {
         Deadline silence = Deadline.in(SILENCE);
         while (consumer.position(partition) < end) {
             long before = consumer.position(partition);
-            consumer.poll(POLL).forEach(this::add);
+            consumer.poll(POLL).forEach(action);
             if (consumer.position(partition) > before) {
                 silence = Deadline.in(SILENCE);
             } else if (silence.passed()) {
@@ -93,7 +136,7 @@ final class CompactedRecords {
             // Compaction drops such a record too.
             return;
         }
-        PartitionAndKey key = new PartitionAndKey(record.partition(), ByteBuffer.wrap(record.key()));
+        PartitionAndKey key = new PartitionAndKey(record.partition(), record.key());
         Backup.SavedRecord replaced = latest.remove(key);
         if (replaced != null) {
             bytes -= size(replaced);

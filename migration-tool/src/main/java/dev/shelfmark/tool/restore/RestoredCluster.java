@@ -173,7 +173,7 @@ final class RestoredCluster {
         return forgotten.size();
     }
 
-    /** Writes the saved records of compacted topics. */
+    /** Writes the saved records of compacted topics, and warns of those that a client has found empty and written to. */
     void writeSavedRecords(Consumer<String> report) {
         for (Plan.Topic topic : plan.topics()) {
             if (!topic.records().isEmpty()) {
@@ -181,6 +181,13 @@ final class RestoredCluster {
                 CompactedRecords.write(kafka, topic);
                 report.accept(topic.name() + ": wrote "
                         + Formats.count(topic.records().size(), "saved record"));
+                long unsaved = CompactedRecords.countUnsaved(kafka, topic);
+                if (unsaved > 0) {
+                    report.accept(
+                            "warning: " + topic.name() + ": a client has written " + Formats.count(unsaved, "record")
+                                    + " too early, such as a schema under an id that was taken. Saved records have replaced those"
+                                    + " with the same key; check the others, and restart that client");
+                }
             }
         }
     }

@@ -13,8 +13,21 @@ class CompactedRecordsTest {
     private final CompactedRecords records = new CompactedRecords("_schemas");
 
     private void add(int partition, String key, @Nullable String value) {
+        records.add(record(partition, key, value));
+    }
+
+    private static ConsumerRecord<byte[], byte[]> record(int partition, String key, @Nullable String value) {
         byte[] bytes = value == null ? null : value.getBytes(UTF_8);
-        records.add(new ConsumerRecord<>("_schemas", partition, 0, key.getBytes(UTF_8), bytes));
+        return new ConsumerRecord<>("_schemas", partition, 0, key.getBytes(UTF_8), bytes);
+    }
+
+    @Test
+    void anEarlyClientsRecordsAreToldFromSavedOnesAndTombstones() {
+        add(0, "a", "saved");
+
+        assertThat(CompactedRecords.unsaved(records.toList()))
+                .accepts(record(0, "a", "other"), record(0, "b", "saved"), record(1, "a", "saved"))
+                .rejects(record(0, "a", "saved"), record(0, "noop", null));
     }
 
     @Test
