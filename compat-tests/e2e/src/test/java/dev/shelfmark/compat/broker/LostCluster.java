@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Loses a test cluster's disks, and runs the commands of "The whole cluster is lost" in docs/restore.md on it. */
 final class LostCluster {
@@ -33,6 +32,7 @@ final class LostCluster {
     private final TestCluster cluster;
     private final List<String> commands;
     private final Map<String, String> placeholders = new HashMap<>();
+    private final ShelfmarkCommand packaged;
     private final Path restored;
     private boolean backedUp;
 
@@ -41,8 +41,8 @@ final class LostCluster {
         commands = commands("The whole cluster is lost");
         assertThat(commands).hasSameSizeAs(Step.values());
 
-        Path work = ShelfmarkCommand.in(cluster.directory().resolve("tool"), catalogue.ownerSettings(), "")
-                .directory();
+        packaged = ShelfmarkCommand.in(cluster.directory().resolve("tool"), catalogue.ownerSettings(), cluster.bootstrapServers());
+        Path work = packaged.directory();
         restored = work.resolve("restored");
         for (String file : List.of("owner.properties", "backup.json", "restored")) {
             placeholders.put(file, work.resolve(file).toString());
@@ -76,9 +76,14 @@ final class LostCluster {
         return commands.get(List.of(Step.values()).indexOf(step));
     }
 
-    private List<Broker> nodes() {
-        return Stream.concat(cluster.controller().stream(), cluster.brokers().stream())
-                .toList();
+    /** Returns the option with which a command logs in as this user, and is patient with a busy machine. */
+    String loginAs(String user) {
+        Map<String, String> settings = new HashMap<>(Scram.login(user));
+        settings.put("request.timeout.ms", "30000");
+        settings.put("default.api.timeout.ms", "120000");
+        Path file = restored.resolveSibling(user + ".properties");
+        FileTrees.writeProperties(file, settings);
+        return "--command-config=" + file;
     }
 
     Path restored() {
@@ -86,12 +91,12 @@ final class LostCluster {
     }
 
     void loseDisks() {
-        nodes().stream().filter(Broker::alive).forEach(Broker::kill);
-        nodes().forEach(node -> FileTrees.delete(node.data()));
+        cluster.nodes().stream().filter(Broker::alive).forEach(Broker::kill);
+        cluster.nodes().forEach(node -> FileTrees.delete(node.data()));
     }
 
     void copyDirectories() throws IOException, InterruptedException {
-        for (Broker node : nodes()) {
+        for (Broker node : cluster.nodes()) {
             String command = command(Step.COPY)
                     .replace("node-1", "node-" + node.id())
                     .replace("/var/lib/kafka", "'" + Files.createDirectories(node.data()) + "'");
@@ -103,7 +108,7 @@ final class LostCluster {
     }
 
     void startNodes() {
-        nodes().forEach(Broker::start);
+        cluster.nodes().forEach(Broker::start);
     }
 
     /** Does to each broker's directory what a first start that fails does. */
@@ -113,25 +118,33 @@ final class LostCluster {
         }
     }
 
-    /** Runs one of the page's commands in this process, ten minutes after the disaster. */
+    /** Runs one of the page's commands in this process: a backup now, and the others ten minutes later. */
     ShelfmarkCommand.Result run(Step step, String... more) {
         backedUp |= step == Step.BACKUP;
         String command = command(step).substring("shelfmark ".length());
         List<String> arguments = new ArrayList<>();
         for (String word : (backedUp ? command : command.replace("--backup backup.json", "")).split(" +", -1)) {
             if (word.equals("nodes/*.properties")) {
-                nodes().forEach(Broker::writeProperties);
-                nodes().forEach(node -> arguments.add(node.propertiesFile().toString()));
+                cluster.nodes().forEach(Broker::writeProperties);
+                cluster.nodes()
+                        .forEach(node -> arguments.add(node.propertiesFile().toString()));
             } else {
                 arguments.add(placeholders.getOrDefault(word, word));
             }
         }
         arguments.addAll(List.of(more));
-        Clock later = Clock.offset(Clock.systemUTC(), Duration.ofMinutes(10));
-        ShelfmarkCommand.Result result = ShelfmarkCommand.inProcess(later, arguments.toArray(String[]::new));
+        Clock clock = Clock.offset(Clock.systemUTC(), Duration.ofMinutes(step == Step.BACKUP ? 0 : 10));
+        ShelfmarkCommand.Result result = ShelfmarkCommand.inProcess(clock, arguments.toArray(String[]::new));
         System.out.println("$ shelfmark " + command);
         result.output().lines().limit(30).forEach(System.out::println);
         return result;
+    }
+
+    /** Runs {@code restore finish} as a process of its own, on a machine whose locale has other digits. */
+    ShelfmarkCommand.Result finishInArabic(String login) {
+        return packaged.withJavaOptions("-Duser.language=ar -Duser.country=EG")
+                .start("restore", "finish", "--from", restored.toString(), login)
+                .await(Duration.ofMinutes(10));
     }
 
     /** Brings the bucket's segments into the catalogue, with the custom metadata that this storage plugin keeps. */

@@ -1,14 +1,17 @@
 package dev.shelfmark.compat.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.compat.broker.LostCluster.Step;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.servers.Ports;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.io.IOException;
@@ -18,7 +21,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +32,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -41,6 +47,8 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.provider.FileConfigProvider;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
@@ -70,142 +78,358 @@ class RestoreBrokerTest {
             new AccessControlEntry("User:ada", "*", AclOperation.READ, AclPermissionType.ALLOW));
     private static final ClientQuotaEntity EVERY_USER = new ClientQuotaEntity(Collections.singletonMap("user", null));
 
+    /** A client that may use the topic {@code orders} and the group {@code behind}, and nothing else. */
+    private static final String SHOP = "shop";
+
+    /** A login with no more than the help of {@code backup} asks for. */
+    private static final String TIMER = "timer";
+
+    private static final List<AclBinding> GRANTS = List.of(
+            allow(SHOP, AclOperation.READ, ResourceType.TOPIC, "orders"),
+            allow(SHOP, AclOperation.WRITE, ResourceType.TOPIC, "orders"),
+            allow(SHOP, AclOperation.READ, ResourceType.GROUP, "behind"),
+            allow(TIMER, AclOperation.DESCRIBE, ResourceType.CLUSTER, "kafka-cluster"),
+            allow(TIMER, AclOperation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, "kafka-cluster"),
+            allow(TIMER, AclOperation.DESCRIBE, ResourceType.TOPIC, "*"),
+            allow(TIMER, AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, "*"),
+            allow(TIMER, AclOperation.DESCRIBE, ResourceType.GROUP, "*"),
+            allow(TIMER, AclOperation.READ, ResourceType.TOPIC, "_schemas"));
+
+    private static final Map<TopicPartition, OffsetAndMetadata> BEHIND =
+            Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(17, Optional.of(0), "a note"));
+
     @Test
-    void threeBrokersComeBackFromTheBucketAlone() throws Exception {
+    @Timeout(1500)
+    void aSecuredClusterComesBackFromTheBucketAndAnOutdatedBackup() throws Exception {
         SkippedBackEnds.abortIfNamed("postgres");
+        // Kafka's SCRAM client cannot log in with the Arabic digits of the tests' locale.
+        Locale locale = Locale.getDefault(Locale.Category.FORMAT);
+        Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = LostCluster.builder(catalogue)
                         .brokers(3)
+                        .controllers(3)
+                        .secured(SHOP, TIMER)
+                        // On a busy machine, neither a broker nor the active controller must count as gone.
+                        .nodeConfig("broker.session.timeout.ms", "60000")
+                        .nodeConfig("initial.broker.registration.timeout.ms", "300000")
+                        .nodeConfig("controller.quorum.fetch.timeout.ms", "60000")
+                        .nodeConfig("controller.quorum.request.timeout.ms", "20000")
                         .brokerConfig("log.local.retention.ms", DAY_MS)
                         .startAfter(catalogue::register)) {
-            LostCluster lost = new LostCluster(cluster, catalogue);
-            String brokers = cluster.bootstrapServers();
-            TieredTopic orders =
-                    cluster.create(topic("orders", 1, 2, 3).partitions(3).with("retention.ms", WEEK_MS));
-            TieredTopic payments = cluster.create(topic("payments", 2, 3).with("retention.bytes", "1000000"));
-            cluster.create(new TopicSpec("compacted", List.of(List.of(1)), Map.of("cleanup.policy", "compact")));
-            TopicPartition schemas = createSchemas(cluster);
-            List<String> savedSchemas = contents(brokers, schemas, 4).subList(2, 4);
-            List<TieredTopic> small = List.of(
-                    cluster.create(inheriting(
-                            topic("brief", 1, 2).with("retention.ms", SIX_HOURS_MS),
-                            "local.retention.ms",
-                            "retention.bytes")),
-                    cluster.create(
-                            topic("capped", 1, 2).with("retention.ms", MONTH_MS).with("local.retention.ms", DAY_MS)),
-                    cluster.create(topic("doomed", 1, 2).with("retention.ms", MONTH_MS)));
-            for (TieredTopic topic : small) {
-                write(brokers, topic.partition(0), 3_000);
+            try {
+                Drill drill = new Drill(cluster, catalogue);
+                drill.fillAndBackUp();
+                drill.outliveTheBackup();
+                drill.loseEverything();
+                drill.writeDirectories();
+                drill.startOneBrokerLate();
+                drill.finishDespiteEarlyClients();
+                drill.compareWithTheLostCluster();
+                drill.goOnWorking();
+                drill.resumeRetention();
+            } catch (Exception | AssertionError e) {
+                cluster.printLogs(System.out);
+                throw e;
             }
-            fill(orders, payments);
+        } finally {
+            Locale.setDefault(Locale.Category.FORMAT, locale);
+        }
+    }
+
+    /** The steps of the drill, and what the lost cluster had. */
+    private static final class Drill {
+        private final TestCluster cluster;
+        private final JdbcCatalogue catalogue;
+        private final LostCluster lost;
+        private final Map<String, String> client;
+        private final String admin;
+        private final TieredTopic orders;
+        private final TieredTopic payments;
+        private final TieredTopic schemas;
+        private final TieredTopic brief;
+        private final TieredTopic capped;
+        private final TieredTopic doomed;
+
+        /** The offset after the last tiered record of each partition whose records are compared. */
+        private final Map<TopicPartition, Long> ends = new LinkedHashMap<>();
+
+        private long ordersEnd;
+        private List<String> savedSchemas = List.of();
+        private List<String> all = List.of();
+        private List<String> committed = List.of();
+
+        Drill(TestCluster cluster, JdbcCatalogue catalogue) throws Exception {
+            this.cluster = cluster;
+            this.catalogue = catalogue;
+            lost = new LostCluster(cluster, catalogue);
+            client = cluster.clientSettings();
+            admin = lost.loginAs(Scram.ADMIN);
+            cluster.admin().createAcls(GRANTS).all().get();
+            orders = cluster.create(topic("orders", 1, 2, 3)
+                    .partitions(3)
+                    .with("retention.ms", WEEK_MS)
+                    .with("min.insync.replicas", "2"));
+            payments = cluster.create(topic("payments", 2, 3).with("retention.bytes", "1000000"));
+            cluster.create(new TopicSpec("compacted", List.of(List.of(1)), Map.of("cleanup.policy", "compact")));
+            schemas = cluster.create(new TopicSpec(
+                    "_schemas",
+                    List.of(List.of(1, 2, 3)),
+                    Map.of("cleanup.policy", "compact", "min.insync.replicas", "2")));
+            brief = cluster.create(inheriting(
+                    topic("brief", 1, 2).with("retention.ms", SIX_HOURS_MS), "local.retention.ms", "retention.bytes"));
+            capped = cluster.create(
+                    topic("capped", 1, 2).with("retention.ms", MONTH_MS).with("local.retention.ms", DAY_MS));
+            doomed = cluster.create(topic("doomed", 1, 2, 3).with("retention.ms", MONTH_MS));
+        }
+
+        /** Writes in several leader epochs and in transactions, commits offsets, and takes the backup. */
+        void fillAndBackUp() throws Exception {
+            // The last two records replace the first two.
+            write(client, schemas.partition(0), 2);
+            write(client, schemas.partition(0), 2);
+            savedSchemas = contents(client, schemas.partition(0), 4).subList(2, 4);
+            List<TieredTopic> small = List.of(brief, capped, doomed);
+            for (TieredTopic topic : small) {
+                write(client, topic.partition(0), 3_000);
+            }
+            for (List<Integer> replicas : List.of(List.of(1, 2, 3), List.of(2, 3, 1), List.of(3, 1, 2))) {
+                orders.lead(0, replicas.get(0), replicas);
+                write(client, orders.partition(0), 12_000);
+            }
+            write(client, orders.partition(1), 5_000);
+            transactions(client, payments.partition(0));
             small.forEach(topic -> topic.awaitTiered(0));
-            long ordersEnd = orders.awaitTiered(0).localStart();
-            Map<TopicPartition, Long> ends = Map.of(
-                    orders.partition(0), ordersEnd,
-                    orders.partition(1), orders.awaitTiered(1).localStart(),
-                    payments.partition(0), payments.awaitTiered(0).localStart());
-            cluster.admin()
-                    .deleteRecords(Map.of(orders.partition(1), RecordsToDelete.beforeOffset(50)))
-                    .all()
-                    .get();
-            var behind = Map.of(orders.partition(0), new OffsetAndMetadata(17, Optional.of(0), "a note"));
-            cluster.admin().alterConsumerGroupOffsets("behind", behind).all().get();
-            cluster.admin()
-                    .alterConsumerGroupOffsets(
-                            "ahead",
-                            Map.of(
-                                    orders.partition(0),
-                                    new OffsetAndMetadata(orders.offsets(0).end())))
-                    .all()
-                    .get();
-            List<String> all = read(brokers, ends, "read_uncommitted");
-            List<String> committed = read(brokers, ends, "read_committed");
-            assertThat(all).hasSizeGreaterThan(50_000).hasSizeGreaterThan(committed.size());
-            assertThat(lost.run(Step.BACKUP, "--save-records=orders").exits(2).output())
+            ordersEnd = awaitTiered(orders, 0);
+            awaitTiered(payments, 0);
+            deleteRecords(orders.partition(1), 50);
+            cluster.admin().alterConsumerGroupOffsets("behind", BEHIND).all().get();
+            var ahead = Map.of(
+                    orders.partition(0), new OffsetAndMetadata(orders.offsets(0).end()));
+            cluster.admin().alterConsumerGroupOffsets("ahead", ahead).all().get();
+
+            String timer = lost.loginAs(TIMER);
+            assertThat(lost.run(Step.BACKUP, timer, "--save-records=orders")
+                            .exits(2)
+                            .output())
                     .contains("not compacted");
-            lost.run(Step.BACKUP, "--save-records=_schemas").exits(0);
+            lost.run(Step.BACKUP, timer, "--save-records=_schemas").exits(0);
             // As if the week had passed: by the saved retention, every record of orders has expired.
             Path backup = lost.restored().resolveSibling("backup.json");
             Files.writeString(backup, Files.readString(backup).replace(WEEK_MS, "1000"));
             // As 0.1.0 saved a topic whose brokers had a longer local retention than its own total one.
             Files.writeString(backup, Files.readString(backup).replace(MONTH_MS, SIX_HOURS_MS));
+        }
 
+        /** Adds records, a topic and two partitions, of which one stays empty, and lets a log's first segment expire. */
+        void outliveTheBackup() throws Exception {
+            TieredTopic later = cluster.create(topic("later", 3, 2, 1));
+            cluster.admin()
+                    .createPartitions(Map.of("orders", NewPartitions.increaseTo(5)))
+                    .all()
+                    .get();
+            deleteRecords(brief.partition(0), 1_500);
+            write(client, later.partition(0), 3_000);
+            write(client, orders.partition(1), 3_000);
+            write(client, orders.partition(3), 3_000);
+            awaitTiered(later, 0);
+            awaitTiered(orders, 1);
+            awaitTiered(orders, 3);
+            Awaitility.await("the first segment of " + brief + " to be deleted")
+                    .atMost(LIMIT)
+                    .until(() -> catalogue.records(cluster.clusterId(), brief.id(), 0).stream()
+                            .filter(row -> row.endOffset() < 1_500)
+                            .allMatch(row -> row.state() == SegmentState.DELETE_SEGMENT_FINISHED));
+        }
+
+        void loseEverything() {
+            all = read(client, ends, "read_uncommitted");
+            committed = read(client, ends, "read_committed");
+            assertThat(all).hasSizeGreaterThan(50_000).hasSizeGreaterThan(committed.size());
             lost.loseDisks();
             catalogue.server().dropDatabase(JdbcCatalogue.DATABASE);
             catalogue.createDatabase(JdbcCatalogue.DATABASE);
+        }
 
+        /** Follows each refusal and note of the plan, as an operator would. */
+        void writeDirectories() throws Exception {
+            cluster.brokers().forEach(this::useConfigProvider);
             lost.run(Step.SCHEMA).exits(0);
             lost.repair();
-            assertThat(lost.run(Step.PLAN).exits(0).output()).contains("nothing was tiered: compacted");
+
+            assertThat(lost.run(Step.PLAN).exits(2).output()).contains("add --scram-file");
+            String users = "--scram-file="
+                    + Files.write(
+                            cluster.directory().resolve("users.txt"),
+                            Stream.of(Scram.NODE, Scram.ADMIN, SHOP)
+                                    .map(Scram::credential)
+                                    .toList());
+            assertThat(lost.run(Step.PLAN, users).exits(1).output())
+                    .contains("nothing was tiered: compacted", "orders (from 3 to at least 4)", "--accept-later-start")
+                    .containsPattern("in no backup; assuming replication factor 3.*: later")
+                    .containsPattern("before the first readable segment: .*brief-0");
             assertThat(lost.restored()).doesNotExist();
-            lost.run(Step.WRITE).exits(0);
+            lost.run(Step.WRITE, users, "--partitions=orders=5", "--accept-later-start", "--silence=1s")
+                    .exits(0);
             lost.copyDirectories();
             lost.forgetLogStarts();
-            startOneBrokerLate(lost, cluster);
-            // A consumer that has connected too early, and has skipped to the end.
-            cluster.admin()
-                    .alterConsumerGroupOffsets("behind", Map.of(orders.partition(0), new OffsetAndMetadata(ordersEnd)))
-                    .all()
-                    .get();
-            String finished = lost.run(Step.FINISH).exits(0).output();
-            assertThat(finished).contains("were read: 6", "of payments-0, whose end", "was set again: 1");
-            assertThat(contents(brokers, schemas, 2)).isEqualTo(savedSchemas);
+        }
 
-            assertThat(read(brokers, ends, "read_uncommitted")).isEqualTo(all);
-            assertThat(read(brokers, ends, "read_committed")).isEqualTo(committed);
-            assertThat(write(brokers, orders.partition(0), 3_000)).isEqualTo(ordersEnd);
-            assertThat(write(brokers, orders.partition(2), 1)).isZero();
+        /** Moves the passwords into a file, and the setting without which the storage plugin finds nothing. */
+        private void useConfigProvider(Broker broker) {
+            Path file = cluster.directory().resolve("secrets-" + broker.id());
+            Map<String, String> secrets = new HashMap<>();
+            for (String key : List.of(
+                    NodeProperties.SCRAM_JAAS,
+                    "rlmm.config.jdbc.password",
+                    "rsm.config." + FileSystemRemoteStorageManager.DIRECTORY)) {
+                secrets.put(key, broker.setting(key));
+                broker.configure(key, "${file:" + file + ":" + key + "}");
+            }
+            FileTrees.writeProperties(file, secrets);
+            broker.configure("config.providers", "file");
+            broker.configure("config.providers.file.class", FileConfigProvider.class.getName());
+        }
+
+        /** While a broker is missing its partitions have no leader, until the operator follows the advice. */
+        void startOneBrokerLate() throws Exception {
+            cluster.controllers().forEach(Broker::start);
+            List<Broker> early = List.of(cluster.broker(1), cluster.broker(2));
+            early.forEach(Broker::start);
+            early.forEach(cluster::awaitUp);
+            assertThat(lost.run(Step.FINISH, admin, "--timeout=2s").exits(1).output())
+                    .contains("orders-0", "these brokers do not run: 3.", "--election-type unclean");
             assertThat(cluster.admin()
-                            .listConsumerGroupOffsets("behind")
-                            .partitionsToOffsetAndMetadata()
+                            .electLeaders(ElectionType.UNCLEAN, Set.of(orders.partition(0)))
+                            .partitions()
+                            .get()
+                            .values())
+                    .containsExactly(Optional.empty());
+            cluster.broker(3).start();
+            cluster.awaitUp(cluster.broker(3));
+        }
+
+        /** A producer and a schema registry write, and a consumer finds no offset and skips to the end. */
+        void finishDespiteEarlyClients() throws Exception {
+            Map<String, String> shop = cluster.clientSettings(SHOP);
+            assertThat(write(shop, orders.partition(0), 1)).isEqualTo(ordersEnd);
+            assertThat(write(client, schemas.partition(0), 1)).isZero();
+            try (var early = consumer(shop, Map.of("group.id", "behind", "auto.offset.reset", "latest"))) {
+                early.subscribe(List.of(orders.name()));
+                Awaitility.await("the consumer to join its group").atMost(LIMIT).until(() -> {
+                    early.poll(Duration.ofMillis(100));
+                    return !early.assignment().isEmpty();
+                });
+                assertThat(early.position(orders.partition(0), LIMIT)).isGreaterThanOrEqualTo(ordersEnd);
+                early.commitSync(LIMIT);
+
+                assertThat(lost.run(Step.FINISH, admin).exits(4).output())
+                        .contains("was set again: 2", "group behind (its consumers must be stopped)");
+                assertThat(states(catalogue)).containsOnly(ClusterState.RESTORING);
+            }
+            Awaitility.await("the consumer to leave its group")
+                    .atMost(LIMIT)
+                    .until(() -> cluster.admin().describeConsumerGroups(List.of("behind")).all().get().values().stream()
+                            .allMatch(group -> group.members().isEmpty()));
+            assertThat(lost.finishInArabic(admin).exits(0).output())
+                    .contains("were read: 8", "of payments-0, whose end", "_schemas: a client has written 1 record ")
+                    .containsPattern("orders: retention.ms=1000 deletes at least (\\d+) of \\1 segments");
+        }
+
+        void compareWithTheLostCluster() throws Exception {
+            assertThat(read(client, ends, "read_uncommitted")).isEqualTo(all);
+            assertThat(read(client, ends, "read_committed")).isEqualTo(committed);
+            assertThat(contents(client, schemas.partition(0), schemas.offsets(0).end()))
+                    .endsWith(savedSchemas.toArray(String[]::new));
+            assertThat(offsets("behind")).containsAllEntriesOf(BEHIND);
+            Map<String, String> shop = cluster.clientSettings(SHOP);
+            assertThat(nextOffset(shop, "behind", orders.partition(0))).isEqualTo(17);
+            assertThat(nextOffset(client, "ahead", orders.partition(0))).isEqualTo(ordersEnd);
+            assertThatThrownBy(() -> nextOffset(shop, "behind", payments.partition(0)))
+                    .isInstanceOf(TopicAuthorizationException.class);
+            assertThat(cluster.admin()
+                            .describeAcls(AclBindingFilter.ANY)
+                            .values()
                             .get())
-                    .isEqualTo(behind);
-            assertThat(nextOffset(brokers, "behind", orders.partition(0))).isEqualTo(17);
-            assertThat(nextOffset(brokers, "ahead", orders.partition(0))).isEqualTo(ordersEnd);
+                    .containsExactlyInAnyOrderElementsOf(GRANTS);
+            Awaitility.await("every controller to follow the metadata log")
+                    .atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(cluster.admin()
+                                    .describeMetadataQuorum()
+                                    .quorumInfo()
+                                    .get()
+                                    .voters())
+                            .hasSize(3)
+                            .allMatch(voter -> voter.logEndOffset() > 0));
+        }
+
+        void goOnWorking() throws Exception {
+            orders.awaitInSync(0, Set.of(1, 2, 3));
+            assertThat(write(client, orders.partition(0), 3_000)).isEqualTo(ordersEnd + 1);
+            assertThat(write(client, orders.partition(4), 1)).isZero();
             assertThat(orders.awaitTiered(0).latestTiered()).isGreaterThan(ordersEnd);
 
             // One of the three had no replica, and builds it from the remote tier.
-            transactions(brokers, payments.partition(0));
+            transactions(client, payments.partition(0));
             payments.moveTo(0, List.of(1, 2, 3));
-            write(brokers, payments.partition(0), 20_000);
+            write(client, payments.partition(0), 20_000);
             assertThat(payments.awaitTiered(0).start()).isZero();
-            assertThat(read(brokers, ends, "read_committed")).isEqualTo(committed);
+            assertThat(read(client, ends, "read_committed")).isEqualTo(committed);
+        }
 
+        void resumeRetention() throws Exception {
             Path oldest = objects(payments).get(0);
             orders.configure("retention.ms", MONTH_MS);
             cluster.admin().deleteConsumerGroups(List.of("ahead")).all().get();
-            cluster.admin().deleteTopics(List.of("doomed")).all().get();
+            doomed.delete();
             Awaitility.await("every broker to drop the topic")
                     .atMost(LIMIT)
                     .until(() -> cluster.brokers().stream()
                             .noneMatch(broker -> Files.exists(broker.data().resolve("doomed-0"))));
-            lost.run(Step.RETENTION, "--keep-retention=paymnets").exits(2);
-            assertThat(lost.run(Step.RETENTION, "--keep-retention=payments,brief,capped")
+            lost.run(Step.RETENTION, admin, "--keep-retention=paymnets").exits(2);
+            assertThat(lost.run(Step.RETENTION, admin, "--keep-retention=payments,brief,capped")
                             .exits(0)
                             .output())
                     .contains("retention of 0 topics");
-            String resumed = lost.run(Step.RETENTION).exits(0).output();
-            lost.run(Step.DELETE).exits(0);
-            Awaitility.await("retention to delete " + oldest).atMost(LIMIT).until(() -> !Files.exists(oldest));
-            assertThat(orders.offsets(0).start()).isZero();
-            assertThat(finished).containsPattern("orders: retention.ms=1000 deletes at least (\\d+) of \\1 segments");
-            assertThat(resumed)
+            assertThat(lost.run(Step.RETENTION, admin).exits(0).output())
                     .contains(
                             "hidden from this login: doomed",
                             "orders: keeps retention.ms=" + MONTH_MS,
                             "payments: retention.bytes=1000000 deletes at least");
-            assertThat(cluster.admin()
-                            .listConsumerGroupOffsets("ahead")
-                            .partitionsToOffsetAndMetadata()
-                            .get())
-                    .isEmpty();
-            assertThat(ownSettings(cluster, "brief"))
-                    .containsEntry("retention.ms", SIX_HOURS_MS)
-                    .doesNotContainKeys("local.retention.ms", "retention.bytes", "cleanup.policy");
-            assertThat(ownSettings(cluster, "capped"))
-                    .containsEntry("retention.ms", SIX_HOURS_MS)
-                    .containsEntry("local.retention.ms", "-2");
-            assertThat(lost.run(Step.BACKUP).exits(1).output()).contains("move the file away");
+            lost.run(Step.DELETE).exits(0);
+            Awaitility.await("retention to delete " + oldest).atMost(LIMIT).until(() -> !Files.exists(oldest));
+            assertThat(orders.offsets(0).start()).isZero();
+            assertThat(offsets("ahead")).isEmpty();
+            Awaitility.await("the brokers to show the settings").atMost(LIMIT).untilAsserted(() -> {
+                assertThat(ownSettings(cluster, brief.name()))
+                        .containsEntry("retention.ms", SIX_HOURS_MS)
+                        .doesNotContainKeys("local.retention.ms", "retention.bytes", "cleanup.policy");
+                assertThat(ownSettings(cluster, capped.name()))
+                        .containsEntry("retention.ms", SIX_HOURS_MS)
+                        .containsEntry("local.retention.ms", "-2");
+            });
+            assertThat(lost.run(Step.BACKUP, admin).exits(1).output()).contains("move the file away");
+        }
+
+        /** Waits until all closed segments of a partition are tiered, notes where they end, and returns that. */
+        private long awaitTiered(TieredTopic topic, int partition) {
+            long end = topic.awaitTiered(partition).localStart();
+            ends.put(topic.partition(partition), end);
+            return end;
+        }
+
+        private void deleteRecords(TopicPartition partition, long before) throws Exception {
+            cluster.admin()
+                    .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(before)))
+                    .all()
+                    .get();
+        }
+
+        private Map<TopicPartition, OffsetAndMetadata> offsets(String group) throws Exception {
+            return cluster.admin()
+                    .listConsumerGroupOffsets(group)
+                    .partitionsToOffsetAndMetadata()
+                    .get();
         }
     }
 
@@ -219,7 +443,7 @@ class RestoreBrokerTest {
                         .brokerConfig("super.users", "User:ANONYMOUS")
                         .startAfter(catalogue::register)) {
             LostCluster lost = new LostCluster(cluster, catalogue);
-            String brokers = cluster.bootstrapServers();
+            Map<String, String> client = cluster.clientSettings();
             TieredTopic orders = cluster.create(topic("orders", 1));
             TopicPartition partition = orders.partition(0);
             cluster.admin().createAcls(List.of(ACL)).all().get();
@@ -229,10 +453,10 @@ class RestoreBrokerTest {
                     .all()
                     .get();
             // The first producer's only record. With the same producer id, the new cluster's first would be dropped.
-            write(brokers, partition, 1);
-            write(brokers, partition, 3_000);
+            write(client, partition, 1);
+            write(client, partition, 3_000);
             long end = orders.awaitTiered(0).localStart();
-            List<String> all = read(brokers, Map.of(partition, end), "read_committed");
+            List<String> all = read(client, Map.of(partition, end), "read_committed");
             List<Path> objects = objects(orders);
 
             assertThat(lost.run(Step.WRITE, "--silence", "2m").exits(1).output())
@@ -263,15 +487,15 @@ class RestoreBrokerTest {
             old.start();
             try {
                 lost.run(Step.FINISH).exits(0);
-                write("127.0.0.1:" + oldPort, partition, 3_000);
+                write(Map.of("bootstrap.servers", "127.0.0.1:" + oldPort), partition, 3_000);
                 Awaitility.await("the old broker to stay closed")
                         .atMost(LIMIT)
                         .until(() -> !old.logLines("is being restored").isEmpty());
-                assertThat(read(brokers, Map.of(partition, end), "read_committed"))
+                assertThat(read(client, Map.of(partition, end), "read_committed"))
                         .isEqualTo(all);
                 assertThat(objects(orders)).isEqualTo(objects);
-                assertThat(write(brokers, partition, 1)).isEqualTo(end);
-                write(brokers, partition, 3_000);
+                assertThat(write(client, partition, 1)).isEqualTo(end);
+                write(client, partition, 3_000);
                 assertThat(orders.awaitTiered(0).latestTiered()).isGreaterThan(end);
                 assertThat(catalogue.records(cluster.clusterId(), orders.id(), 0))
                         .isNotEmpty()
@@ -292,6 +516,12 @@ class RestoreBrokerTest {
         }
     }
 
+    private static AclBinding allow(String user, AclOperation operation, ResourceType type, String name) {
+        return new AclBinding(
+                new ResourcePattern(type, name, PatternType.LITERAL),
+                new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW));
+    }
+
     private static TopicSpec topic(String name, Integer... replicas) {
         return TopicSpec.named(name, replicas).with("internal.segment.bytes", "65536");
     }
@@ -310,56 +540,16 @@ class RestoreBrokerTest {
                 .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
     }
 
-    /** Creates a compacted topic of four records. The last two replace the first two. */
-    private static TopicPartition createSchemas(TestCluster cluster) throws Exception {
-        TopicPartition partition = cluster.create(
-                        new TopicSpec("_schemas", List.of(List.of(1)), Map.of("cleanup.policy", "compact")))
-                .partition(0);
-        write(cluster.bootstrapServers(), partition, 2);
-        write(cluster.bootstrapServers(), partition, 2);
-        return partition;
-    }
-
     /** Returns the first records without their offsets and epochs. */
-    private static List<String> contents(String brokers, TopicPartition partition, long count) {
-        return read(brokers, Map.of(partition, count), "read_committed").stream()
+    private static List<String> contents(Map<String, String> client, TopicPartition partition, long count) {
+        return read(client, Map.of(partition, count), "read_committed").stream()
                 .map(record -> record.replaceAll("(leaderEpoch|offset) = \\d+", ""))
                 .toList();
     }
 
-    /** While a broker is missing its partitions have no leader, until the operator follows the advice. */
-    private static void startOneBrokerLate(LostCluster lost, TestCluster cluster) throws Exception {
-        cluster.controller().orElseThrow().start();
-        List<Broker> early = List.of(cluster.broker(1), cluster.broker(2));
-        early.forEach(Broker::start);
-        early.forEach(cluster::awaitUp);
-        assertThat(lost.run(Step.FINISH, "--timeout=2s").exits(1).output())
-                .contains("orders-0", "these brokers do not run: 3.", "--election-type unclean");
-        Set<TopicPartition> first = Set.of(new TopicPartition("orders", 0));
-        assertThat(cluster.admin()
-                        .electLeaders(ElectionType.UNCLEAN, first)
-                        .partitions()
-                        .get()
-                        .values())
-                .containsExactly(Optional.empty());
-        cluster.broker(3).start();
-        cluster.awaitUp(cluster.broker(3));
-    }
-
-    /** Writes in several leader epochs, and in transactions. */
-    private static void fill(TieredTopic orders, TieredTopic payments) throws Exception {
-        String brokers = orders.cluster().bootstrapServers();
-        for (List<Integer> replicas : List.of(List.of(1, 2, 3), List.of(2, 3, 1), List.of(3, 1, 2))) {
-            orders.lead(0, replicas.get(0), replicas);
-            write(brokers, orders.partition(0), 12_000);
-        }
-        write(brokers, orders.partition(1), 10_000);
-        transactions(brokers, payments.partition(0));
-    }
-
     /** The last one spans segments and aborts, so some of its records are tiered and its marker is not. */
-    private static void transactions(String brokers, TopicPartition partition) throws Exception {
-        try (var producer = producer(Map.of("bootstrap.servers", brokers, "transactional.id", "payer"))) {
+    private static void transactions(Map<String, String> client, TopicPartition partition) throws Exception {
+        try (var producer = producer(client, Map.of("transactional.id", "payer"))) {
             producer.initTransactions();
             for (int round = 0; round < 2; round++) {
                 producer.beginTransaction();
@@ -396,20 +586,18 @@ class RestoreBrokerTest {
         }
     }
 
-    private static KafkaProducer<String, String> producer(Map<String, Object> settings) {
+    private static KafkaProducer<String, String> producer(Map<String, String> client, Map<String, Object> more) {
+        Map<String, Object> settings = new HashMap<>(client);
+        // One request at a time: a leader that is not ready for the first batch would take the second.
+        settings.put("max.in.flight.requests.per.connection", 1);
+        settings.put("max.block.ms", LIMIT.toMillis());
+        settings.putAll(more);
         return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
     }
 
     /** Writes with a new producer, and returns the first record's offset. */
-    private static long write(String brokers, TopicPartition partition, int count) throws Exception {
-        // One request at a time: a leader that is not ready for the first batch would take the second.
-        try (var producer = producer(Map.of(
-                "bootstrap.servers",
-                brokers,
-                "max.in.flight.requests.per.connection",
-                1,
-                "max.block.ms",
-                LIMIT.toMillis()))) {
+    private static long write(Map<String, String> client, TopicPartition partition, int count) throws Exception {
+        try (var producer = producer(client, Map.of())) {
             return send(producer, partition, count);
         }
     }
@@ -433,16 +621,19 @@ class RestoreBrokerTest {
         return answers.get(0).get().offset();
     }
 
-    private static KafkaConsumer<String, String> consumer(String brokers, String key, String value) {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", brokers, "auto.offset.reset", "none", "fetch.max.wait.ms", 10, key, value);
+    private static KafkaConsumer<String, String> consumer(Map<String, String> client, Map<String, Object> more) {
+        Map<String, Object> settings = new HashMap<>(client);
+        settings.put("auto.offset.reset", "none");
+        settings.put("enable.auto.commit", false);
+        settings.put("fetch.max.wait.ms", 10);
+        settings.putAll(more);
         return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
     }
 
     /** Returns the records below these offsets, each with its offset, epoch, timestamp, headers, key and value. */
-    private static List<String> read(String brokers, Map<TopicPartition, Long> ends, String isolation) {
+    private static List<String> read(Map<String, String> client, Map<TopicPartition, Long> ends, String isolation) {
         List<String> records = new ArrayList<>();
-        try (var consumer = consumer(brokers, "isolation.level", isolation)) {
+        try (var consumer = consumer(client, Map.of("isolation.level", isolation))) {
             ends.forEach((partition, end) -> {
                 consumer.assign(List.of(partition));
                 consumer.seekToBeginning(List.of(partition));
@@ -459,8 +650,8 @@ class RestoreBrokerTest {
     }
 
     /** Returns the offset of the next record that a group gets. */
-    private static long nextOffset(String brokers, String group, TopicPartition partition) {
-        try (var consumer = consumer(brokers, "group.id", group)) {
+    private static long nextOffset(Map<String, String> client, String group, TopicPartition partition) {
+        try (var consumer = consumer(client, Map.of("group.id", group))) {
             consumer.assign(List.of(partition));
             return consumer.poll(LIMIT).iterator().next().offset();
         }
