@@ -41,7 +41,8 @@ final class LostCluster {
         commands = commands("The whole cluster is lost");
         assertThat(commands).hasSameSizeAs(Step.values());
 
-        packaged = ShelfmarkCommand.in(cluster.directory().resolve("tool"), catalogue.ownerSettings(), cluster.bootstrapServers());
+        packaged = ShelfmarkCommand.in(
+                cluster.directory().resolve("tool"), catalogue.ownerSettings(), cluster.bootstrapServers());
         Path work = packaged.directory();
         restored = work.resolve("restored");
         for (String file : List.of("owner.properties", "backup.json", "restored")) {
