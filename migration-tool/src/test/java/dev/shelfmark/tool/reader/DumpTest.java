@@ -151,7 +151,8 @@ final class DumpTest {
     @Test
     void batchesMayLieAcrossTheBlocksOfADownload() throws IOException {
         List<String> values = new ArrayList<>();
-        for (int size : List.of(700_000, 700_000, 1_200_000, 3, 400_000)) {
+        // The first batch fills the window. The next two together have exactly the size of a block.
+        for (int size : List.of(4_500_000, 3, (4 << 20) - 145, 3, 400_000)) {
             values.add(Integer.toString(values.size()).repeat(size));
             // After a hole the reader looks ahead, and that must not move the bytes of the batch.
             orders.write(new SimpleRecord(1, values.get(values.size() - 1).getBytes(StandardCharsets.UTF_8)));
