@@ -33,13 +33,17 @@ public final class StartupChecks {
             where row_security_active(cast(format('%I.%I', cast(:schemaName as text), table_name) as regclass))
             """;
 
-    /** {@code missing} has the privileges that a broker needs and this role lacks, such as {@code delete on segment}. */
+    /**
+     * {@code auditor} is true for a role that may neither insert nor update segments. {@code missing} is for messages:
+     * the privileges that a broker needs and this role lacks, such as {@code delete on segment}.
+     */
     private static final String SERVER = """
             select pg_is_in_recovery() as in_recovery,
                    current_setting('transaction_read_only')::boolean as read_only,
                    current_setting('synchronous_commit') as synchronous_commit,
                    (1000 * extract(epoch from current_setting('statement_timeout')::interval))::bigint as statement_timeout_ms,
                    has_table_privilege(format('%I.cluster', cast(:schemaName as text)), 'update') as owner,
+                   not has_table_privilege(format('%I.segment', cast(:schemaName as text)), 'insert, update') as auditor,
                    current_user as role,
                    (select string_agg(privilege || ' on ' || table_name, ', ' order by table_name, privilege)
                     from unnest(string_to_array(:tables, ','), string_to_array(:privileges, ',')) as needed (table_name, privilege)
@@ -136,11 +140,11 @@ public final class StartupChecks {
 
     private void requirePrivileges(ResultSet server, Client client) throws SQLException {
         String role = server.getString("role");
-        String missing = server.getString("missing");
-        if (missing != null && missing.contains("insert on segment, update on segment")) {
+        if (server.getBoolean("auditor")) {
             throw new StoreException.AccessDenied(
                     "the role " + role + " may only read the catalogue, like an auditor: " + client.roleAdvice, null);
         }
+        String missing = server.getString("missing");
         if (missing != null) {
             throw new StoreException.AccessDenied(
                     "the role " + role + " lacks " + missing + " in the schema " + schema.name()
