@@ -49,7 +49,8 @@ public final class LeaderEpochs {
 
     /** Copies parallel arrays, which must ascend by epoch. */
     public static LeaderEpochs of(int[] epochs, long[] startOffsets) {
-        return new LeaderEpochs(epochs.clone(), startOffsets.clone());
+        // Until the second compiler has seen it, clone() is a call into the JVM, which is slow for every row of a load.
+        return new LeaderEpochs(Arrays.copyOf(epochs, epochs.length), Arrays.copyOf(startOffsets, startOffsets.length));
     }
 
     /** Returns the number of epochs, at least one. */

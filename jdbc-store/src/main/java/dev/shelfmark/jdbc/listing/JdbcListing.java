@@ -6,6 +6,7 @@ import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.connection.RowReader;
 import dev.shelfmark.jdbc.connection.Session;
 import dev.shelfmark.jdbc.partition.Rows;
+import dev.shelfmark.jdbc.partition.SegmentColumns;
 import dev.shelfmark.jdbc.schema.StartupChecks;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionHead;
@@ -24,6 +25,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
@@ -50,10 +53,7 @@ public final class JdbcListing implements CatalogueListing {
             limit :limit
             """;
 
-    private static final String SEGMENTS = """
-            select s.segment_id, s.start_offset, s.end_offset, s.leader_epochs, s.epoch_start_offsets, s.state,
-                   s.max_timestamp_ms, s.size_in_bytes, s.txn_index_empty, s.custom_metadata, s.broker_id,
-                   s.event_timestamp_ms, s.version, s.finished_version
+    private static final String SEGMENTS = "select " + SegmentColumns.SELECTED + """
             from <schema>.segment s
             where s.partition_id = (
                 select p.partition_id as id
@@ -82,23 +82,22 @@ public final class JdbcListing implements CatalogueListing {
             ) p
             """;
 
-    private static final String FIRST_SEGMENTS = """
-            select s.segment_id, s.start_offset, s.end_offset, s.leader_epochs, s.epoch_start_offsets, s.state,
-                   s.max_timestamp_ms, s.size_in_bytes, s.txn_index_empty, s.custom_metadata, s.broker_id,
-                   s.event_timestamp_ms, s.version, s.finished_version
+    /** The ordinal here keeps the planner from caching the rows of each partition, which are never needed again. */
+    private static final String FIRST_SEGMENTS = "select wanted.ordinal, " + SegmentColumns.SELECTED + """
             from <schema>.segment s
             where s.partition_id = p.partition_id and s.deleted_at is %s
             order by s.start_offset, s.segment_id
             limit :limit
             """;
 
-    /** The inner order is that of the arrays and needs no sort, so the statement reads nothing beyond its limit. */
-    private static final String FIRST_PAGES = "select * from (select wanted.ordinal, page.* " + WANTED + """
-              cross join lateral (%s) page
-              order by wanted.ordinal
-              limit :rowsOfSet
-            ) pages
-            order by ordinal, start_offset, segment_id
+    /**
+     * The order is that of the arrays and needs no sort, so the statement reads nothing beyond its limit. A sort of each
+     * partition's rows would add a third to its time, so the caller does that.
+     */
+    private static final String FIRST_PAGES = "select page.* " + WANTED + """
+            cross join lateral (%s) page
+            order by wanted.ordinal
+            limit :rowsOfSet
             """;
 
     private static final String FIRST_LIVE_PAGES = FIRST_PAGES.replace(
@@ -171,9 +170,6 @@ public final class JdbcListing implements CatalogueListing {
             limit :limit
             """;
 
-    /** A position has a number and an id. This one is before all rows, even damaged ones with a negative number. */
-    private static final String START = position(Long.MIN_VALUE, new UUID(0, 0));
-
     private final CatalogueStore store;
     private final Database database;
 
@@ -199,7 +195,11 @@ public final class JdbcListing implements CatalogueListing {
             return page(session, query, limit, row -> {
                 UUID topicId = row.getObject("topic_id", UUID.class);
                 int partition = row.getInt("partition");
-                return entry(position(partition, topicId), TextualId.of(topicId) + "-" + partition, row, Rows::summary);
+                return entry(
+                        new Position(partition, topicId),
+                        () -> TextualId.of(topicId) + "-" + partition,
+                        row,
+                        Rows::summary);
             });
         });
     }
@@ -214,7 +214,7 @@ public final class JdbcListing implements CatalogueListing {
 
     private static Entry<SegmentRecord> segmentEntry(ResultSet row) throws SQLException {
         UUID id = row.getObject("segment_id", UUID.class);
-        return entry(position(row.getLong("start_offset"), id), TextualId.of(id), row, Rows::segment);
+        return entry(new Position(row.getLong("start_offset"), id), () -> TextualId.of(id), row, SegmentColumns::read);
     }
 
     @Override
@@ -228,6 +228,7 @@ public final class JdbcListing implements CatalogueListing {
                     .forEach(found -> byOrdinal
                             .computeIfAbsent(found.getKey(), unused -> new ArrayList<>())
                             .add(found.getValue()));
+            byOrdinal.values().forEach(rows -> rows.sort(Comparator.comparing(Entry::position)));
             // At the limit, the partition of the last row may be cut short. The next call begins with it.
             boolean atLimit = byOrdinal.values().stream().mapToInt(List::size).sum() == ROWS_OF_SET;
             int complete = atLimit ? byOrdinal.lastKey() - 1 : keys.size();
@@ -266,37 +267,30 @@ public final class JdbcListing implements CatalogueListing {
 
     @Override
     public Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit) {
-        long afterVersion = after == null ? 0 : Long.parseLong(after);
+        long afterVersion = after == null ? 0 : Position.parse(after).number();
         return database.run(Request.read("list.history", key), session -> {
             Query query = session.query(HISTORY, key).bind("afterVersion", afterVersion);
             return page(session, query, limit, row -> {
-                String version = Long.toString(row.getLong("version"));
-                return entry(version, version, row, Rows::change);
+                long version = row.getLong("version");
+                return entry(Position.of(version), () -> Long.toString(version), row, Rows::change);
             });
         });
     }
 
-    private static String position(long number, UUID id) {
-        return number + "/" + id;
-    }
-
-    private static Query startingAfter(@Nullable String position, Query query) {
-        String[] parts = (position == null ? START : position).split("/", 2);
-        if (parts.length < 2) {
-            throw new IllegalArgumentException("'" + position + "' is not a position of this store's listings");
-        }
-        return query.bind("afterNumber", Long.parseLong(parts[0])).bind("afterId", UUID.fromString(parts[1]));
+    private static Query startingAfter(@Nullable String after, Query query) {
+        Position position = Position.parse(after);
+        return query.bind("afterNumber", position.number()).bind("afterId", position.id());
     }
 
     /** A row and its position in the listing, which is known even if the row is unreadable. */
-    private record Entry<T>(String position, Listed<T> item) {}
+    private record Entry<T>(Position position, Listed<T> item) {}
 
-    private static <T> Entry<T> entry(String position, String id, ResultSet row, RowReader<T> reader)
+    private static <T> Entry<T> entry(Position position, Supplier<String> id, ResultSet row, RowReader<T> reader)
             throws SQLException {
         try {
             return new Entry<>(position, new Found<>(reader.read(row)));
         } catch (StoreException.Corrupt | IllegalArgumentException e) {
-            return new Entry<>(position, new Unreadable<>(id, String.valueOf(e.getMessage())));
+            return new Entry<>(position, new Unreadable<>(id.get(), String.valueOf(e.getMessage())));
         }
     }
 
@@ -308,8 +302,10 @@ public final class JdbcListing implements CatalogueListing {
     }
 
     private static <T> Page<T> toPage(List<Entry<T>> found, int size) {
-        List<Listed<T>> items = found.stream().limit(size).map(Entry::item).toList();
-        return new Page<>(items, found.size() > size ? found.get(size - 1).position() : null);
+        List<Listed<T>> items = new ArrayList<>();
+        found.subList(0, Math.min(size, found.size())).forEach(entry -> items.add(entry.item()));
+        return new Page<>(
+                items, found.size() > size ? found.get(size - 1).position().text() : null);
     }
 
     @Override

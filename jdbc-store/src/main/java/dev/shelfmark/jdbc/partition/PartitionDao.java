@@ -41,9 +41,7 @@ public final class PartitionDao {
             )
             select h.version as head_version, h.topic_name, h.live_segments, h.max_offset_span, h.deletion,
                    h.epochs as highest_epochs, h.offsets as highest_offsets,
-                   s.segment_id, s.start_offset, s.end_offset, s.leader_epochs, s.epoch_start_offsets, s.state,
-                   s.max_timestamp_ms, s.size_in_bytes, s.txn_index_empty, s.custom_metadata, s.broker_id,
-                   s.event_timestamp_ms, s.version, s.finished_version
+            """ + SegmentColumns.SELECTED + """
             from head h
             left join <schema>.segment s on false
             """;
@@ -51,9 +49,7 @@ public final class PartitionDao {
     private static final String SEGMENTS = """
             union all
             select null, null, null, null, null, null, null,
-                   s.segment_id, s.start_offset, s.end_offset, s.leader_epochs, s.epoch_start_offsets, s.state,
-                   s.max_timestamp_ms, s.size_in_bytes, s.txn_index_empty, s.custom_metadata, s.broker_id,
-                   s.event_timestamp_ms, s.version, s.finished_version
+            """ + SegmentColumns.SELECTED + """
             from head h
             """;
 
@@ -172,7 +168,7 @@ public final class PartitionDao {
                     if (row.getObject("head_version") != null) {
                         return checked(row, Rows::head);
                     }
-                    segments.accept(checked(row, Rows::segment));
+                    segments.accept(checked(row, SegmentColumns::read));
                     return head;
                 });
         // Without a transaction, the driver would hold all rows of the partition in memory.

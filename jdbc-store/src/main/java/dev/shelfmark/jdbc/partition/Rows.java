@@ -1,10 +1,7 @@
 package dev.shelfmark.jdbc.partition;
 
-import dev.shelfmark.store.CustomMetadata;
-import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StateChangeReason;
@@ -87,37 +84,6 @@ public final class Rows {
                         eventTimestampMs,
                         reason == null ? null : StateChangeReason.valueOf(reason));
         return new RecordedChange(change, instant(row, "recorded_at"));
-    }
-
-    /** Reads a row of the table {@code segment}. */
-    public static SegmentRecord segment(ResultSet row) throws SQLException {
-        UUID segmentId = row.getObject("segment_id", UUID.class);
-        return SegmentRecord.builder(
-                        segmentId, row.getLong("start_offset"), row.getLong("end_offset"), leaderEpochs(row))
-                .state(SegmentState.ofCode(row.getInt("state")))
-                .maxTimestampMs(row.getLong("max_timestamp_ms"))
-                .sizeInBytes(row.getInt("size_in_bytes"))
-                .txnIndexEmpty(row.getBoolean("txn_index_empty"))
-                .customMetadata(customMetadata(row.getBytes("custom_metadata")))
-                .brokerId(row.getInt("broker_id"))
-                .eventTimestampMs(row.getLong("event_timestamp_ms"))
-                .version(row.getLong("version"))
-                .finishedVersion(row.getLong("finished_version"))
-                .build();
-    }
-
-    private static LeaderEpochs leaderEpochs(ResultSet row) throws SQLException {
-        Integer[] boxedEpochs = array(row.getArray("leader_epochs"), new Integer[0]);
-        Long[] boxedOffsets = array(row.getArray("epoch_start_offsets"), new Long[0]);
-        int[] epochs = new int[boxedEpochs.length];
-        long[] offsets = new long[boxedOffsets.length];
-        Arrays.setAll(epochs, i -> boxedEpochs[i]);
-        Arrays.setAll(offsets, i -> boxedOffsets[i]);
-        return LeaderEpochs.of(epochs, offsets);
-    }
-
-    private static @Nullable CustomMetadata customMetadata(byte @Nullable [] bytes) {
-        return bytes == null ? null : CustomMetadata.of(bytes);
     }
 
     /**

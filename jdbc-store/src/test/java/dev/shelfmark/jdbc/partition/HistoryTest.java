@@ -90,7 +90,8 @@ final class HistoryTest {
                 .containsExactlyElementsOf(all);
         try (CatalogueListing listing = database.listing("auditor")) {
             assertThat(listing.history(key, null, 100).items()).hasSize(7);
-            assertThat(listing.history(key, "5", 100).items()).hasSize(2);
+            String withinAGroup = listing.history(key, null, 5).next();
+            assertThat(listing.history(key, withinAGroup, 100).items()).hasSize(2);
         }
     }
 

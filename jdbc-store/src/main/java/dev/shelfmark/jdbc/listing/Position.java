@@ -1,0 +1,43 @@
+package dev.shelfmark.jdbc.listing;
+
+import dev.shelfmark.store.SegmentIdOrder;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The place of a row in a listing. Positions of segments compare as their rows do in the database.
+ *
+ * @param number a partition's number, a segment's start offset, or a change's version
+ * @param id the id of the topic or of the segment
+ */
+record Position(long number, UUID id) implements Comparable<Position> {
+
+    /** Before all rows, even damaged ones with a negative number. */
+    private static final Position START = of(Long.MIN_VALUE);
+
+    /** Returns a position in a listing whose rows have no ids. */
+    static Position of(long number) {
+        return new Position(number, new UUID(0, 0));
+    }
+
+    /** Reverses {@link #text}. Null is the start. */
+    static Position parse(@Nullable String text) {
+        if (text == null) {
+            return START;
+        }
+        String[] parts = text.split("/", 2);
+        if (parts.length < 2) {
+            throw new IllegalArgumentException("'" + text + "' is not a position of this store's listings");
+        }
+        return new Position(Long.parseLong(parts[0]), UUID.fromString(parts[1]));
+    }
+
+    String text() {
+        return number + "/" + id;
+    }
+
+    @Override
+    public int compareTo(Position other) {
+        return number == other.number ? SegmentIdOrder.compare(id, other.id) : Long.compare(number, other.number);
+    }
+}
