@@ -1,6 +1,7 @@
 package dev.shelfmark.dynamodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.shelfmark.dynamodb.items.HeadItem;
 import dev.shelfmark.dynamodb.items.Item;
@@ -15,15 +16,26 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Found;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
+import dev.shelfmark.store.admin.PartitionScan;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
-/** A listing reports unreadable items and continues. */
+/** A listing reads partitions in parallel, and reports unreadable items and continues. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class DynamoDbListingTest {
 
@@ -42,6 +54,36 @@ final class DynamoDbListingTest {
                         .updateExpression("SET #attribute = :value")
                         .expressionAttributeNames(Map.of("#attribute", attribute))
                         .expressionAttributeValues(Map.of(":value", AttributeValue.fromS(value))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {16, 48})
+    void aScanSendsSixteenRequestsAtOnceAndFourForEachPartition(int partitions) {
+        CatalogueStore store = dynamoDb.store(StoreListener.NONE);
+        List<PartitionKey> keys = IntStream.range(0, partitions)
+                .mapToObj(number -> new PartitionKey("wide", new UUID(2, partitions), number))
+                .toList();
+        keys.forEach(key -> store.commit(key, Commits.commit(0, 0, Map.of())));
+        CountDownLatch waiting = new CountDownLatch(16);
+        AtomicInteger requests = new AtomicInteger();
+        CatalogueListing listing = dynamoDb.listing(new ExecutionInterceptor() {
+            @Override
+            public void beforeExecution(Context.BeforeExecution context, ExecutionAttributes attributes) {
+                requests.incrementAndGet();
+                waiting.countDown();
+                assertThat(assertDoesNotThrow(() -> waiting.await(20, TimeUnit.SECONDS)))
+                        .isTrue();
+            }
+        });
+
+        new PartitionScan(listing, () -> {})
+                .readAll(
+                        keys,
+                        partition -> assertThat(partition.head().version()).isPositive());
+
+        assertThat(requests)
+                .as("live segments, deleted ones, and two for the head")
+                .hasValue(4 * partitions);
     }
 
     @Test

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads many partitions in sets, so that the number of requests follows the number of rows, not that of partitions.
- * Only the first pages of one set are in memory at a time. Methods fail like those of the listing.
+ * Only the first pages of three sets are in memory at a time: the caller's, and two that are read meanwhile. All callbacks
+ * run on the caller's thread. Methods fail like those of the listing.
  */
 public final class PartitionScan {
 
@@ -33,34 +34,45 @@ public final class PartitionScan {
 
     /** Passes on each partition, in the order of the keys, with its live segments read ahead. */
     public void readLive(List<PartitionKey> keys, Consumer<Partition> each) {
-        readSets(unread(keys), Kept.LIVE, set -> set.forEach(each));
+        readLiveSets(keys, set -> set.forEach(each));
     }
 
     /**
-     * Passes on each partition, in the order of the keys, with its segments and its head read ahead. A caller that takes
-     * the live segments, then the deleted ones, then the head, gets them as they were read in that order.
+     * Passes on each partition, in the order of the keys, with its live and deleted segments read ahead. A caller that
+     * takes the live segments and then the deleted ones gets them as they were read in that order.
      */
+    public void readSegments(List<PartitionKey> keys, Consumer<Partition> each) {
+        readLiveSets(keys, live -> readDeletedSets(live, set -> set.forEach(each)));
+    }
+
+    /** Same as {@link #readSegments}, and reads each head ahead too, after the segments. */
     public void readAll(List<PartitionKey> keys, Consumer<Partition> each) {
-        readSets(
-                unread(keys),
-                Kept.LIVE,
-                live -> readSets(live, Kept.DELETED, set -> withHeads(set).forEach(each)));
+        readLiveSets(keys, live -> readDeletedSets(live, set -> withHeads(set).forEach(each)));
     }
 
-    private List<Partition> unread(List<PartitionKey> keys) {
-        return keys.stream()
-                .map(key -> new Partition(this, key, Map.of(), null))
-                .toList();
+    private void readLiveSets(List<PartitionKey> keys, Consumer<List<Partition>> eachSet) {
+        try (ReadAhead sets = new ReadAhead(listing, keys)) {
+            int done = 0;
+            while (done < keys.size()) {
+                beforeEachRequest.run();
+                List<Partition> set = new ArrayList<>();
+                for (Page<SegmentRecord> page : sets.nextSet()) {
+                    set.add(new Partition(this, keys.get(done), Map.of(Kept.LIVE, page), null));
+                    done++;
+                }
+                eachSet.accept(set);
+            }
+        }
     }
 
-    private void readSets(List<Partition> partitions, Kept kept, Consumer<List<Partition>> eachSet) {
+    private void readDeletedSets(List<Partition> partitions, Consumer<List<Partition>> eachSet) {
         int done = 0;
         while (done < partitions.size()) {
             beforeEachRequest.run();
+            List<PartitionKey> keys = keysOf(partitions.subList(done, partitions.size()));
             List<Partition> set = new ArrayList<>();
-            for (Page<SegmentRecord> page :
-                    listing.firstPages(leadingKeys(partitions.subList(done, partitions.size())), kept)) {
-                set.add(partitions.get(done).withFirstPage(kept, page));
+            for (Page<SegmentRecord> page : listing.firstPages(keys, Kept.DELETED)) {
+                set.add(partitions.get(done).withFirstPage(Kept.DELETED, page));
                 done++;
             }
             eachSet.accept(set);
@@ -69,20 +81,14 @@ public final class PartitionScan {
 
     private List<Partition> withHeads(List<Partition> set) {
         beforeEachRequest.run();
-        Map<PartitionKey, PartitionHead> heads = listing.heads(leadingKeys(set));
+        Map<PartitionKey, PartitionHead> heads = listing.heads(keysOf(set));
         return set.stream()
                 .map(partition -> partition.withHead(heads.get(partition.key)))
                 .toList();
     }
 
-    /** Returns the keys that one request may name. */
-    private static List<PartitionKey> leadingKeys(List<Partition> partitions) {
-        String clusterId = partitions.get(0).key.clusterId();
-        return partitions.stream()
-                .map(Partition::key)
-                .takeWhile(key -> key.clusterId().equals(clusterId))
-                .limit(CatalogueListing.MAX_PAGE)
-                .toList();
+    private static List<PartitionKey> keysOf(List<Partition> set) {
+        return set.stream().map(Partition::key).toList();
     }
 
     /** A partition with what was read ahead of it. The rest is read when it is asked for. */

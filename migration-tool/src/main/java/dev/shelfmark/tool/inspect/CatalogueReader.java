@@ -102,7 +102,7 @@ public final class CatalogueReader {
         List<PartitionKey> keys = partitions.stream().map(PartitionSummary::key).toList();
         PartitionScan scan = new PartitionScan(listing, this::countRequest);
         if (states.contains(SegmentState.DELETE_SEGMENT_FINISHED)) {
-            scan.readAll(
+            scan.readSegments(
                     keys,
                     partition -> each.accept(
                             summaries.next(),

@@ -93,7 +93,7 @@ final class Topics {
             List<PartitionKey> ofDeletedTopics =
                     partitions.keySet().stream().filter(this::isOfDeletedTopic).toList();
             new PartitionScan(listing, () -> {})
-                    .readAll(ofDeletedTopics, partition -> markRecentIfChanged(partition, now.minus(options.age)));
+                    .readSegments(ofDeletedTopics, partition -> markRecentIfChanged(partition, now.minus(options.age)));
         }
     }
 

@@ -19,6 +19,8 @@ import dev.shelfmark.tool.cli.PartitionFilter;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.console.Formats;
 import dev.shelfmark.tool.console.ProgressDisplay;
+import dev.shelfmark.tool.inspect.CatalogueReader;
+import dev.shelfmark.tool.inspect.SegmentTotals;
 import dev.shelfmark.tool.kafka.KafkaBrokers;
 import dev.shelfmark.tool.repair.CheckOptions;
 import dev.shelfmark.tool.repair.CheckSummary;
@@ -29,6 +31,7 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -37,6 +40,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -186,15 +190,17 @@ final class AuditAtScaleTest {
     }
 
     @Test
-    void aCheckNeedsFourStatementsForAThousandSmallPartitions() {
+    void aThousandSmallPartitionsCostCheckFourStatementsAndTopicsTwo() {
         try (PostgresDatabase small = new PostgresDatabase(server)) {
             migrate(small);
             small.execute("insert into shelfmark.cluster values ('c', 'ready', 1, now(), 'test', '')");
 
             addPartitionsOfOneSegment(small, 1_000);
             long ofOneThousand = statementsOfCheck(small, 1_000);
+            assertThat(statementsOfTopics(small, 1_000)).isEqualTo(1 + 2);
             addPartitionsOfOneSegment(small, 9_000);
             long ofTenThousand = statementsOfCheck(small, 10_000);
+            assertThat(statementsOfTopics(small, 10_000)).isEqualTo(1 + 2 * 10);
 
             assertThat(ofOneThousand).isLessThan(20);
             assertThat(ofTenThousand - ofOneThousand).isLessThanOrEqualTo(9 * 4);
@@ -218,11 +224,39 @@ final class AuditAtScaleTest {
     }
 
     private static long statementsOfCheck(PostgresDatabase of, long partitions) {
+        return statementsOf(of, store -> {
+            ConsistencyChecker.Sources sources = new ConsistencyChecker.Sources(
+                    "c", PartitionFilter.ALL, store.listing(), store.administration(), null);
+            assertThat(new ConsistencyChecker(sources, new CheckOptions(), context(), noProgress())
+                            .check(findings -> assertThat(findings).isEmpty()))
+                    .isEqualTo(new CheckSummary(partitions, partitions, Set.of()));
+        });
+    }
+
+    private static long statementsOfTopics(PostgresDatabase of, long partitions) {
+        return statementsOf(of, store -> {
+            CatalogueReader reader = new CatalogueReader(store.listing(), context(), noProgress());
+            SegmentTotals totals = new SegmentTotals(Instant.now());
+            reader.readSegments(
+                    reader.partitions(PartitionFilter.ALL, List.of()),
+                    Set.of(SegmentTotals.COUNTED_STATE),
+                    (partition, segments) -> segments.forEach(totals::add));
+            assertThat(totals.segments()).isEqualTo(partitions);
+        });
+    }
+
+    private static long statementsOf(PostgresDatabase of, Consumer<CatalogueStore> audit) {
         CountingListener counted = new CountingListener();
         JdbcStoreProvider provider = new JdbcStoreProvider();
         StoreContext auditor = new StoreContext(
                 provider.configDef().parse(of.settings(PostgresDatabase.AUDITOR)), Retention.NONE, "test", counted);
-        ToolContext context = new ToolContext(
+        try (CatalogueStore store = provider.open(auditor)) {
+            return counted.costOf(() -> audit.accept(store)).requests();
+        }
+    }
+
+    private static ToolContext context() {
+        return new ToolContext(
                 List.of(),
                 connection -> new KafkaBrokers(connection, notice -> {}),
                 Clock.systemUTC(),
@@ -230,16 +264,10 @@ final class AuditAtScaleTest {
                 "test",
                 false,
                 () -> false);
-        ProgressDisplay progress = new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime);
-        try (CatalogueStore store = provider.open(auditor)) {
-            ConsistencyChecker.Sources sources = new ConsistencyChecker.Sources(
-                    "c", PartitionFilter.ALL, store.listing(), store.administration(), null);
-            return counted.costOf(() -> assertThat(new ConsistencyChecker(
-                                            sources, new CheckOptions(), context, progress)
-                                    .check(findings -> assertThat(findings).isEmpty()))
-                            .isEqualTo(new CheckSummary(partitions, partitions, Set.of())))
-                    .requests();
-        }
+    }
+
+    private static ProgressDisplay noProgress() {
+        return new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime);
     }
 
     private static void migrate(PostgresDatabase empty) {
