@@ -8,6 +8,7 @@ import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.PartitionLog;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -54,7 +55,7 @@ public final class UploadProgress {
     private final long lastUploadVersion;
 
     /** The finished segments, without those beyond the end of the leader's log. */
-    private final List<SegmentRecord> tiered;
+    private final List<SegmentRecord> tiered = new ArrayList<>();
 
     /** The attempts to upload the records that wait, the latest last. */
     private final List<SegmentRecord> attempts;
@@ -66,20 +67,24 @@ public final class UploadProgress {
      * @param log null if the brokers were not asked
      */
     public UploadProgress(PartitionHead head, Collection<SegmentRecord> rows, @Nullable PartitionLog log) {
-        List<SegmentRecord> finished = rows.stream()
-                .filter(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED)
-                .toList();
         this.head = head;
         this.log = log;
-        this.lastUploadMs = max(finished, SegmentRecord::eventTimestampMs);
-        this.lastUploadVersion = max(rows, SegmentRecord::finishedVersion);
-        this.tiered = finished.stream()
-                .filter(row -> !isBeyondLogEnd(row.endOffset()))
-                .toList();
-        this.attempts = rows.stream()
-                .filter(this::isPendingAttempt)
-                .sorted(Comparator.comparingLong(SegmentRecord::version))
-                .toList();
+        long uploadMs = -1;
+        long uploadVersion = -1;
+        for (SegmentRecord row : rows) {
+            uploadVersion = Math.max(uploadVersion, row.finishedVersion());
+            if (row.finished()) {
+                uploadMs = Math.max(uploadMs, row.eventTimestampMs());
+                if (!isBeyondLogEnd(row.endOffset())) {
+                    tiered.add(row);
+                }
+            }
+        }
+        this.lastUploadMs = uploadMs;
+        this.lastUploadVersion = uploadVersion;
+        this.attempts = new ArrayList<>(rows);
+        attempts.removeIf(row -> !isPendingAttempt(row));
+        attempts.sort(Comparator.comparingLong(SegmentRecord::version));
     }
 
     private static long max(Collection<SegmentRecord> rows, ToLongFunction<SegmentRecord> value) {

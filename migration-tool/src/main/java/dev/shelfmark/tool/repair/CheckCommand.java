@@ -106,6 +106,9 @@ public final class CheckCommand extends ToolCommand {
     }
 
     private void show(List<Finding> findings, FindingsTable table, Optional<CheckMetrics> metrics) {
+        if (findings.isEmpty()) {
+            return;
+        }
         List<Finding> shown = findings.stream()
                 .filter(finding ->
                         only.isEmpty() || only.contains(finding.kind()) || ALWAYS_SHOWN.contains(finding.kind()))

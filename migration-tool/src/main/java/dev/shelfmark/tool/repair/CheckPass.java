@@ -152,6 +152,9 @@ final class CheckPass {
     /** Reads a partition again as long as it has findings and changes. */
     private Evaluation evaluateUntilStable(PartitionSnapshot first) {
         Evaluation latest = evaluate(first);
+        if (latest.findings().isEmpty()) {
+            return latest;
+        }
         // The bucket was asked after the rows were read, and a broker may have deleted a segment in between.
         long versionBefore = latest.missesObjects() && !first.isClosed() ? -1 : topics.version(first.key());
         Set<Object> inEveryRead = new HashSet<>(latest.identities());

@@ -41,10 +41,14 @@ final class DanglingRowRules {
         }
         List<Finding> findings = new ArrayList<>();
         for (Operation operation : Operation.values()) {
+            List<SegmentRecord> unfinished = snapshot.rows().in(operation.started);
+            if (unfinished.isEmpty()) {
+                continue;
+            }
             Map<Integer, Long> lastVersionByBroker = snapshot.rows().all().stream()
                     .filter(row -> row.state() == operation.started || row.state() == operation.finished)
                     .collect(Collectors.toMap(SegmentRecord::brokerId, SegmentRecord::version, Math::max));
-            for (SegmentRecord row : snapshot.rows().in(operation.started)) {
+            for (SegmentRecord row : unfinished) {
                 if (!snapshot.isRecent(row.eventTimestampMs()) && !coverage.contains(row.segmentId())) {
                     findings.add(dangling(snapshot, operation.kind, row, lastVersionByBroker));
                 }

@@ -26,8 +26,8 @@ final class FinishedRowRules {
                 compareWithObjects(snapshot, row).ifPresent(findings::add);
             }
         }
-        List<SegmentRecord> intact =
-                readable.stream().filter(row -> isIntact(snapshot, row)).toList();
+        List<SegmentRecord> intact = new ArrayList<>(readable);
+        intact.removeIf(row -> !isIntact(snapshot, row));
         return new SegmentRules.Step(findings, new SegmentCoverage(readable, intact));
     }
 
@@ -37,9 +37,8 @@ final class FinishedRowRules {
      * @param coverage what can be read once the partition is repaired
      */
     static List<Finding> damagedObjects(PartitionSnapshot snapshot, SegmentCoverage coverage) {
-        List<SegmentRecord> damaged = coverage.segments().stream()
-                .filter(row -> isDamaged(snapshot, row))
-                .toList();
+        List<SegmentRecord> damaged = new ArrayList<>(coverage.segments());
+        damaged.removeIf(row -> !isDamaged(snapshot, row));
         if (damaged.isEmpty()) {
             return List.of();
         }

@@ -1,7 +1,5 @@
 package dev.shelfmark.tool.repair;
 
-import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
-
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentRecord.EpochRange;
 import dev.shelfmark.tool.cluster.Coverage;
@@ -22,8 +20,12 @@ final class GapRules {
 
     static List<Finding> evaluate(PartitionSnapshot snapshot, SegmentCoverage coverage) {
         List<Finding> gaps = new ArrayList<>(betweenSegments(snapshot, coverage));
+        List<Finding> ofTieredRange = inTieredRange(snapshot, coverage);
+        if (gaps.isEmpty() && ofTieredRange.isEmpty()) {
+            return List.of();
+        }
         Set<Long> reported = gaps.stream().map(Finding::startOffset).collect(Collectors.toSet());
-        inTieredRange(snapshot, coverage).stream()
+        ofTieredRange.stream()
                 .filter(gap -> !reported.contains(gap.startOffset()))
                 .forEach(gaps::add);
         return gaps.stream()
@@ -36,9 +38,8 @@ final class GapRules {
      * continues where a lower epoch ended. A gap that a broker is working on is none.
      */
     private static List<Finding> betweenSegments(PartitionSnapshot snapshot, SegmentCoverage coverage) {
-        List<SegmentRecord> inFlight = snapshot.rows().all().stream()
-                .filter(row -> row.state() != COPY_SEGMENT_FINISHED && snapshot.isInFlight(row))
-                .toList();
+        List<SegmentRecord> inFlight = new ArrayList<>(snapshot.rows().all());
+        inFlight.removeIf(row -> row.finished() || !snapshot.isInFlight(row));
         List<Finding> gaps = new ArrayList<>();
         NavigableMap<Integer, Long> ends = new TreeMap<>();
         for (SegmentRecord segment : coverage.segments()) {

@@ -22,14 +22,17 @@ final class HeadRules {
     private record Totals(long liveSegments, long widestSpan, long newestVersion) {
 
         static Totals of(PartitionRows rows) {
-            List<SegmentRecord> live = rows.live();
-            long widestSpan = live.stream()
-                    .mapToLong(row -> row.endOffset() - row.startOffset())
-                    .max()
-                    .orElse(0);
-            long newestVersion =
-                    rows.all().stream().mapToLong(SegmentRecord::version).max().orElse(0);
-            return new Totals(live.size(), widestSpan, newestVersion);
+            long liveSegments = 0;
+            long widestSpan = 0;
+            long newestVersion = 0;
+            for (SegmentRecord row : rows.all()) {
+                newestVersion = Math.max(newestVersion, row.version());
+                if (row.state().live()) {
+                    liveSegments++;
+                    widestSpan = Math.max(widestSpan, row.endOffset() - row.startOffset());
+                }
+            }
+            return new Totals(liveSegments, widestSpan, newestVersion);
         }
     }
 

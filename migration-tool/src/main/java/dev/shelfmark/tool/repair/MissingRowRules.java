@@ -59,7 +59,7 @@ final class MissingRowRules {
 
     /** The restorable segments that belong to the brokers' log, as their objects describe them, oldest upload first. */
     private static List<SegmentRecord> candidates(PartitionSnapshot snapshot) {
-        if (snapshot.topic().existence() == TopicExistence.UNKNOWN) {
+        if (!snapshot.hasObjects() || snapshot.topic().existence() == TopicExistence.UNKNOWN) {
             return List.of();
         }
         return snapshot.decidableObjects().stream()

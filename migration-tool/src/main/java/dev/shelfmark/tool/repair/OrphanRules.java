@@ -37,6 +37,9 @@ final class OrphanRules {
      * @param gaps what cannot be read even then
      */
     static List<Finding> evaluate(PartitionSnapshot snapshot, SegmentCoverage coverage, List<Finding> gaps) {
+        if (!snapshot.hasObjects()) {
+            return List.of();
+        }
         OrphanRules rules = new OrphanRules(snapshot, coverage, gaps);
         return snapshot.decidableObjects().stream()
                 .filter(objects -> !rules.isNeeded(objects))

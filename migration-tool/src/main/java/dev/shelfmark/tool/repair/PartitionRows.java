@@ -6,12 +6,14 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.PartitionScan;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,11 +63,21 @@ record PartitionRows(
     }
 
     List<SegmentRecord> live() {
-        return all().stream().filter(row -> row.state().live()).toList();
+        return matching(SegmentState::live);
     }
 
     List<SegmentRecord> in(SegmentState state) {
-        return all().stream().filter(row -> row.state() == state).toList();
+        return matching(state::equals);
+    }
+
+    private List<SegmentRecord> matching(Predicate<SegmentState> states) {
+        List<SegmentRecord> rows = new ArrayList<>();
+        for (SegmentRecord row : all()) {
+            if (states.test(row.state())) {
+                rows.add(row);
+            }
+        }
+        return rows;
     }
 
     @Nullable
@@ -75,7 +87,11 @@ record PartitionRows(
 
     /** The highest version of the head and the rows. */
     long newestVersion() {
-        return all().stream().mapToLong(SegmentRecord::version).reduce(head.version(), Math::max);
+        long newest = head.version();
+        for (SegmentRecord row : all()) {
+            newest = Math.max(newest, row.version());
+        }
+        return newest;
     }
 
     /** The highest offset that the head keeps for its last leader epoch, or -1. */

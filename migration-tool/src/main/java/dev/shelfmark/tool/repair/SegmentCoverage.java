@@ -1,11 +1,13 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.SegmentRecord;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The segments of a partition that consumers can read once it is repaired. Immutable. */
@@ -15,7 +17,7 @@ final class SegmentCoverage {
 
     private final List<SegmentRecord> readable;
     private final List<SegmentRecord> intact;
-    private final Set<UUID> ids;
+    private final Set<UUID> ids = new HashSet<>();
 
     /**
      * Creates the coverage of some segments.
@@ -24,11 +26,11 @@ final class SegmentCoverage {
      * @param intact those of them with whose objects nothing is known to be wrong
      */
     SegmentCoverage(List<SegmentRecord> readable, List<SegmentRecord> intact) {
-        this.readable = readable.stream()
-                .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
-                .toList();
+        List<SegmentRecord> sorted = new ArrayList<>(readable);
+        sorted.sort(Comparator.comparingLong(SegmentRecord::startOffset));
+        this.readable = Collections.unmodifiableList(sorted);
         this.intact = List.copyOf(intact);
-        this.ids = readable.stream().map(SegmentRecord::segmentId).collect(Collectors.toSet());
+        readable.forEach(segment -> ids.add(segment.segmentId()));
     }
 
     /** Returns a coverage that also has these intact segments. */

@@ -4,7 +4,6 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Decides what becomes of each segment of one partition, from its row, its objects and the brokers' log. These rules,
@@ -35,9 +34,10 @@ final class SegmentRules {
         List<Finding> gaps = GapRules.evaluate(snapshot, coverage);
         List<Finding> dangling = DanglingRowRules.evaluate(snapshot, coverage);
         List<Finding> orphans = OrphanRules.evaluate(snapshot, coverage, gaps);
-        return Stream.of(finishedRows.findings(), missingRows.findings(), damaged, gaps, dangling, orphans)
-                .flatMap(List::stream)
-                .toList();
+        List<Finding> findings = new ArrayList<>();
+        List.of(finishedRows.findings(), missingRows.findings(), damaged, gaps, dangling, orphans)
+                .forEach(findings::addAll);
+        return findings;
     }
 
     private static List<Finding> evaluateDeletedTopic(PartitionSnapshot snapshot) {
