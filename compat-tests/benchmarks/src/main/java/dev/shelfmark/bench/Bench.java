@@ -135,7 +135,7 @@ public final class Bench implements Callable<Integer> {
             if (fleet) {
                 Fleet.measure(fleetSize(), directory, results);
             } else if (shape != null) {
-                compare(shape.layout(quick ? QUICK_SIZE : size), series(), directory, results);
+                compare(shape, shape.layout(quick ? QUICK_SIZE : size), series(), directory, results);
             } else {
                 measureAll(directory);
             }
@@ -160,12 +160,12 @@ public final class Bench implements Callable<Integer> {
     }
 
     private void measureAll(Path directory) throws Exception {
-        compare(Shape.STANDARD.layout(quick ? QUICK_SIZE : size), series(), directory, results);
+        compare(Shape.STANDARD, Shape.STANDARD.layout(quick ? QUICK_SIZE : size), series(), directory, results);
         if (!quick) {
             for (Shape other : List.of(Shape.WIDE, Shape.DEEP)) {
                 Layout layout = other.layout(size / 10);
                 String heading = other + ", " + layout.partitions() + " x " + layout.live();
-                compare(layout, Series.READS_ONLY, directory, results.under(heading));
+                compare(other, layout, Series.READS_ONLY, directory, results.under(heading));
             }
         }
         step("repair from a bucket");
@@ -176,7 +176,7 @@ public final class Bench implements Callable<Integer> {
     }
 
     /** Measures both managers on one catalogue, with a metadata topic and a database of its own. */
-    private void compare(Layout layout, Series series, Path parent, Results into) throws IOException {
+    private void compare(Shape spread, Layout layout, Series series, Path parent, Results into) throws IOException {
         Path directory = Files.createTempDirectory(parent, "shape-");
         try (JdbcCatalogue database = JdbcCatalogue.startDurable();
                 TestCluster kafka = TestCluster.builder()
@@ -186,6 +186,9 @@ public final class Bench implements Callable<Integer> {
                         .start()) {
             fillTopic(kafka, layout, into);
             importInto(database, kafka, directory, into);
+            if (spread == Shape.WIDE) {
+                Audits.measure(database, layout, directory, into);
+            }
             for (int round = 1; round <= series.rounds(); round++) {
                 step("measure Kafka's default, round " + round);
                 measure(layout, series, directory, kafkasDefault(kafka), into::kafka);
