@@ -25,7 +25,7 @@ final class Audits {
         Bench.step("audit the catalogue");
         ShelfmarkCommand auditor = ShelfmarkCommand.in(
                         Files.createTempDirectory(directory, "audit-"), database.auditorSettings(), "")
-                .withJavaOptions("-Xmx256m");
+                .asInProduction("-Xmx256m");
         String totals = Formats.count(layout.partitions(), "partition") + ", "
                 + Formats.count(layout.liveSegments(), "segment");
 
