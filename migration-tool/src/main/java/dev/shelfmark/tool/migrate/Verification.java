@@ -57,9 +57,10 @@ final class Verification {
      */
     Verification(Migration run, EventDecoder decoder, Runnable checkCancelled) {
         this.run = run;
-        // The cached partition must stay valid during its comparison. Background loads are not needed.
+        // The cache holds one partition, of any size: Kafka's cache of it, which is far larger, is in memory anyway.
+        // It must stay valid during its comparison. Background loads are not needed.
         CatalogueSettings settings = new CatalogueSettings(
-                100_000, Duration.ofHours(1), Duration.ofHours(1), Duration.ZERO, Duration.ofMinutes(5));
+                Integer.MAX_VALUE, Duration.ofHours(1), Duration.ofHours(1), Duration.ZERO, Duration.ofMinutes(5));
         this.catalogue = new SegmentCatalogue(run.store, settings, CatalogueListener.NONE, task -> {
             throw new RejectedExecutionException("nothing is read ahead of need");
         });
