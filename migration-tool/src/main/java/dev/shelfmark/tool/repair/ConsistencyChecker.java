@@ -69,7 +69,7 @@ public final class ConsistencyChecker {
         this.options = options;
         this.context = context;
         this.progress = progress;
-        this.topics = new Topics(sources, options, context.now());
+        this.topics = new Topics(sources, options, Set.of(), context.now());
     }
 
     Sources sources() {
@@ -96,7 +96,7 @@ public final class ConsistencyChecker {
 
     /** Asks the catalogue and the brokers again which topics and partitions there are. */
     void reloadTopics() {
-        topics = new Topics(sources, options, context.now());
+        topics = new Topics(sources, options, index == null ? Set.of() : index.partitions(), context.now());
     }
 
     /** Lists a bucket, with which all later passes compare the catalogue. */

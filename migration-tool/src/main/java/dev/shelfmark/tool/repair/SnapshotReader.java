@@ -49,7 +49,7 @@ final class SnapshotReader {
         if (index != null) {
             index.partitions().stream().filter(topics::isSelected).forEach(keys::add);
         }
-        keys.removeIf(scope.partitions().negate());
+        keys.removeIf(scope.partitions().negate().or(topics::isDeletedCompletely));
         keys.addAll(scope.required());
         Map<PartitionKey, LogRange> logs = topics.logs(keys);
         new PartitionScan(checker.sources().listing(), checker::requireRunning)

@@ -67,11 +67,16 @@ final class Topics {
     private final Map<PartitionKey, PartitionSummary> partitions = new HashMap<>();
     private final Set<UUID> ofOtherClusters = new HashSet<>();
     private final Set<UUID> hidden = new HashSet<>();
+    private final Set<UUID> deletedCompletely = new HashSet<>();
     private final Map<UUID, Boolean> deletedSince = new HashMap<>();
     private final List<Finding> unreadable = new ArrayList<>();
 
-    /** Reads the catalogue's partitions, and asks the brokers afterwards: a new topic must not pass for a deleted one. */
-    Topics(ConsistencyChecker.Sources sources, CheckOptions options, Instant now) {
+    /**
+     * Reads the catalogue's partitions, and asks the brokers afterwards: a new topic must not pass for a deleted one.
+     *
+     * @param inBucket the partitions that have objects; none if no bucket is compared
+     */
+    Topics(ConsistencyChecker.Sources sources, CheckOptions options, Set<PartitionKey> inBucket, Instant now) {
         this.ownsAllTopics = sources.bucketOwnership() == BucketOwnership.ALL_TOPICS;
         this.sources = sources;
         this.brokers = sources.brokers();
@@ -90,8 +95,10 @@ final class Topics {
         partitions.forEach((key, partition) -> put(key.topicId(), partition.topicName(), TopicExistence.ASSUMED));
         if (brokers != null) {
             askBrokers(brokers);
-            List<PartitionKey> ofDeletedTopics =
-                    partitions.keySet().stream().filter(this::isOfDeletedTopic).toList();
+            deletedCompletely.addAll(findCompletelyDeleted(inBucket));
+            List<PartitionKey> ofDeletedTopics = partitions.keySet().stream()
+                    .filter(key -> isOfDeletedTopic(key) && !isDeletedCompletely(key))
+                    .toList();
             new PartitionScan(listing, () -> {})
                     .readSegments(ofDeletedTopics, partition -> markRecentIfChanged(partition, now.minus(options.age)));
         }
@@ -149,6 +156,28 @@ final class Topics {
 
     private boolean isOfDeletedTopic(PartitionKey key) {
         return Objects.requireNonNull(topics.get(key.topicId())).existence() == TopicExistence.DELETED;
+    }
+
+    /** Returns the deleted topics of which no partition has a live segment, an object or a quarantine. */
+    private Set<UUID> findCompletelyDeleted(Set<PartitionKey> inBucket) {
+        Set<UUID> ids = partitions.keySet().stream()
+                .filter(this::isOfDeletedTopic)
+                .map(PartitionKey::topicId)
+                .collect(Collectors.toCollection(HashSet::new));
+        partitions.values().stream()
+                .filter(partition -> partition.liveSegments() > 0)
+                .forEach(partition -> ids.remove(partition.key().topicId()));
+        inBucket.forEach(key -> ids.remove(key.topicId()));
+        healing.namedPartitions().forEach(key -> ids.remove(key.topicId()));
+        return ids;
+    }
+
+    /**
+     * Whether only heads and records of deletions are left of a partition's topic. No broker will read them again, and
+     * there is nothing to repair or to delete, so no pass reads them either.
+     */
+    boolean isDeletedCompletely(PartitionKey key) {
+        return deletedCompletely.contains(key.topicId());
     }
 
     /** A recent change in any partition means that the deletion is in progress, or that a copy of the cluster has the topic. */

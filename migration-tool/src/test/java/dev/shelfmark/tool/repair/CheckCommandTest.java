@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.repair;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
@@ -195,6 +196,21 @@ final class CheckCommandTest {
                 .startsWith("UNKNOWN_TOPIC," + Shell.CLUSTER + ",gone,")
                 .contains("shelfmark repair --retire gone");
         check().exits(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 100})
+    void topicsThatWereDeletedCompletelyAreOnlyListed(int deletedTopics) {
+        AuditFixture kept = AuditFixture.of(shell.store(), "kept", 0).put(AuditFixture.finished(1, 0, 99));
+        shell.topic(kept.key().topicId(), "kept", -1);
+        for (int i = 0; i < deletedTopics; i++) {
+            AuditFixture.of(shell.store(), "deleted-" + i, 0)
+                    .put(AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 99, Map.of(1, 0L), MONTH));
+        }
+        // The list of partitions, and the live and the deleted segments of the topic that is left.
+        shell.failAfter(3);
+
+        check("--bootstrap-server", "here:1").exits(0);
     }
 
     @Test
