@@ -103,7 +103,7 @@ public final class Bench implements Callable<Integer> {
      * @param deletedSegments the size of the topic that is deleted; 0 for none
      */
     private record Series(int rounds, int lookups, int passes, int writeSeconds, int deletedSegments) {
-        static final Series FULL = new Series(3, 250_000, 3, 5, 5_000);
+        static final Series FULL = new Series(3, 250_000, 2, 5, 5_000);
         static final Series READS_ONLY = new Series(1, 100_000, 1, 0, 0);
         static final Series QUICK = new Series(1, 5_000, 1, 1, 200);
     }

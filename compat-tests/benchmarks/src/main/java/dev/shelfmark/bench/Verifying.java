@@ -49,7 +49,7 @@ final class Verifying {
      * @param fromS3 how many are read from the S3 server
      */
     record Size(int segmentBytes, int fromFiles, int fromS3) {
-        static final Size FULL = new Size(1 << 30, 8, 8);
+        static final Size FULL = new Size(1 << 30, 8, 20);
         static final Size QUICK = new Size(1 << 20, 2, 2);
     }
 
