@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
 public final class CataloguePlugin {
 
     private static final Logger LOG = LoggerFactory.getLogger(CataloguePlugin.class);
-    private static final long METRICS_AFTER_MS = 500;
+    private static final long METRICS_AFTER_MS = 1_500;
     private static final long PREFETCH_INTERVAL_MS = 60_000;
 
     private static final int PURGE_BATCH = 1_000;

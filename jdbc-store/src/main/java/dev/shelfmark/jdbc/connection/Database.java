@@ -50,6 +50,7 @@ public final class Database implements AutoCloseable {
 
     /** Creates a connection pool. Does not connect yet. */
     public Database(JdbcStoreConfig config, StoreContext context) {
+        JdbiFactory.initializeInBackground();
         this.dataSource = new PostgresDataSource(config, context.applicationName());
         this.pool = new ConnectionPool(dataSource, config, context.applicationName());
         this.config = config;

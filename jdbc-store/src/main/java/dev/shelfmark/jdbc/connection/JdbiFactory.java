@@ -14,12 +14,23 @@ import org.jdbi.v3.core.statement.SqlStatements;
 import org.jdbi.v3.core.statement.StatementContext;
 import org.jdbi.v3.core.statement.StatementExceptions;
 import org.jdbi.v3.core.statement.TemplateEngine;
+import org.jdbi.v3.core.statement.internal.JfrSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Configures Jdbi for a broker: little work per statement, and no bound values in errors or recordings. */
 final class JdbiFactory {
 
     private JdbiFactory() {}
+
+    /**
+     * Lets Jdbi register its event with Java's flight recorder while the first connection is made. Otherwise the first
+     * statement would do it, and take a fifth of a broker's start. The thread ends by itself, and uses no connection.
+     */
+    static void initializeInBackground() {
+        Thread thread = new Thread(JfrSupport::newStatementEvent, "shelfmark-jdbc-start");
+        thread.setDaemon(true);
+        thread.start();
+    }
 
     static Jdbi create(ConnectionFactory connections, SchemaName schema) {
         Jdbi jdbi = Jdbi.create(connections)

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.repair;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One planted fault of each kind, each in a partition that is healthy otherwise, and health that looks like a fault. */
 final class CheckCommandTest {
