@@ -24,7 +24,7 @@ final class JdbiFactory {
 
     /**
      * Lets Jdbi register its event with Java's flight recorder while the first connection is made. Otherwise the first
-     * statement would do it, and take a fifth of a broker's start. The thread ends by itself, and uses no connection.
+     * statement would do it, and delay a broker's start. The thread ends by itself, and uses no connection.
      */
     static void initializeInBackground() {
         Thread thread = new Thread(JfrSupport::newStatementEvent, "shelfmark-jdbc-start");
@@ -35,6 +35,7 @@ final class JdbiFactory {
     static Jdbi create(ConnectionFactory connections, SchemaName schema) {
         Jdbi jdbi = Jdbi.create(connections)
                 .setTemplateEngine(new SchemaTemplate(schema))
+                .setSqlParser(new NamedParameterParser())
                 .addCustomizer(new WarningLogger())
                 .registerArgument(new DriverArguments());
         // The pool rolls back an open transaction. Jdbi's check for one would fail on a broken connection.
