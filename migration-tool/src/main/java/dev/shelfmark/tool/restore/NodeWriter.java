@@ -79,6 +79,8 @@ final class NodeWriter {
     }
 
     public static void main(String[] args) throws IOException {
+        // Kafka names the metadata log's directory and snapshot with the digits of the default locale.
+        Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         Job job = new ObjectMapper().readValue(System.in, Job.class);
         ExitCode exit = ExitCode.OK;
         try {
@@ -179,15 +181,17 @@ final class NodeWriter {
                 .setMetadataLogDirectory(
                         node.written(root, node.metadataDirectory()).toString())
                 .setHasDynamicQuorum(node.dynamicQuorum())
-                .setWriteBootstrapSnapshot(node.controller());
+                .setWriteBootstrapSnapshot(node.controller() || node.dynamicQuorum());
         node.directories()
                 .forEach(directory ->
                         formatter.addDirectory(node.written(root, directory).toString()));
         if (node.controller()) {
             formatter.setAdditionalBootstrapRecords(records).setScramArguments(job.scram());
-            if (node.dynamicQuorum()) {
-                formatter.setInitialControllers(DynamicVoters.parse(voters));
-            }
+        }
+        if (node.dynamicQuorum()) {
+            // Brokers too. If the first leader is deposed before it commits, they truncate its list of voters, and
+            // Kafka skips the next leader's at the same offset. Without this one they would find no controller.
+            formatter.setInitialControllers(DynamicVoters.parse(voters));
         }
         formatter.run();
     }

@@ -127,7 +127,8 @@ final class RestoredCluster {
         absent.removeAll(runningBrokers());
         if (absent.isEmpty()) {
             return CommandException.refused(noLeader + ", although all their brokers run. So the one that started last"
-                    + " was formatted, or its directories were incomplete" + START_AGAIN);
+                    + " was formatted, had incomplete directories, or could not register at its first start"
+                    + START_AGAIN);
         }
         return CommandException.refused(noLeader + ", because these brokers do not run: " + Planner.listSome(absent)
                 + ". Start them from their restored directories. If you cannot, elect other replicas with"

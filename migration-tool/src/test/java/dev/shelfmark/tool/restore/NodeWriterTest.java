@@ -3,15 +3,20 @@ package dev.shelfmark.tool.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.reader.DirectoryPlugin;
 import dev.shelfmark.tool.reader.StoragePlugin;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
@@ -19,7 +24,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A restore survives a read that times out, and ends if the storage never answers. */
+/** Brokers can find their controllers. A restore survives a read that times out, and ends if the storage never answers. */
 class NodeWriterTest {
     private static final byte[] SNAPSHOT = {1, 2, 3};
 
@@ -51,6 +56,54 @@ class NodeWriterTest {
                 StoragePlugin.start(broker.file(), broker.settings()),
                 new RemoteLogSegmentMetadata(id, 0, 9, 1, 1, 1, 100, Map.of(0, 0L)),
                 broker);
+    }
+
+    private Node ofDynamicQuorum(int nodeId, String role) {
+        Map<String, String> settings = new HashMap<>(broker.settings());
+        settings.put("node.id", Integer.toString(nodeId));
+        settings.put("process.roles", role);
+        settings.put("log.dirs", "/var/lib/kafka");
+        settings.put("controller.listener.names", "CONTROLLER");
+        settings.put("listeners", "CONTROLLER://host-" + nodeId + ":9093");
+        return new Node(nodeId + ".properties", settings);
+    }
+
+    @Test
+    void aBrokerOfADynamicQuorumKnowsTheVotersWithoutTheMetadataLog(@TempDir Path to) throws Exception {
+        Plan plan = new Plan(1, "lost", Uuid.randomUuid().toString(), 0, List.of(), List.of(), List.of(), Map.of());
+        List<Node> nodes = List.of(
+                ofDynamicQuorum(1, "broker"), ofDynamicQuorum(2, "controller"), ofDynamicQuorum(3, "controller"));
+        String user = "SCRAM-SHA-256=[name=only-for-controllers,password=secret]";
+
+        writeInArabic(new NodeWriter.Job(to.toString(), plan, nodes, List.of(), List.of(user)));
+
+        assertThat(to.resolve("node-1/dir-1/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint"))
+                .content(StandardCharsets.ISO_8859_1)
+                .contains("host-2", "host-3")
+                .doesNotContain("host-1", "only-for-controllers");
+    }
+
+    /** Runs the writer's process on a machine whose locale has other digits. */
+    private static void writeInArabic(NodeWriter.Job job) throws Exception {
+        Path log = Path.of(job.directory(), "log");
+        Path input = Files.write(Path.of(job.directory(), "job"), new ObjectMapper().writeValueAsBytes(job));
+        Process writer = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Duser.language=ar",
+                        "-Duser.country=EG",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        NodeWriter.class.getName())
+                .redirectInput(input.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            assertThat(writer.waitFor(2, TimeUnit.MINUTES)).isTrue();
+            assertThat(writer.exitValue()).as(Files.readString(log)).isZero();
+        } finally {
+            writer.destroyForcibly();
+        }
     }
 
     @Test
