@@ -1,5 +1,7 @@
 package dev.shelfmark.jdbc.connection;
 
+import java.util.concurrent.CompletableFuture;
+import java.sql.Connection;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Causes;
 import dev.shelfmark.store.StoreContext;
@@ -32,10 +34,7 @@ public final class Database implements AutoCloseable {
     private final ConnectionPool pool;
     private final JdbcStoreConfig config;
     private final StoreContext context;
-
-    /** Created by the first request, so that a starting broker builds the rest of the plugin meanwhile. */
-    private volatile @Nullable Jdbi jdbi;
-
+    private final CompletableFuture<Jdbi> jdbi;
     private final VersionedStatements versioned = new VersionedStatements();
     private @Nullable Database longTimeouts;
 
@@ -50,7 +49,7 @@ public final class Database implements AutoCloseable {
 
     /** Creates a connection pool. Does not connect yet. */
     public Database(JdbcStoreConfig config, StoreContext context) {
-        JdbiFactory.initializeInBackground();
+        this.jdbi = JdbiFactory.createInBackground(this::borrow, config.schema());
         this.dataSource = new PostgresDataSource(config, context.applicationName());
         this.pool = new ConnectionPool(dataSource, config, context.applicationName());
         this.config = config;
@@ -232,7 +231,7 @@ public final class Database implements AutoCloseable {
      * @throws SQLException the driver's own exception, also where Jdbi has wrapped it
      */
     public <T> T withConnection(Session.Work<T> work) throws SQLException {
-        try (Handle handle = jdbi().open()) {
+        try (Handle handle = jdbi.join().open()) {
             try {
                 return work.run(new Session(handle));
             } catch (SQLException | JdbiException e) {
@@ -248,14 +247,8 @@ public final class Database implements AutoCloseable {
         }
     }
 
-    /** Two first requests may each create one. That is harmless, because it holds no connections of its own. */
-    private Jdbi jdbi() {
-        Jdbi current = jdbi;
-        if (current == null) {
-            current = JdbiFactory.create(pool::borrow, config.schema());
-            jdbi = current;
-        }
-        return current;
+    private Connection borrow() throws SQLException {
+        return pool.borrow();
     }
 
     private void discardConnectionsIfBroken(Exception failure) {

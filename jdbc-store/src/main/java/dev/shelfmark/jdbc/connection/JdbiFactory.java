@@ -1,5 +1,6 @@
 package dev.shelfmark.jdbc.connection;
 
+import java.util.concurrent.CompletableFuture;
 import java.lang.reflect.Type;
 import java.util.Optional;
 import java.util.UUID;
@@ -23,11 +24,20 @@ final class JdbiFactory {
     private JdbiFactory() {}
 
     /**
-     * Lets Jdbi register its event with Java's flight recorder while the first connection is made. Otherwise the first
-     * statement would do it, and delay a broker's start. The thread ends by itself, and uses no connection.
+     * Creates Jdbi on a thread of its own, while the caller builds the rest of the plugin. The thread then lets Jdbi
+     * register its event with Java's flight recorder, while the first connection is made. Both steps load hundreds of
+     * classes, which would otherwise delay a broker's first answer. The thread uses no connection, and ends by itself.
      */
-    static void initializeInBackground() {
-        Thread thread = new Thread(JfrSupport::newStatementEvent, "shelfmark-jdbc-start");
+    static CompletableFuture<Jdbi> createInBackground(ConnectionFactory connections, SchemaName schema) {
+        return CompletableFuture.supplyAsync(() -> create(connections, schema), JdbiFactory::runInBackground);
+    }
+
+    private static void runInBackground(Runnable creation) {
+        Runnable work = () -> {
+            creation.run();
+            JfrSupport.newStatementEvent();
+        };
+        Thread thread = new Thread(work, "shelfmark-jdbc-start");
         thread.setDaemon(true);
         thread.start();
     }
