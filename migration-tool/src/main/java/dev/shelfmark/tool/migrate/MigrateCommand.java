@@ -58,9 +58,10 @@ public final class MigrateCommand extends ToolCommand {
             new ResultFile("--skipped-events", skippedEvents);
         }
         options.validate();
-        StoreAdministration administration = target().schemaAdministration();
-        CatalogueStore store = target().store();
+        // Kafka's client connects in the background, while the store is opened.
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
+            StoreAdministration administration = target().schemaAdministration();
+            CatalogueStore store = target().store();
             Migration run = new Migration(kafka, store, administration, options, progress(), context());
             if (options.check) {
                 exitWith(CheckResult.print(Preflight.check(run, goal()), run, out()));

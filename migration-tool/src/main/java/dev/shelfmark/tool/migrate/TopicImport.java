@@ -61,7 +61,7 @@ final class TopicImport {
      * @param pauses between attempts without progress
      */
     record Limits(int recordsPerWindow, Backoff pauses) {
-        static final Limits DEFAULT = new Limits(25_000, new Backoff(Duration.ofMillis(200), Duration.ofSeconds(20)));
+        static final Limits DEFAULT = new Limits(50_000, new Backoff(Duration.ofMillis(200), Duration.ofSeconds(20)));
     }
 
     /**
