@@ -18,12 +18,13 @@ final class FinishedRowRules {
         List<Finding> findings = new ArrayList<>();
         List<SegmentRecord> readable = new ArrayList<>();
         for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
-            Optional<Finding> removal = reasonToRemove(snapshot, row);
-            if (removal.isPresent()) {
-                findings.add(removal.get());
-            } else {
+            Optional<Finding> finding = reasonToRemove(snapshot, row);
+            if (finding.isEmpty()) {
                 readable.add(row);
-                compareWithObjects(snapshot, row).ifPresent(findings::add);
+                finding = compareWithObjects(snapshot, row);
+            }
+            if (finding.isPresent()) {
+                findings.add(finding.get());
             }
         }
         List<SegmentRecord> intact = new ArrayList<>(readable);
@@ -71,9 +72,12 @@ final class FinishedRowRules {
         if (snapshot.isLost(row)) {
             return Optional.of(withoutObjects(snapshot, row, "").withAction(snapshot.retirementOf(row)));
         }
-        return snapshot.whyOutsideLog(row)
-                .map(why ->
-                        snapshot.finding(FindingType.ROW_OUTSIDE_LOG, row, why).withAction(snapshot.retirementOf(row)));
+        Optional<String> whyOutside = snapshot.whyOutsideLog(row);
+        if (whyOutside.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(snapshot.finding(FindingType.ROW_OUTSIDE_LOG, row, whyOutside.get())
+                .withAction(snapshot.retirementOf(row)));
     }
 
     private static Finding expired(PartitionSnapshot snapshot, SegmentRecord row) {

@@ -5,6 +5,8 @@ import dev.shelfmark.store.SegmentRecord.EpochRange;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.kafka.TieredOffsets;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -62,10 +64,8 @@ final class GapRules {
         if (own != null) {
             return own + 1;
         }
-        return ends.headMap(range.epoch()).values().stream()
-                .mapToLong(end -> end + 1)
-                .max()
-                .orElse(Long.MAX_VALUE);
+        Collection<Long> ofLowerEpochs = ends.headMap(range.epoch()).values();
+        return ofLowerEpochs.isEmpty() ? Long.MAX_VALUE : Collections.max(ofLowerEpochs) + 1;
     }
 
     /** The first epoch begins inside its segment if records were deleted before the upload. That is no gap. */

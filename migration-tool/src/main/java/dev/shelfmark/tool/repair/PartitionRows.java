@@ -8,12 +8,13 @@ import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.PartitionScan;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +23,31 @@ import org.jspecify.annotations.Nullable;
  * @param head read after the rows, so it is at least as new
  * @param headError why the store gives no head that fits its last commit, or null. The head then has only its version
  * @param byId the live rows by start offset, then the deleted ones
+ * @param byState the same rows in the same order, by their states
  * @param unreadable why rows cannot be read, by the ids of their segments. The head's id is empty
  */
 record PartitionRows(
-        PartitionHead head, @Nullable String headError, Map<UUID, SegmentRecord> byId, Map<String, String> unreadable) {
+        PartitionHead head,
+        @Nullable String headError,
+        Map<UUID, SegmentRecord> byId,
+        Map<SegmentState, List<SegmentRecord>> byState,
+        Map<String, String> unreadable) {
+
+    PartitionRows(
+            PartitionHead head,
+            @Nullable String headError,
+            Map<UUID, SegmentRecord> byId,
+            Map<String, String> unreadable) {
+        this(head, headError, byId, groupByState(byId.values()), unreadable);
+    }
+
+    private static Map<SegmentState, List<SegmentRecord>> groupByState(Collection<SegmentRecord> rows) {
+        Map<SegmentState, List<SegmentRecord>> groups = new EnumMap<>(SegmentState.class);
+        for (SegmentRecord row : rows) {
+            groups.computeIfAbsent(row.state(), state -> new ArrayList<>()).add(row);
+        }
+        return groups;
+    }
 
     /**
      * Reads a partition by the listings, which also show rows whose head is lost.
@@ -63,21 +85,13 @@ record PartitionRows(
     }
 
     List<SegmentRecord> live() {
-        return matching(SegmentState::live);
+        List<SegmentRecord> live = new ArrayList<>(all());
+        live.removeIf(row -> !row.state().live());
+        return live;
     }
 
     List<SegmentRecord> in(SegmentState state) {
-        return matching(state::equals);
-    }
-
-    private List<SegmentRecord> matching(Predicate<SegmentState> states) {
-        List<SegmentRecord> rows = new ArrayList<>();
-        for (SegmentRecord row : all()) {
-            if (states.test(row.state())) {
-                rows.add(row);
-            }
-        }
-        return rows;
+        return Collections.unmodifiableList(byState.getOrDefault(state, List.of()));
     }
 
     @Nullable

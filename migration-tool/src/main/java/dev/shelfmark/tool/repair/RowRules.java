@@ -28,9 +28,11 @@ final class RowRules {
             findings.addAll(HeadRules.evaluate(rows, place));
         }
         for (SegmentRecord row : rows.live()) {
-            // It needs no action: the row also contradicts its objects.
-            epochError(row)
-                    .ifPresent(why -> findings.add(Finding.of(FindingType.EPOCHS_OUTSIDE_SEGMENT, place, row, why)));
+            Optional<String> error = epochError(row);
+            if (error.isPresent()) {
+                // It needs no action: the row also contradicts its objects.
+                findings.add(Finding.of(FindingType.EPOCHS_OUTSIDE_SEGMENT, place, row, error.get()));
+            }
         }
         purgeBacklog(snapshot).ifPresent(findings::add);
         return findings;
@@ -62,10 +64,12 @@ final class RowRules {
 
     private static Optional<Finding> purgeBacklog(PartitionSnapshot snapshot) {
         long dueMs = snapshot.now().minus(snapshot.options().purgeAfter).toEpochMilli();
-        LongSummaryStatistics due = snapshot.rows().in(DELETE_SEGMENT_FINISHED).stream()
-                .mapToLong(SegmentRecord::eventTimestampMs)
-                .filter(deletedMs -> deletedMs < dueMs)
-                .summaryStatistics();
+        LongSummaryStatistics due = new LongSummaryStatistics();
+        for (SegmentRecord deleted : snapshot.rows().in(DELETE_SEGMENT_FINISHED)) {
+            if (deleted.eventTimestampMs() < dueMs) {
+                due.accept(deleted.eventTimestampMs());
+            }
+        }
         if (due.getCount() == 0) {
             return Optional.empty();
         }
