@@ -4,19 +4,25 @@ import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.tool.console.Formats;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
-import java.util.stream.Collectors;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyManager;
 
 /**
  * Measures {@code topics} and {@code check}, without the rate limit and in 256 MB of heap, beside the two things that
- * they cannot beat: the command's start, and a bare {@code COPY} of the rows that they need.
+ * they cannot beat: the command's start, and a bare {@code COPY} of the rows that they need to a client.
  */
 final class Audits {
 
     private static final List<String> TABLES = List.of("topic_partition", "segment", "epoch_highest_offset");
     private static final String UNLIMITED = "--rows-per-second=1e9";
+
+    private static final int ROUNDS = 3;
 
     private Audits() {}
 
@@ -29,11 +35,18 @@ final class Audits {
         String totals = Formats.count(layout.partitions(), "partition") + ", "
                 + Formats.count(layout.liveSegments(), "segment");
 
-        into.shelfmark("audit: start of the command, s", secondsOf(auditor, "ready", "state"));
-        into.shelfmark("audit: bare COPY, s", secondsOfCopy(database));
-        into.shelfmark(
-                "audit: topics, s", secondsOf(auditor, Formats.count(layout.liveSegments()), "topics", UNLIMITED));
-        into.shelfmark("audit: check, s", secondsOf(auditor, "no findings: " + totals, "check", UNLIMITED));
+        for (int round = 0; round < ROUNDS; round++) {
+            double start = secondsOf(auditor, "ready", "state");
+            double copy = secondsOfCopy(database);
+            double topics = secondsOf(auditor, Formats.count(layout.liveSegments()), "topics", UNLIMITED);
+            double check = secondsOf(auditor, "no findings: " + totals, "check", UNLIMITED);
+            into.shelfmark("audit: start of the command, s", start);
+            into.shelfmark("audit: bare COPY, s", copy);
+            into.shelfmark("audit: topics, s", topics);
+            into.shelfmark("audit: check, s", check);
+            into.shelfmark("audit: topics after its start, compared with the COPY", (topics - start) / copy);
+            into.shelfmark("audit: check after its start, compared with the COPY", (check - start) / copy);
+        }
     }
 
     private static double secondsOf(ShelfmarkCommand command, String expectedOutput, String... arguments) {
@@ -46,13 +59,17 @@ final class Audits {
         return seconds;
     }
 
-    /** The server formats the rows and discards them, so their transfer does not count. */
-    private static double secondsOfCopy(JdbcCatalogue database) {
-        String copies = TABLES.stream()
-                .map(table -> "copy shelfmark." + table + " to '/dev/null'")
-                .collect(Collectors.joining("; "));
-        long begin = System.nanoTime();
-        database.server().execute(JdbcCatalogue.DATABASE, copies);
-        return (System.nanoTime() - begin) / 1e9;
+    /** Receives the rows through the driver that the command uses, and drops them. Connecting does not count. */
+    private static double secondsOfCopy(JdbcCatalogue database) throws IOException {
+        try (Connection connection = database.server().connect(JdbcCatalogue.DATABASE)) {
+            CopyManager copies = connection.unwrap(PGConnection.class).getCopyAPI();
+            long begin = System.nanoTime();
+            for (String table : TABLES) {
+                copies.copyOut("copy shelfmark." + table + " to stdout", OutputStream.nullOutputStream());
+            }
+            return (System.nanoTime() - begin) / 1e9;
+        } catch (SQLException e) {
+            throw new IOException("the bare COPY failed", e);
+        }
     }
 }

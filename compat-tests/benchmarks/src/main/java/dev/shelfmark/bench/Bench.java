@@ -103,7 +103,7 @@ public final class Bench implements Callable<Integer> {
      * @param deletedSegments the size of the topic that is deleted; 0 for none
      */
     private record Series(int rounds, int lookups, int passes, int writeSeconds, int deletedSegments) {
-        static final Series FULL = new Series(3, 250_000, 2, 5, 5_000);
+        static final Series FULL = new Series(3, 250_000, 1, 5, 5_000);
         static final Series READS_ONLY = new Series(1, 100_000, 1, 0, 0);
         static final Series QUICK = new Series(1, 5_000, 1, 1, 200);
     }
@@ -185,6 +185,9 @@ public final class Bench implements Callable<Integer> {
                         .brokerConfig("remote.log.storage.system.enable", "false")
                         .start()) {
             fillTopic(kafka, layout, into);
+            for (int round = 1; round < series.rounds(); round++) {
+                importAndDiscard(database, kafka, directory, into);
+            }
             importInto(database, kafka, directory, into);
             if (spread == Shape.WIDE) {
                 Audits.measure(database, layout, directory, into);
@@ -222,6 +225,26 @@ public final class Bench implements Callable<Integer> {
         }
     }
 
+    /** Measures an import into a database that is dropped afterwards. Does not wait for the comparison with Kafka's cache. */
+    private static void importAndDiscard(JdbcCatalogue database, TestCluster kafka, Path directory, Results into)
+            throws IOException {
+        step("import them on trial");
+        String name = "trial";
+        database.addEmpty(name);
+        Path home = Files.createTempDirectory(directory, name);
+        ShelfmarkCommand command = ShelfmarkCommand.in(home, database.ownerSettings(name), kafka.bootstrapServers());
+        timeImport(command.asInProduction(""), into).kill();
+        database.server().dropDatabase(name);
+    }
+
+    /** Returns the command once it has imported everything. It then compares the result with Kafka's cache. */
+    private static ShelfmarkCommand.Run timeImport(ShelfmarkCommand command, Results into) {
+        long begin = System.nanoTime();
+        ShelfmarkCommand.Run run = command.start("migrate", "--import-only").awaitOutput("comparing the catalogue");
+        into.shelfmark(ManagerMeasurement.IMPORT_ROW, (System.nanoTime() - begin) / 1e9);
+        return run;
+    }
+
     /** Runs {@code shelfmark migrate --import-only}, which also fills the catalogue for what follows. */
     private void importInto(JdbcCatalogue database, TestCluster kafka, Path directory, Results into)
             throws IOException {
@@ -229,9 +252,7 @@ public final class Bench implements Callable<Integer> {
         Path collections = directory.resolve("import.gc");
         ShelfmarkCommand command = ShelfmarkCommand.in(directory, database.ownerSettings(), kafka.bootstrapServers())
                 .asInProduction("-Xlog:gc:file=" + collections + ":none:filecount=0");
-        long begin = System.nanoTime();
-        ShelfmarkCommand.Run run = command.start("migrate", "--import-only").awaitOutput("comparing the catalogue");
-        into.shelfmark(ManagerMeasurement.IMPORT_ROW, (System.nanoTime() - begin) / 1e9);
+        ShelfmarkCommand.Run run = timeImport(command, into);
         Matcher collection = COLLECTION.matcher(Files.readString(collections));
         run.await(LIMIT).exits(0);
         IntStream heaps = collection.results().mapToInt(found -> Integer.parseInt(found.group(1)));

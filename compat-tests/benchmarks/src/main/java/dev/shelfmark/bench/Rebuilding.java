@@ -32,7 +32,7 @@ final class Rebuilding {
     /** How many requests are in flight on both sides: the command's default. */
     private static final int REQUESTS = 32;
 
-    private static final int WARM_ROUNDS = 2;
+    private static final int WARM_ROUNDS = 1;
     private static final int ROUNDS = 3;
     private static final int PARTITIONS = 50;
     private static final String BUCKET = "tier";
