@@ -9,7 +9,6 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -83,14 +82,14 @@ public interface CatalogueListing extends AutoCloseable {
     }
 
     /**
-     * Returns the first page of {@link #segments} for as many leading partitions of a list as the store can read together,
-     * with a bounded number of rows. {@link PartitionScan} goes through a whole list.
+     * Reads ahead for as many leading partitions of a list as the store can read together, with a bounded number of rows.
+     * {@link PartitionScan} goes through a whole list.
      *
      * @param keys from 1 to {@link #MAX_PAGE} partitions of one cluster
-     * @return at least one page, in the order of the keys
+     * @return at least one result, in the order of the keys
      */
-    default List<Page<SegmentRecord>> firstPages(List<PartitionKey> keys, Kept kept) {
-        return List.of(segments(keys.get(0), kept, null, MAX_PAGE));
+    default List<Prefetched> prefetch(List<PartitionKey> keys, Prefetched.Scope scope) {
+        return List.of(new Prefetched(segments(keys.get(0), Kept.LIVE, null, MAX_PAGE), null, null));
     }
 
     /**
@@ -115,15 +114,6 @@ public interface CatalogueListing extends AutoCloseable {
     /** Reads a partition's whole head, with the highest offsets. All segments of its version can be listed by then. */
     default PartitionHead head(PartitionKey key) {
         return read(key, new Selection.ById(Set.of()), segment -> {});
-    }
-
-    /**
-     * Reads several heads together. Any head may be left out, and an unreadable one is: ask {@link #head} for those.
-     *
-     * @param keys from 1 to {@link #MAX_PAGE} partitions of one cluster
-     */
-    default Map<PartitionKey, PartitionHead> heads(List<PartitionKey> keys) {
-        return Map.of();
     }
 
     /** Closes all connections. Safe to call twice. */

@@ -7,7 +7,6 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -86,19 +85,12 @@ public final class PacedListing implements CatalogueListing {
     }
 
     @Override
-    public List<Page<SegmentRecord>> firstPages(List<PartitionKey> keys, Kept kept) {
+    public List<Prefetched> prefetch(List<PartitionKey> keys, Prefetched.Scope scope) {
         awaitTurn("listing of the segments of " + keys.get(0));
-        List<Page<SegmentRecord>> pages = listing.firstPages(keys, kept);
+        List<Prefetched> partitions = listing.prefetch(keys, scope);
         // Finding that a partition has no rows costs about as much as a row.
-        charge(pages.stream().mapToInt(page -> Math.max(1, page.items().size())).sum());
-        return pages;
-    }
-
-    @Override
-    public Map<PartitionKey, PartitionHead> heads(List<PartitionKey> keys) {
-        awaitTurn("read of the head of " + keys.get(0));
-        charge(keys.size());
-        return listing.heads(keys);
+        charge(partitions.stream().mapToInt(each -> Math.max(1, each.rows())).sum());
+        return partitions;
     }
 
     private void awaitTurn(String about) {

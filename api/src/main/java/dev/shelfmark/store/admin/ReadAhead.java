@@ -1,10 +1,7 @@
 package dev.shelfmark.store.admin;
 
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.admin.CatalogueListing.Kept;
-import dev.shelfmark.store.admin.CatalogueListing.Page;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -14,7 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Reads the first pages of the live segments of many partitions, set after set. While the caller works on one set, the
+ * Prefetches many partitions, set after set. While the caller works on one set, the
  * next two are read on other threads. One thread calls the methods.
  */
 final class ReadAhead implements AutoCloseable {
@@ -22,18 +19,24 @@ final class ReadAhead implements AutoCloseable {
     /** While the store answers one request, the answer to the other is decoded. */
     private static final int REQUESTS = 2;
 
-    private record Request(List<PartitionKey> keys, Future<List<Page<SegmentRecord>>> answer) {}
+    /** How many rows a request should return. A store that stops at its own limit leaves a rest, for which the caller waits. */
+    private static final int ROWS_PER_REQUEST = 4 * CatalogueListing.MAX_PAGE;
+
+    private record Request(List<PartitionKey> keys, Future<List<Prefetched>> answer) {}
 
     private final CatalogueListing listing;
+    private final Prefetched.Scope scope;
     private final ExecutorService threads = Executors.newFixedThreadPool(REQUESTS, ReadAhead::newThread);
 
     /** In the order of their keys. */
     private final Deque<Request> pending = new ArrayDeque<>();
 
     private List<PartitionKey> notRequested;
+    private int keysPerRequest = CatalogueListing.MAX_PAGE;
 
-    ReadAhead(CatalogueListing listing, List<PartitionKey> keys) {
+    ReadAhead(CatalogueListing listing, List<PartitionKey> keys, Prefetched.Scope scope) {
         this.listing = listing;
+        this.scope = scope;
         this.notRequested = keys;
     }
 
@@ -43,17 +46,24 @@ final class ReadAhead implements AutoCloseable {
         return thread;
     }
 
-    /** Returns the pages of the next partitions, at least one, or throws what the listing threw. Some must be left. */
-    List<Page<SegmentRecord>> nextSet() {
+    /** Returns the next partitions, at least one, or throws what the listing threw. Some must be left. */
+    List<Prefetched> nextSet() {
         sendRequests();
         Request first = pending.removeFirst();
-        List<Page<SegmentRecord>> pages = await(first);
-        if (pages.size() < first.keys().size()) {
+        List<Prefetched> partitions = await(first);
+        if (partitions.size() < first.keys().size()) {
             pending.addFirst(
-                    send(first.keys().subList(pages.size(), first.keys().size())));
+                    send(first.keys().subList(partitions.size(), first.keys().size())));
         }
+        keysPerRequest = keysThatFit(partitions);
         sendRequests();
-        return pages;
+        return partitions;
+    }
+
+    /** Returns how many partitions a request should name, if they are as large as these. */
+    private static int keysThatFit(List<Prefetched> partitions) {
+        int rows = partitions.stream().mapToInt(Prefetched::rows).sum();
+        return Math.min(CatalogueListing.MAX_PAGE, ROWS_PER_REQUEST * partitions.size() / Math.max(1, rows));
     }
 
     private void sendRequests() {
@@ -65,20 +75,20 @@ final class ReadAhead implements AutoCloseable {
     }
 
     /** Returns the keys that one request may name. */
-    private static List<PartitionKey> leadingKeys(List<PartitionKey> keys) {
+    private List<PartitionKey> leadingKeys(List<PartitionKey> keys) {
         String clusterId = keys.get(0).clusterId();
         return keys.stream()
                 .takeWhile(key -> key.clusterId().equals(clusterId))
-                .limit(CatalogueListing.MAX_PAGE)
+                .limit(keysPerRequest)
                 .toList();
     }
 
     private Request send(List<PartitionKey> keys) {
-        return new Request(keys, threads.submit(() -> listing.firstPages(keys, Kept.LIVE)));
+        return new Request(keys, threads.submit(() -> listing.prefetch(keys, scope)));
     }
 
     /** The listing bounds the wait. */
-    private static List<Page<SegmentRecord>> await(Request request) {
+    private static List<Prefetched> await(Request request) {
         try {
             return request.answer().get();
         } catch (InterruptedException e) {

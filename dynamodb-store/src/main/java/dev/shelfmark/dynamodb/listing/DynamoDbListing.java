@@ -20,6 +20,8 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.Prefetched;
+import dev.shelfmark.store.admin.Prefetched.Scope;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.time.Instant;
@@ -130,23 +132,24 @@ public final class DynamoDbListing implements CatalogueListing {
     }
 
     @Override
-    public List<Page<SegmentRecord>> firstPages(List<PartitionKey> keys, Kept kept) {
+    public List<Prefetched> prefetch(List<PartitionKey> keys, Scope scope) {
         List<PartitionKey> leading = keys.subList(0, Math.min(keys.size(), ParallelReads.THREADS));
-        return parallel.readEach(leading, key -> segments(key, kept, null, MAX_PAGE));
+        return parallel.readEach(leading, key -> prefetchOne(key, scope));
     }
 
-    @Override
-    public Map<PartitionKey, PartitionHead> heads(List<PartitionKey> keys) {
-        Map<PartitionKey, PartitionHead> heads = new HashMap<>();
-        parallel.readEach(keys, this::headIfReadable).forEach(heads::putAll);
-        return heads;
-    }
-
-    private Map<PartitionKey, PartitionHead> headIfReadable(PartitionKey key) {
+    private Prefetched prefetchOne(PartitionKey key, Scope scope) {
+        Page<SegmentRecord> live = segments(key, Kept.LIVE, null, MAX_PAGE);
+        if (scope == Scope.LIVE_SEGMENTS || live.next() != null) {
+            return new Prefetched(live, null, null);
+        }
+        Page<SegmentRecord> deleted = segments(key, Kept.DELETED, null, MAX_PAGE);
+        if (scope == Scope.ALL_SEGMENTS || deleted.next() != null) {
+            return new Prefetched(live, deleted, null);
+        }
         try {
-            return Map.of(key, head(key));
+            return new Prefetched(live, deleted, head(key));
         } catch (StoreException.Corrupt | StoreException.PartialCommit reportedWhenReadAlone) {
-            return Map.of();
+            return new Prefetched(live, deleted, null);
         }
     }
 

@@ -1,13 +1,13 @@
 package dev.shelfmark.jdbc.connection;
 
-import java.util.concurrent.CompletableFuture;
-import java.sql.Connection;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Causes;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;

@@ -1,9 +1,9 @@
 package dev.shelfmark.jdbc.connection;
 
-import java.util.concurrent.CompletableFuture;
 import java.lang.reflect.Type;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jdbi.v3.core.ConnectionFactory;
 import org.jdbi.v3.core.Handles;

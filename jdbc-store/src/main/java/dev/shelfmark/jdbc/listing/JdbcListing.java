@@ -20,22 +20,16 @@ import dev.shelfmark.store.admin.CatalogueListing.Found;
 import dev.shelfmark.store.admin.CatalogueListing.Listed;
 import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
 import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.Prefetched;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
 
@@ -70,57 +64,6 @@ public final class JdbcListing implements CatalogueListing {
             + SEGMENTS.replace("%s", "null and s.state <> 1") + ") order by start_offset, segment_id limit :limit";
 
     public static final String DELETED = SEGMENTS.replace("%s", "not null");
-
-    /** The partitions that a statement names, each found by one probe of the unique key, whatever the statistics say. */
-    private static final String WANTED = """
-            from unnest(:topicIds, :partitions) with ordinality as wanted (topic_id, partition, ordinal)
-            cross join lateral (
-              select *
-              from <schema>.topic_partition t
-              where t.cluster_id = :clusterId and t.topic_id = wanted.topic_id and t.partition = wanted.partition
-              limit 1
-            ) p
-            """;
-
-    /** The ordinal here keeps the planner from caching the rows of each partition, which are never needed again. */
-    private static final String FIRST_SEGMENTS = "select wanted.ordinal, " + SegmentColumns.SELECTED + """
-            from <schema>.segment s
-            where s.partition_id = p.partition_id and s.deleted_at is %s
-            order by s.start_offset, s.segment_id
-            limit :limit
-            """;
-
-    /**
-     * The order is that of the arrays and needs no sort, so the statement reads nothing beyond its limit. A sort of each
-     * partition's rows would add a third to its time, so the caller does that.
-     */
-    private static final String FIRST_PAGES = "select page.* " + WANTED + """
-            cross join lateral (%s) page
-            order by wanted.ordinal
-            limit :rowsOfSet
-            """;
-
-    private static final String FIRST_LIVE_PAGES = FIRST_PAGES.replace(
-            "%s",
-            "(" + FIRST_SEGMENTS.replace("%s", "null and s.state = 1") + ") union all ("
-                    + FIRST_SEGMENTS.replace("%s", "null and s.state <> 1") + ")");
-
-    private static final String FIRST_DELETED_PAGES =
-            FIRST_PAGES.replace("%s", FIRST_SEGMENTS.replace("%s", "not null"));
-
-    private static final String HEADS = """
-            select wanted.ordinal, p.version as head_version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
-                   highest.epochs as highest_epochs, highest.offsets as highest_offsets
-            """ + WANTED + """
-            cross join lateral (
-              select array_agg(e.leader_epoch) as epochs, array_agg(e.highest_offset) as offsets
-              from <schema>.epoch_highest_offset e
-              where e.partition_id = p.partition_id and e.version > 0
-            ) highest
-            """;
-
-    /** The most rows of {@link #firstPages}: five full pages, and one row that shows that the last of them has ended. */
-    private static final int ROWS_OF_SET = 5 * (MAX_PAGE + 1) + 1;
 
     /**
      * Commits of a partition do not interleave, so their groups of changes can be read in order. The statement first
@@ -218,51 +161,11 @@ public final class JdbcListing implements CatalogueListing {
     }
 
     @Override
-    public List<Page<SegmentRecord>> firstPages(List<PartitionKey> keys, Kept kept) {
-        return database.run(Request.read("list.segments", keys.get(0).clusterId()), session -> {
-            NavigableMap<Integer, List<Entry<SegmentRecord>>> byOrdinal = new TreeMap<>();
-            bindKeys(session.query(kept == Kept.LIVE ? FIRST_LIVE_PAGES : FIRST_DELETED_PAGES), keys)
-                    .bind("limit", MAX_PAGE + 1)
-                    .bind("rowsOfSet", ROWS_OF_SET)
-                    .map(session.counting(row -> Map.entry(row.getInt("ordinal"), segmentEntry(row))))
-                    .forEach(found -> byOrdinal
-                            .computeIfAbsent(found.getKey(), unused -> new ArrayList<>())
-                            .add(found.getValue()));
-            byOrdinal.values().forEach(rows -> rows.sort(Comparator.comparing(Entry::position)));
-            // At the limit, the partition of the last row may be cut short. The next call begins with it.
-            boolean atLimit = byOrdinal.values().stream().mapToInt(List::size).sum() == ROWS_OF_SET;
-            int complete = atLimit ? byOrdinal.lastKey() - 1 : keys.size();
-            return IntStream.rangeClosed(1, complete)
-                    .mapToObj(ordinal -> toPage(byOrdinal.getOrDefault(ordinal, List.of()), MAX_PAGE))
-                    .toList();
-        });
-    }
-
-    @Override
-    public Map<PartitionKey, PartitionHead> heads(List<PartitionKey> keys) {
-        return database.run(Request.read("list.heads", keys.get(0).clusterId()), session -> {
-            Map<PartitionKey, PartitionHead> heads = new HashMap<>();
-            keys.forEach(key -> heads.put(key, PartitionHead.NEW));
-            bindKeys(session.query(HEADS), keys)
-                    .map(session.counting(row -> Map.entry(keys.get(row.getInt("ordinal") - 1), readableHead(row))))
-                    .forEach(found -> heads.compute(
-                            found.getKey(), (key, absent) -> found.getValue().orElse(null)));
-            return heads;
-        });
-    }
-
-    private static Optional<PartitionHead> readableHead(ResultSet row) throws SQLException {
-        try {
-            return Optional.of(Rows.head(row));
-        } catch (StoreException.Corrupt | IllegalArgumentException reportedWhenReadAlone) {
-            return Optional.empty();
-        }
-    }
-
-    private static Query bindKeys(Query query, List<PartitionKey> keys) {
-        return query.bind("clusterId", keys.get(0).clusterId())
-                .bind("topicIds", keys.stream().map(PartitionKey::topicId).toArray(UUID[]::new))
-                .bind("partitions", keys.stream().map(PartitionKey::partition).toArray(Integer[]::new));
+    public List<Prefetched> prefetch(List<PartitionKey> keys, Prefetched.Scope scope) {
+        return database.run(
+                Request.read("list.segments", keys.get(0).clusterId()),
+                session -> new PartitionPrefetch(keys, scope)
+                        .read(session, database.config().schema()));
     }
 
     @Override

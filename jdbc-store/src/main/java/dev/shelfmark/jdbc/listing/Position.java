@@ -1,16 +1,15 @@
 package dev.shelfmark.jdbc.listing;
 
-import dev.shelfmark.store.SegmentIdOrder;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of a row in a listing. Positions of segments compare as their rows do in the database.
+ * The place of a row in a listing.
  *
  * @param number a partition's number, a segment's start offset, or a change's version
  * @param id the id of the topic or of the segment
  */
-record Position(long number, UUID id) implements Comparable<Position> {
+record Position(long number, UUID id) {
 
     /** Before all rows, even damaged ones with a negative number. */
     private static final Position START = of(Long.MIN_VALUE);
@@ -34,10 +33,5 @@ record Position(long number, UUID id) implements Comparable<Position> {
 
     String text() {
         return number + "/" + id;
-    }
-
-    @Override
-    public int compareTo(Position other) {
-        return number == other.number ? SegmentIdOrder.compare(id, other.id) : Long.compare(number, other.number);
     }
 }

@@ -40,7 +40,7 @@ public final class PartitionDao {
               where p.cluster_id = :clusterId and p.topic_id = :topicId and p.partition = :partition
             )
             select h.version as head_version, h.topic_name, h.live_segments, h.max_offset_span, h.deletion,
-                   h.epochs as highest_epochs, h.offsets as highest_offsets,
+                   array_send(h.epochs) as highest_epochs, array_send(h.offsets) as highest_offsets,
             """ + SegmentColumns.SELECTED + """
             from head h
             left join <schema>.segment s on false

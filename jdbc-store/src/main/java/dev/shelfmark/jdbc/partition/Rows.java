@@ -7,15 +7,11 @@ import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StateChangeReason;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.RecordedChange;
-import java.sql.Array;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.Arrays;
-import java.util.TreeMap;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /** Converts rows to records. An inconsistent row throws {@link IllegalArgumentException}. */
 public final class Rows {
@@ -42,21 +38,15 @@ public final class Rows {
                 StateCodes.partitionDeletion(row.getObject("deletion", Integer.class)));
     }
 
-    /** Converts a head with its highest offsets. */
+    /** Converts a head with its highest offsets, which come as {@link BinaryArrays}. */
     public static PartitionHead head(ResultSet row) throws SQLException {
-        Integer[] epochs = array(row.getArray("highest_epochs"), new Integer[0]);
-        Long[] offsets = array(row.getArray("highest_offsets"), new Long[0]);
-        TreeMap<Integer, Long> highestOffsets = new TreeMap<>();
-        for (int i = 0; i < epochs.length; i++) {
-            highestOffsets.put(epochs[i], offsets[i]);
-        }
         return new PartitionHead(
                 row.getLong("head_version"),
                 row.getString("topic_name"),
                 row.getLong("live_segments"),
                 row.getLong("max_offset_span"),
                 StateCodes.partitionDeletion(row.getObject("deletion", Integer.class)),
-                highestOffsets);
+                BinaryArrays.byEpoch(row.getBytes("highest_epochs"), row.getBytes("highest_offsets")));
     }
 
     /** Reads a row of the history. */
@@ -84,23 +74,5 @@ public final class Rows {
                         eventTimestampMs,
                         reason == null ? null : StateChangeReason.valueOf(reason));
         return new RecordedChange(change, instant(row, "recorded_at"));
-    }
-
-    /**
-     * Returns the elements of an array; none for null, which {@code array_agg} returns for no rows.
-     *
-     * @throws IllegalArgumentException if the array has nulls, or elements of another type
-     */
-    @SuppressWarnings("unchecked")
-    private static <T> T[] array(@Nullable Array array, T[] empty) throws SQLException {
-        if (array == null) {
-            return empty;
-        }
-        Object elements = array.getArray();
-        if (!empty.getClass().isInstance(elements)
-                || Arrays.asList((Object[]) elements).contains(null)) {
-            throw new IllegalArgumentException("an array is not a plain list of values: " + array);
-        }
-        return (T[]) elements;
     }
 }

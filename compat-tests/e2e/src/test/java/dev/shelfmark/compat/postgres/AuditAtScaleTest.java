@@ -181,16 +181,16 @@ final class AuditAtScaleTest {
             List<PartitionKey> deep = keys(listing, "c");
             assertThat(counted.costOf(() -> scan(listing, wide.subList(0, 1_000)))
                             .requests())
-                    .isEqualTo(3);
-            assertThat(counted.costOf(() -> scan(listing, wide)).requests()).isEqualTo(30);
+                    .isEqualTo(1);
+            assertThat(counted.costOf(() -> scan(listing, wide)).requests()).isEqualTo(10);
             assertThat(counted.costOf(() -> assertThat(scan(listing, deep)).isEqualTo(SEGMENTS))
                             .requests())
-                    .isLessThan(SEGMENTS / 300);
+                    .isLessThan(SEGMENTS / 2_000);
         }
     }
 
     @Test
-    void aThousandSmallPartitionsCostCheckFourStatementsAndTopicsTwo() {
+    void aThousandSmallPartitionsCostCheckAndTopicsTwoStatements() {
         try (PostgresDatabase small = new PostgresDatabase(server)) {
             migrate(small);
             small.execute("insert into shelfmark.cluster values ('c', 'ready', 1, now(), 'test', '')");
@@ -203,7 +203,7 @@ final class AuditAtScaleTest {
             assertThat(statementsOfTopics(small, 10_000)).isEqualTo(1 + 2 * 10);
 
             assertThat(ofOneThousand).isLessThan(20);
-            assertThat(ofTenThousand - ofOneThousand).isLessThanOrEqualTo(9 * 4);
+            assertThat(ofTenThousand - ofOneThousand).isLessThanOrEqualTo(9 * 2);
         }
     }
 

@@ -1,0 +1,52 @@
+package dev.shelfmark.store.admin;
+
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.admin.CatalogueListing.Page;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What {@link CatalogueListing#prefetch} has read of one partition. Any part may be null; the caller then reads it when it
+ * needs it. A part is never older than any page of the parts before it, so it follows only parts that are complete.
+ *
+ * @param live the first page of the live segments
+ * @param deleted the first page of the deleted segments
+ * @param head the head with all highest offsets
+ */
+public record Prefetched(
+        @Nullable Page<SegmentRecord> live,
+        @Nullable Page<SegmentRecord> deleted,
+        @Nullable PartitionHead head) {
+
+    /** Leaves all reads to the caller. */
+    public static final Prefetched NOTHING = new Prefetched(null, null, null);
+
+    /** The parts that a caller will ask for. A store may read more. */
+    public enum Scope {
+        /** The live segments. */
+        LIVE_SEGMENTS,
+        /** The live segments, then the deleted ones. */
+        ALL_SEGMENTS,
+        /** All segments, then the head. */
+        SEGMENTS_AND_HEAD
+    }
+
+    public Prefetched {
+        if ((deleted != null && !isComplete(live)) || (head != null && !isComplete(deleted))) {
+            throw new IllegalArgumentException("a prefetched part would be older than pages that come before it");
+        }
+    }
+
+    private static boolean isComplete(@Nullable Page<SegmentRecord> page) {
+        return page != null && page.next() == null;
+    }
+
+    /** Returns how many segments and heads were read. */
+    public int rows() {
+        return rowsOf(live) + rowsOf(deleted) + (head == null ? 0 : 1);
+    }
+
+    private static int rowsOf(@Nullable Page<SegmentRecord> page) {
+        return page == null ? 0 : page.items().size();
+    }
+}
