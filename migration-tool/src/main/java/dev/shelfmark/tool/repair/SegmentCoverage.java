@@ -1,13 +1,15 @@
 package dev.shelfmark.tool.repair;
 
+import com.google.common.base.Suppliers;
 import dev.shelfmark.store.SegmentRecord;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The segments of a partition that consumers can read once it is repaired. Immutable. */
@@ -17,7 +19,9 @@ final class SegmentCoverage {
 
     private final List<SegmentRecord> readable;
     private final List<SegmentRecord> intact;
-    private final Set<UUID> ids = new HashSet<>();
+
+    /** Collected at the first use, which most partitions never see. */
+    private final Supplier<Set<UUID>> ids;
 
     /**
      * Creates the coverage of some segments.
@@ -30,7 +34,8 @@ final class SegmentCoverage {
         sorted.sort(Comparator.comparingLong(SegmentRecord::startOffset));
         this.readable = Collections.unmodifiableList(sorted);
         this.intact = List.copyOf(intact);
-        readable.forEach(segment -> ids.add(segment.segmentId()));
+        this.ids = Suppliers.memoize(
+                () -> sorted.stream().map(SegmentRecord::segmentId).collect(Collectors.toSet()));
     }
 
     /** Returns a coverage that also has these intact segments. */
@@ -51,7 +56,7 @@ final class SegmentCoverage {
     }
 
     boolean contains(UUID segmentId) {
-        return ids.contains(segmentId);
+        return ids.get().contains(segmentId);
     }
 
     /** Returns a new set with the records of the intact segments. Only these make another segment a duplicate. */

@@ -8,11 +8,11 @@ import dev.shelfmark.store.admin.PartitionScan;
 import dev.shelfmark.tool.kafka.LogRange;
 import dev.shelfmark.tool.kafka.TieredOffsets;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -44,8 +44,7 @@ final class SnapshotReader {
      * @param tiered gives {@link PartitionSnapshot#tiered}
      */
     void forEach(Function<PartitionKey, @Nullable TieredOffsets> tiered, Consumer<PartitionSnapshot> action) {
-        Set<PartitionKey> keys = new TreeSet<>(ORDER);
-        keys.addAll(topics.selected());
+        Set<PartitionKey> keys = new LinkedHashSet<>(topics.selected());
         if (index != null) {
             index.partitions().stream().filter(topics::isSelected).forEach(keys::add);
         }
@@ -53,7 +52,7 @@ final class SnapshotReader {
         keys.addAll(scope.required());
         Map<PartitionKey, LogRange> logs = topics.logs(keys);
         new PartitionScan(checker.sources().listing(), checker::requireRunning)
-                .readAll(List.copyOf(keys), partition -> {
+                .readAll(keys.stream().sorted(ORDER).toList(), partition -> {
                     PartitionKey key = partition.key();
                     Map<UUID, BucketIndex.Segment> objects = index == null ? null : index.segments(key);
                     action.accept(new PartitionSnapshot(

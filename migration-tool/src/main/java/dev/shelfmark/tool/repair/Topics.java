@@ -24,6 +24,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -64,7 +66,7 @@ final class Topics {
     private final boolean ownsAllTopics;
     private final HealingStatus healing;
     private final Map<UUID, Topic> topics = new HashMap<>();
-    private final Map<PartitionKey, PartitionSummary> partitions = new HashMap<>();
+    private final Map<PartitionKey, PartitionSummary> partitions = new LinkedHashMap<>();
     private final Set<UUID> ofOtherClusters = new HashSet<>();
     private final Set<UUID> hidden = new HashSet<>();
     private final Set<UUID> deletedCompletely = new HashSet<>();
@@ -278,8 +280,9 @@ final class Topics {
 
     /** The selected partitions that the catalogue lists, or that are tiered or quarantined, so that it may have lost them. */
     List<PartitionKey> selected() {
-        Set<PartitionKey> keys = tieredWithLeader();
-        keys.addAll(partitions.keySet());
+        // The catalogue's order first, because it is nearly the one that a pass sorts them into.
+        Set<PartitionKey> keys = new LinkedHashSet<>(partitions.keySet());
+        keys.addAll(tieredWithLeader());
         healing.namedPartitions().stream()
                 .filter(key -> !quarantinesOf(key).isEmpty())
                 .forEach(keys::add);
