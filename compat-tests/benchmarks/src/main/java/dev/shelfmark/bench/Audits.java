@@ -9,13 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
 
 /**
  * Measures {@code topics} and {@code check}, without the rate limit and in 256 MB of heap, beside the two things that
- * they cannot beat: the command's start, and a bare {@code COPY} of the rows that they need to a client.
+ * they cannot beat: the command's start, which is its time on an empty catalogue, and a bare {@code COPY} of the rows that they need to a client.
  */
 final class Audits {
 
@@ -29,24 +31,41 @@ final class Audits {
     /** Measures a database that holds the layout and nothing else, and checks that both commands have seen all of it. */
     static void measure(JdbcCatalogue database, Layout layout, Path directory, Results into) throws IOException {
         Bench.step("audit the catalogue");
-        ShelfmarkCommand auditor = ShelfmarkCommand.in(
-                        Files.createTempDirectory(directory, "audit-"), database.auditorSettings(), "")
-                .asInProduction("-Xmx256m");
+        ShelfmarkCommand auditor = auditorOf(JdbcCatalogue.DATABASE, database, directory);
+        ShelfmarkCommand ofNothing = auditorOf(addEmptyCluster(database), database, directory);
         String totals = Formats.count(layout.partitions(), "partition") + ", "
                 + Formats.count(layout.liveSegments(), "segment");
 
         for (int round = 0; round < ROUNDS; round++) {
-            double start = secondsOf(auditor, "ready", "state");
+            double startOfTopics = secondsOf(ofNothing, "", "topics", UNLIMITED);
+            double startOfCheck = secondsOf(ofNothing, "no findings: 0 partitions", "check", UNLIMITED);
             double copy = secondsOfCopy(database);
             double topics = secondsOf(auditor, Formats.count(layout.liveSegments()), "topics", UNLIMITED);
             double check = secondsOf(auditor, "no findings: " + totals, "check", UNLIMITED);
-            into.shelfmark("audit: start of the command, s", start);
+            into.shelfmark("audit: start of topics, s", startOfTopics);
+            into.shelfmark("audit: start of check, s", startOfCheck);
             into.shelfmark("audit: bare COPY, s", copy);
             into.shelfmark("audit: topics, s", topics);
             into.shelfmark("audit: check, s", check);
-            into.shelfmark("audit: topics after its start, compared with the COPY", (topics - start) / copy);
-            into.shelfmark("audit: check after its start, compared with the COPY", (check - start) / copy);
+            into.shelfmark("audit: topics after its start, compared with the COPY", (topics - startOfTopics) / copy);
+            into.shelfmark("audit: check after its start, compared with the COPY", (check - startOfCheck) / copy);
         }
+    }
+
+    /** Returns the name of a new database with one cluster and no partitions. */
+    private static String addEmptyCluster(JdbcCatalogue database) {
+        String name = "without_partitions";
+        database.addEmpty(name);
+        database.server()
+                .execute(name, "insert into shelfmark.cluster values ('empty', 'ready', 1, now(), 'bench', '')");
+        return name;
+    }
+
+    private static ShelfmarkCommand auditorOf(String name, JdbcCatalogue database, Path directory) throws IOException {
+        Map<String, String> settings = new HashMap<>(database.auditorSettings());
+        settings.put("jdbc.url", database.server().url(name));
+        return ShelfmarkCommand.in(Files.createTempDirectory(directory, "audit-"), settings, "")
+                .asInProduction("-Xmx256m");
     }
 
     private static double secondsOf(ShelfmarkCommand command, String expectedOutput, String... arguments) {
