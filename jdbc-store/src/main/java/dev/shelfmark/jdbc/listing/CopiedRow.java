@@ -51,9 +51,9 @@ final class CopiedRow implements AutoCloseable {
         return ByteConverter.int4(row, position) == NULL;
     }
 
-    /** Skips fields that are null. */
-    void skipNulls(int fields) {
-        position += fields * Integer.BYTES;
+    /** Skips the next field, which must be null. */
+    void skipNull() {
+        position += Integer.BYTES;
     }
 
     boolean readBoolean() {
@@ -67,7 +67,7 @@ final class CopiedRow implements AutoCloseable {
     @Nullable
     Integer readShortOrNull() {
         if (isNull()) {
-            skipNulls(1);
+            skipNull();
             return null;
         }
         return (int) readShort();
@@ -86,7 +86,7 @@ final class CopiedRow implements AutoCloseable {
         return new UUID(ByteConverter.int8(row, start), ByteConverter.int8(row, start + Long.BYTES));
     }
 
-    /** The driver insists on UTF-8 as the connection's encoding. */
+    /** Reads a field whose bytes are UTF-8. */
     String readText() {
         int length = ByteConverter.int4(row, position);
         return new String(row, advance(length), length, StandardCharsets.UTF_8);
@@ -95,7 +95,7 @@ final class CopiedRow implements AutoCloseable {
     /** Reads a {@code bytea}, or an array in the format of {@code array_send}. */
     byte @Nullable [] readBytesOrNull() {
         if (isNull()) {
-            skipNulls(1);
+            skipNull();
             return null;
         }
         int start = advance(ByteConverter.int4(row, position));

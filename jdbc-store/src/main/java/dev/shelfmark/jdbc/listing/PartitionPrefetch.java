@@ -39,35 +39,39 @@ import org.postgresql.PGConnection;
 final class PartitionPrefetch {
 
     /**
-     * For each wanted partition, one row with its head and one for each segment. Each partition is found by one probe of
-     * the unique key, whatever the statistics say. The order is that of the arrays and needs no sort, so the statement
-     * reads nothing beyond its limit. A COPY takes no parameters, so the values are part of its text.
+     * For each wanted partition, one row with its head and one for each segment. Each begins with the partition's place in
+     * the list of keys. Only the heads are sorted, so the statement reads no segments beyond its limit. A COPY takes no
+     * parameters, so the values are part of its text.
      */
     private static final String QUERY = """
-            select wanted.ordinal, found.*
-            from unnest(%s::uuid[], %s::integer[]) with ordinality as wanted (topic_id, partition, ordinal)
-            cross join lateral (
-              select *
-              from <schema>.topic_partition t
-              where t.cluster_id = %s and t.topic_id = wanted.topic_id and t.partition = wanted.partition
-              limit 1
+            select p.place, found.*
+            from (
+              select wanted.first_place + (t.partition - wanted.first_partition) as place, t.*
+              from (values %s) as wanted (first_place, topic_id, first_partition, last_partition)
+              cross join lateral (
+                select partition_id, partition, version, live_segments, max_offset_span, deletion, topic_name
+                from <schema>.topic_partition
+                where cluster_id = %s and topic_id = wanted.topic_id
+                  and partition between wanted.first_partition and wanted.last_partition
+                offset 0
+              ) t
+              order by place
             ) p
             cross join lateral (%s) found
-            order by wanted.ordinal
+            order by p.place
             limit %d
             """;
 
-    private static final int HEAD_COLUMNS = 7;
-
-    /** The ordinal keeps the planner from caching the rows of each partition, which are never needed again. */
+    /**
+     * A head has no segment id. Its values take the places of a segment's next columns, which have the same types. The
+     * place in the condition keeps the planner from caching the rows of each partition, which are never needed again.
+     */
     private static final String HEAD = """
-            select p.version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
-                   array_agg(e.leader_epoch), array_agg(e.highest_offset),
-                   null::boolean, null::uuid, null::bigint, null::bigint, null::integer[], null::bigint[], null::smallint,
-                   null::bigint, null::integer, null::boolean, null::bytea, null::integer, null::bigint, null::bigint,
-                   null::bigint
+            select null::uuid, p.version, p.live_segments, p.max_offset_span,
+                   array_agg(e.leader_epoch), array_agg(e.highest_offset), p.deletion, convert_to(p.topic_name, 'UTF8'),
+                   null::bigint, null::integer, null::boolean, null::integer, null::bigint, null::bigint, null::boolean
             from <schema>.epoch_highest_offset e
-            where e.partition_id = p.partition_id and e.version > 0 and wanted.ordinal > 0 and %s
+            where e.partition_id = p.partition_id and e.version > 0 and p.place >= 0 and %s
             """;
 
     /** A partition that reaches this limit has more than a page of live or of deleted segments. */
@@ -96,10 +100,10 @@ final class PartitionPrefetch {
     private static String segmentsWhere(String condition) {
         return String.format(Locale.ROOT, """
                 union all (
-                  select null, null, null, null, null, null, null,
-                         s.deleted_at is not null, s.segment_id, s.start_offset, s.end_offset, s.leader_epochs,
-                         s.epoch_start_offsets, s.state, s.max_timestamp_ms, s.size_in_bytes, s.txn_index_empty,
-                         s.custom_metadata, s.broker_id, s.event_timestamp_ms, s.version, s.finished_version
+                  select s.segment_id, s.version, s.start_offset, s.end_offset,
+                         s.leader_epochs, s.epoch_start_offsets, s.state, s.custom_metadata,
+                         s.max_timestamp_ms, s.size_in_bytes, s.txn_index_empty, s.broker_id, s.event_timestamp_ms,
+                         s.finished_version, s.deleted_at is not null
                   from <schema>.segment s
                   where s.partition_id = p.partition_id and p.live_segments <= %d and %s
                   limit %d
@@ -112,40 +116,53 @@ final class PartitionPrefetch {
         List<RowsOfPartition> partitions =
                 Stream.generate(RowsOfPartition::new).limit(keys.size()).toList();
         int rows = 0;
-        int lastIndex = 0;
+        int lastPlace = 0;
         try (CopiedRow row = new CopiedRow(session, query(session.driverConnection(), schema))) {
             while (row.next()) {
                 rows++;
-                lastIndex = Math.toIntExact(row.readLong() - 1);
-                partitions.get(lastIndex).add(row);
+                lastPlace = row.readInt();
+                partitions.get(lastPlace).add(row);
             }
         }
         session.countRows(rows);
         // At the limit, the partition of the last row may have more. The next set begins with it.
-        int complete = rows == ROWS_OF_SET ? lastIndex : keys.size();
+        int complete = rows == ROWS_OF_SET ? lastPlace : keys.size();
         return partitions.subList(0, complete).stream()
                 .map(partition -> partition.toPrefetched(scope))
                 .toList();
     }
 
     private String query(PGConnection connection, SchemaName schema) throws SQLException {
-        StringJoiner topicIds = new StringJoiner(",", "'{", "}'");
-        StringJoiner partitions = new StringJoiner(",", "'{", "}'");
-        for (PartitionKey key : keys) {
-            topicIds.add(key.topicId().toString());
-            partitions.add(Integer.toString(key.partition()));
-        }
         String clusterId = "'" + connection.escapeLiteral(keys.get(0).clusterId()) + "'";
         String rowsOfEach = scope == Scope.LIVE_SEGMENTS ? LIVE_SEGMENTS : EVERYTHING;
         // The cluster's id comes from outside, so nothing is replaced once it is in the text.
         return String.format(
                 Locale.ROOT,
                 QUERY.replace("<schema>", schema.quoted()),
-                topicIds,
-                partitions,
+                rangesOfKeys(),
                 clusterId,
                 rowsOfEach.replace("<schema>", schema.quoted()),
                 ROWS_OF_SET);
+    }
+
+    /** Returns the rows of {@code wanted}. Keys that follow each other in a topic share one, and so a scan of the index. */
+    private String rangesOfKeys() {
+        StringJoiner ranges = new StringJoiner(", ");
+        int first = 0;
+        for (int last = 0; last < keys.size(); last++) {
+            PartitionKey key = keys.get(last);
+            if (last + 1 == keys.size() || !follows(keys.get(last + 1), key)) {
+                int firstPartition = keys.get(first).partition();
+                ranges.add("(" + first + ", uuid '" + key.topicId() + "', " + firstPartition + ", " + key.partition()
+                        + ")");
+                first = last + 1;
+            }
+        }
+        return ranges.toString();
+    }
+
+    private static boolean follows(PartitionKey key, PartitionKey previous) {
+        return key.topicId().equals(previous.topicId()) && key.partition() == previous.partition() + 1;
     }
 
     /** Collects the rows of one partition. One that was never written has none. */
@@ -159,11 +176,12 @@ final class PartitionPrefetch {
         void add(CopiedRow row) {
             try {
                 if (row.isNull()) {
-                    row.skipNulls(HEAD_COLUMNS);
-                    List<SegmentRecord> segments = row.readBoolean() ? deleted : live;
-                    segments.add(readSegment(row));
-                } else {
+                    row.skipNull();
                     head = readHead(row);
+                } else {
+                    SegmentRecord segment = readSegment(row);
+                    boolean isDeleted = row.readBoolean();
+                    (isDeleted ? deleted : live).add(segment);
                 }
             } catch (StoreException.Corrupt | IllegalArgumentException reportedByThePages) {
                 hasUnreadableRow = true;
@@ -183,32 +201,33 @@ final class PartitionPrefetch {
 
     private static PartitionHead readHead(CopiedRow row) {
         long version = row.readLong();
-        String topicName = row.readText();
         long liveSegments = row.readLong();
         long maxOffsetSpan = row.readLong();
-        PartitionDeletion deletion = StateCodes.partitionDeletion(row.readShortOrNull());
         byte[] epochs = row.readBytesOrNull();
         byte[] offsets = row.readBytesOrNull();
+        PartitionDeletion deletion = StateCodes.partitionDeletion(row.readShortOrNull());
+        String topicName = row.readText();
         return new PartitionHead(
                 version, topicName, liveSegments, maxOffsetSpan, deletion, BinaryArrays.byEpoch(epochs, offsets));
     }
 
     private static SegmentRecord readSegment(CopiedRow row) {
         UUID segmentId = row.readUuid();
+        long version = row.readLong();
         long startOffset = row.readLong();
         long endOffset = row.readLong();
         int[] epochs = BinaryArrays.integers(row.readBytesOrNull());
         long[] epochStartOffsets = BinaryArrays.longs(row.readBytesOrNull());
         return SegmentRecord.builder(segmentId, startOffset, endOffset, LeaderEpochs.of(epochs, epochStartOffsets))
                 .state(SegmentState.ofCode(row.readShort()))
+                .customMetadata(SegmentColumns.customMetadata(row.readBytesOrNull()))
                 .maxTimestampMs(row.readLong())
                 .sizeInBytes(row.readInt())
                 .txnIndexEmpty(row.readBoolean())
-                .customMetadata(SegmentColumns.customMetadata(row.readBytesOrNull()))
                 .brokerId(row.readInt())
                 .eventTimestampMs(row.readLong())
-                .version(row.readLong())
                 .finishedVersion(row.readLong())
+                .version(version)
                 .build();
     }
 

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -94,6 +95,28 @@ final class PartitionPrefetchTest {
                         Fixtures.head(3, Map.of(2, 14L, 5, 19L))));
     }
 
+    @Test
+    void rangesOfKeysKeepTheirPlacesWhereSomeWereNeverWritten() {
+        UUID topicId = UUID.randomUUID();
+        for (int number : List.of(1, 2, 4, 5, 7, Integer.MAX_VALUE)) {
+            Fixtures.commit(
+                    store,
+                    new PartitionKey("c", topicId, number),
+                    0,
+                    Fixtures.segment(number, COPY_SEGMENT_FINISHED, 1));
+        }
+        List<PartitionKey> keys = Stream.of(7, 0, 1, 2, 3, 4, 6, 7, Integer.MAX_VALUE, 2)
+                .map(number -> new PartitionKey("c", topicId, number))
+                .toList();
+
+        assertThat(listing.prefetch(keys, Scope.SEGMENTS_AND_HEAD))
+                .containsExactlyElementsOf(keys.stream().map(this::readInPages).toList());
+    }
+
+    private Prefetched readInPages(PartitionKey key) {
+        return new Prefetched(page(key, Kept.LIVE), page(key, Kept.DELETED), listing.head(key));
+    }
+
     @ParameterizedTest
     @EnumSource(Scope.class)
     void aSetEndsBeforeThePartitionThatItsLimitCuts(Scope scope) {
@@ -130,9 +153,7 @@ final class PartitionPrefetchTest {
         PartitionKey sound = partitionWith(2, COPY_SEGMENT_FINISHED);
 
         assertThat(listing.prefetch(List.of(damaged, sound), Scope.SEGMENTS_AND_HEAD))
-                .containsExactly(
-                        Prefetched.NOTHING,
-                        new Prefetched(page(sound, Kept.LIVE), page(sound, Kept.DELETED), listing.head(sound)));
+                .containsExactly(Prefetched.NOTHING, readInPages(sound));
     }
 
     @ParameterizedTest
