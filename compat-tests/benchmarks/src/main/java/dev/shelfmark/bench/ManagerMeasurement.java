@@ -2,6 +2,7 @@ package dev.shelfmark.bench;
 
 import dev.shelfmark.compat.harness.Concurrently;
 import java.io.IOException;
+import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntToLongFunction;
 import org.apache.kafka.common.KafkaException;
@@ -60,6 +62,7 @@ final class ManagerMeasurement {
     private static final String METADATA_THREAD = "kafka-1-metadata-loader-event-handler";
 
     private static final int WRITERS = 4;
+    private static final int MOST_SERIES_OF_REPORTS = 6;
     private static final int LOOKUPS_PER_SEGMENT = 4;
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
@@ -317,24 +320,36 @@ final class ManagerMeasurement {
         Layout written = new Layout("written-" + UUID.randomUUID(), WRITERS, 0, 0);
         lead(manager, written);
         Duration series = Duration.ofSeconds(number(WRITE_SECONDS));
-        long warm = System.nanoTime() + series.toNanos() * 2;
-        long end = warm + series.toNanos();
-        List<Callable<Long>> writers = written.all().stream()
-                .<Callable<Long>>map(partition -> () -> reports(manager, written, partition, warm, end))
-                .toList();
-        long reports =
-                Concurrently.run(writers).stream().mapToLong(Long::longValue).sum();
+        AtomicLong segments = new AtomicLong();
+        CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
+        long reports = 0;
+        // A series counts once the just-in-time compiler leaves the cores to it, as in a broker that has run for a
+        // while.
+        for (int round = 0; round < MOST_SERIES_OF_REPORTS; round++) {
+            long compiledMs = compiler.getTotalCompilationTime();
+            long end = System.nanoTime() + series.toNanos();
+            List<Callable<Long>> writers = written.all().stream()
+                    .<Callable<Long>>map(partition -> () -> reports(manager, written, partition, segments, end))
+                    .toList();
+            reports = Concurrently.run(writers).stream()
+                    .mapToLong(Long::longValue)
+                    .sum();
+            if (round > 0 && compiler.getTotalCompilationTime() - compiledMs < series.toMillis() / 5) {
+                break;
+            }
+        }
         add("segment reports, " + WRITERS + " threads, per second", (double) reports / series.toSeconds());
     }
 
     private static long reports(
-            RemoteLogMetadataManager manager, Layout written, TopicIdPartition partition, long warm, long end)
+            RemoteLogMetadataManager manager, Layout written, TopicIdPartition partition, AtomicLong segments, long end)
             throws RemoteStorageException, InterruptedException, ExecutionException, TimeoutException {
         long counted = 0;
-        for (long segment = 0; System.nanoTime() - end < 0; segment++) {
+        while (System.nanoTime() - end < 0) {
+            long segment = segments.getAndIncrement();
             for (RemoteLogSegmentState state : RemoteLogSegmentState.values()) {
                 written.report(manager, partition, segment, state).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-                counted += System.nanoTime() - warm > 0 ? 1 : 0;
+                counted++;
             }
         }
         if (manager.listRemoteLogSegments(partition).hasNext()) {
