@@ -7,8 +7,10 @@ import dev.shelfmark.jdbc.connection.RowReader;
 import dev.shelfmark.jdbc.connection.Session;
 import dev.shelfmark.jdbc.partition.Rows;
 import dev.shelfmark.jdbc.partition.SegmentColumns;
+import dev.shelfmark.jdbc.partition.StateCodes;
 import dev.shelfmark.jdbc.schema.StartupChecks;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class JdbcListing implements CatalogueListing {
 
     public static final String PARTITIONS = """
-            select cluster_id, topic_id, partition, topic_name, version, live_segments, deletion
+            select topic_id, partition, topic_name, version, live_segments, deletion
             from <schema>.topic_partition
             where cluster_id = :clusterId and (topic_id, partition) > (:afterId, :afterNumber)
             order by topic_id, partition
@@ -135,16 +137,24 @@ public final class JdbcListing implements CatalogueListing {
     public Page<PartitionSummary> partitions(String clusterId, @Nullable String after, int limit) {
         return database.run(Request.read("list.partitions", clusterId), session -> {
             Query query = startingAfter(after, session.query(PARTITIONS)).bind("clusterId", clusterId);
-            return page(session, query, limit, row -> {
-                UUID topicId = row.getObject("topic_id", UUID.class);
-                int partition = row.getInt("partition");
-                return entry(
-                        new Position(partition, topicId),
-                        () -> TextualId.of(topicId) + "-" + partition,
-                        row,
-                        Rows::summary);
-            });
+            return page(session, query, limit, row -> partitionEntry(clusterId, row));
         });
+    }
+
+    /** Reads the columns of {@link #PARTITIONS} by their positions, because every audit begins with all of these rows. */
+    private static Entry<PartitionSummary> partitionEntry(String clusterId, ResultSet row) throws SQLException {
+        UUID topicId = row.getObject(1, UUID.class);
+        int partition = row.getInt(2);
+        Position position = new Position(partition, topicId);
+        try {
+            PartitionKey key = new PartitionKey(clusterId, topicId, partition);
+            PartitionDeletion deletion = StateCodes.partitionDeletion(row.getObject(6, Integer.class));
+            PartitionSummary summary =
+                    new PartitionSummary(key, row.getString(3), row.getLong(4), row.getLong(5), deletion);
+            return new Entry<>(position, new Found<>(summary));
+        } catch (StoreException.Corrupt | IllegalArgumentException e) {
+            return Entry.unreadable(position, TextualId.of(topicId) + "-" + partition, e);
+        }
     }
 
     @Override
@@ -186,14 +196,19 @@ public final class JdbcListing implements CatalogueListing {
     }
 
     /** A row and its position in the listing, which is known even if the row is unreadable. */
-    private record Entry<T>(Position position, Listed<T> item) {}
+    private record Entry<T>(Position position, Listed<T> item) {
+
+        static <T> Entry<T> unreadable(Position position, String id, RuntimeException failure) {
+            return new Entry<>(position, new Unreadable<>(id, String.valueOf(failure.getMessage())));
+        }
+    }
 
     private static <T> Entry<T> entry(Position position, Supplier<String> id, ResultSet row, RowReader<T> reader)
             throws SQLException {
         try {
             return new Entry<>(position, new Found<>(reader.read(row)));
         } catch (StoreException.Corrupt | IllegalArgumentException e) {
-            return new Entry<>(position, new Unreadable<>(id.get(), String.valueOf(e.getMessage())));
+            return Entry.unreadable(position, id.get(), e);
         }
     }
 

@@ -5,7 +5,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StateChangeReason;
-import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.RecordedChange;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -26,16 +25,6 @@ public final class Rows {
     /** Reads a {@code timestamptz} column that is not null. */
     public static Instant instant(ResultSet row, String column) throws SQLException {
         return row.getObject(column, OffsetDateTime.class).toInstant();
-    }
-
-    /** Reads a row of the list of partitions. */
-    public static PartitionSummary summary(ResultSet row) throws SQLException {
-        return new PartitionSummary(
-                key(row.getString("cluster_id"), row),
-                row.getString("topic_name"),
-                row.getLong("version"),
-                row.getLong("live_segments"),
-                StateCodes.partitionDeletion(row.getObject("deletion", Integer.class)));
     }
 
     /** Converts a head with its highest offsets, which come as {@link BinaryArrays}. */

@@ -30,7 +30,9 @@ public final class StateCodes {
 
     /** Decodes the column {@code deletion}. */
     public static PartitionDeletion partitionDeletion(@Nullable Integer code) {
-        return constant(PartitionDeletion.values(), StateCodes::code, "partition deletion", code);
+        return code == null
+                ? PartitionDeletion.NONE
+                : constant(PartitionDeletion.values(), StateCodes::code, "partition deletion", code);
     }
 
     /** Returns the name in lower case. Renaming a constant therefore changes the schema. */

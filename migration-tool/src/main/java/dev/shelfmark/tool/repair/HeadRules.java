@@ -82,12 +82,13 @@ final class HeadRules {
 
     /** The last finished offset of each leader epoch for which the head keeps a lower one, or none. */
     private static NavigableMap<Integer, Long> offsetsToRaise(PartitionRows rows) {
+        NavigableMap<Integer, Long> highestOffsets = rows.head().highestOffsets();
         NavigableMap<Integer, Long> ends = new TreeMap<>();
         for (SegmentRecord row : rows.in(COPY_SEGMENT_FINISHED)) {
             LeaderEpochs epochs = row.leaderEpochs();
             for (int i = 0; i < epochs.size(); i++) {
                 long end = epochs.endOffset(i, row.endOffset());
-                long kept = rows.head().highestOffsets().getOrDefault(epochs.epoch(i), -1L);
+                long kept = highestOffsets.getOrDefault(epochs.epoch(i), -1L);
                 if (end >= epochs.startOffset(i) && end > kept) {
                     ends.merge(epochs.epoch(i), end, Math::max);
                 }
