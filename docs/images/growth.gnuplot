@@ -4,7 +4,7 @@ $measured << END
 # segments  Kafka: start, s  Shelfmark: start, s  Kafka: heap per segment, bytes  Shelfmark: the same
 10000       0.776            0.902                1160                            275
 100000      1.78             0.767                917                             97.9
-1000000     6.91             0.908                583                             81.3
+1000000     5.43             0.704                582                             81.2
 END
 
 set terminal svg size 860,340 font 'sans-serif,13' background '#ffffff'

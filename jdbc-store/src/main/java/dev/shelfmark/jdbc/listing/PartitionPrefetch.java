@@ -31,7 +31,7 @@ import org.postgresql.PGConnection;
 
 /**
  * Reads a set of small partitions with one statement, and so from one snapshot. It is a COPY, because the driver's result
- * sets need more than twice the time for each row, and an audit reads millions.
+ * sets allocate an array for each field, and an audit reads millions of rows.
  *
  * <p>A partition that fills more than a page, or has a row that cannot be understood, is left to the listing's pages.
  * They report such rows.
