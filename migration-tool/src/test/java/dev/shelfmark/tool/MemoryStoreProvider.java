@@ -13,6 +13,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -144,7 +145,10 @@ public final class MemoryStoreProvider implements StoreProvider {
                     if (method.getReturnType() == CatalogueListing.Page.class && left.decrementAndGet() < 0) {
                         throw new StoreException.Unavailable("the database went away", null);
                     }
-                    return invoke(whole, method, arguments);
+                    // A default method, such as that of prefetches, must read its pages through the proxy too.
+                    return method.isDefault()
+                            ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                            : invoke(whole, method, arguments);
                 });
     }
 

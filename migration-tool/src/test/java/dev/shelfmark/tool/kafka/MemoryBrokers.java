@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /** A cluster whose metadata topic stands in memory, written with Kafka's own serde. */
 public final class MemoryBrokers implements Brokers {
 
-    private static final int LED_PARTITIONS = 16;
+    public static final int LED_PARTITIONS = 16;
 
     private final String clusterId;
     private final Uuid topicId = Uuid.randomUuid();

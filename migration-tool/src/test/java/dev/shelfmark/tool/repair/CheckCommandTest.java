@@ -15,6 +15,7 @@ import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.kafka.LogRange;
+import dev.shelfmark.tool.kafka.MemoryBrokers;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -207,8 +208,8 @@ final class CheckCommandTest {
             AuditFixture.of(shell.store(), "deleted-" + i, 0)
                     .put(AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 99, Map.of(1, 0L), MONTH));
         }
-        // The list of partitions, and the live and the deleted segments of the topic that is left.
-        shell.failAfter(3);
+        // The list of partitions, and the live and the deleted segments of each partition of the topic that is left.
+        shell.failAfter(1 + 2 * MemoryBrokers.LED_PARTITIONS);
 
         check("--bootstrap-server", "here:1").exits(0);
     }
