@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class CopiesBrokerTest {
 
+    private static final String COPY = "restored";
     private static final String TWIN = "another process works as broker 1";
 
     @BeforeAll
@@ -70,8 +71,8 @@ final class CopiesBrokerTest {
     @Test
     void aBrokerWithoutCheckpointsRefusesAnEmptyCatalogue() throws IOException {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
-                TestCluster cluster = on(catalogue).startAfter(catalogue::register)) {
-            String empty = copyDatabase(catalogue);
+                TestCluster cluster = on(catalogue).startAfter(clusterId -> registerAndCopy(catalogue, clusterId))) {
+            String empty = catalogue.server().url(COPY);
             TieredTopic topic = cluster.create(TopicSpec.named("orders", 1));
             try (Ledger ledger = new Ledger(topic, 0)) {
                 ledger.write(300);
@@ -123,17 +124,26 @@ final class CopiesBrokerTest {
         }
     }
 
+    /**
+     * Copies the database before a broker has written to it. With a broker's mark in it, the copy would be taken for a
+     * failover, and the whole cluster would be refused before any partition is read.
+     */
+    private static void registerAndCopy(JdbcCatalogue catalogue, String clusterId) {
+        catalogue.register(clusterId);
+        copyDatabase(catalogue);
+    }
+
     /** Returns the copy's URL. PostgreSQL copies a database only while nobody is connected to it. */
     private static String copyDatabase(JdbcCatalogue catalogue) {
         for (String statement : new String[] {
             "alter database catalogue allow_connections false",
             "select pg_terminate_backend(pid) from pg_stat_activity where datname = 'catalogue'",
-            "create database restored template catalogue",
+            "create database " + COPY + " template catalogue",
             "alter database catalogue allow_connections true"
         }) {
             catalogue.server().execute("postgres", statement);
         }
-        return catalogue.server().url("restored");
+        return catalogue.server().url(COPY);
     }
 
     private static TestCluster.Builder on(JdbcCatalogue catalogue) {
