@@ -240,7 +240,7 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root {
         }
     }
 
-    /** Adds the exit codes to the help of a command and of all below it. */
+    /** Adds the exit codes to the help of a command and of all below it, and the option that shows it. */
     private static void completeHelp(CommandSpec command) {
         Map<String, String> codes = new LinkedHashMap<>();
         for (ExitCode exitCode : ExitCode.values()) {
@@ -248,11 +248,11 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root {
         }
         command.usageMessage().exitCodeListHeading("%nExit codes:%n").exitCodeList(codes);
         for (CommandLine subcommand : command.subcommands().values()) {
-            OptionSpec help = OptionSpec.builder("-h", "--help")
+            OptionSpec help = OptionSpec.builder("--help")
                     .usageHelp(true)
                     .description("Explain the command and exit.")
                     .build();
-            completeHelp(subcommand.getCommandSpec().addOption(help));
+            completeHelp(subcommand.getCommandSpec().addOption(help).preprocessor(new HyphenatedValues()));
         }
     }
 

@@ -150,7 +150,7 @@ abstract class RepairContract extends StoreContract {
     }
 
     private void close() {
-        run(0, "state set CONFIG --yes --note test -- " + key.clusterId() + " restoring");
+        run(0, "state set CONFIG --yes --note test " + key.clusterId() + " restoring");
     }
 
     /** A partition without its head, and with a segment that has no row. */
