@@ -20,7 +20,7 @@ final class ReadAhead implements AutoCloseable {
     private static final int REQUESTS = 2;
 
     /** How many rows a request should return. A store that stops at its own limit leaves a rest, for which the caller waits. */
-    private static final int ROWS_PER_REQUEST = 4 * CatalogueListing.MAX_PAGE;
+    private static final int ROWS_PER_REQUEST = 12 * CatalogueListing.MAX_PAGE;
 
     private record Request(List<PartitionKey> keys, Future<List<Prefetched>> answer) {}
 

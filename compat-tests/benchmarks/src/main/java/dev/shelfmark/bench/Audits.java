@@ -24,7 +24,7 @@ final class Audits {
     private static final List<String> TABLES = List.of("topic_partition", "segment", "epoch_highest_offset");
     private static final String UNLIMITED = "--rows-per-second=1e9";
 
-    private static final int ROUNDS = 3;
+    private static final int ROUNDS = 7;
 
     private Audits() {}
 

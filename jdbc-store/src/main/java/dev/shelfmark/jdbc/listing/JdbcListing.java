@@ -174,8 +174,7 @@ public final class JdbcListing implements CatalogueListing {
     public List<Prefetched> prefetch(List<PartitionKey> keys, Prefetched.Scope scope) {
         return database.run(
                 Request.read("list.segments", keys.get(0).clusterId()),
-                session -> new PartitionPrefetch(keys, scope)
-                        .read(session, database.config().schema()));
+                session -> new PartitionPrefetch(session, database.config().schema()).read(keys, scope));
     }
 
     @Override

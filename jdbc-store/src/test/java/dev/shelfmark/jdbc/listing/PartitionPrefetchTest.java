@@ -121,13 +121,13 @@ final class PartitionPrefetchTest {
     @EnumSource(Scope.class)
     void aSetEndsBeforeThePartitionThatItsLimitCuts(Scope scope) {
         List<PartitionKey> keys = Stream.generate(() -> partitionWith(900, COPY_SEGMENT_STARTED))
-                .limit(7)
+                .limit(18)
                 .toList();
 
         assertThat(listing.prefetch(keys, scope))
                 .extracting(Prefetched::live)
                 .containsExactlyElementsOf(
-                        keys.stream().limit(5).map(key -> page(key, Kept.LIVE)).toList());
+                        keys.stream().limit(16).map(key -> page(key, Kept.LIVE)).toList());
     }
 
     @ParameterizedTest
@@ -135,7 +135,24 @@ final class PartitionPrefetchTest {
     void moreThanAPageIsLeftToThePagesEvenIfTheHeadCountsLess(SegmentState state) {
         assertThat(prefetch(partitionWith(MAX_PAGE, state)).rows()).isEqualTo(MAX_PAGE + 1);
         assertThat(prefetch(partitionWith(MAX_PAGE + 1, state))).isEqualTo(Prefetched.NOTHING);
-        assertThat(prefetch(partitionWith(6 * MAX_PAGE, state))).isEqualTo(Prefetched.NOTHING);
+        assertThat(prefetch(partitionWith(16 * MAX_PAGE, state))).isEqualTo(Prefetched.NOTHING);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Scope.class)
+    void aPartitionThatIsSkippedAsLargeDoesNotPassForEmpty(Scope scope) {
+        PartitionKey key = partitionWith(2, COPY_SEGMENT_FINISHED);
+        database.execute("update shelfmark.topic_partition set live_segments = " + (MAX_PAGE + 1));
+
+        assertThat(listing.prefetch(List.of(key), scope)).containsExactly(Prefetched.NOTHING);
+    }
+
+    @Test
+    void aHeadWithoutSegmentsAndOffsetsArrives() {
+        PartitionKey key = partitionWith(1, COPY_SEGMENT_FINISHED);
+        database.execute("delete from shelfmark.segment; delete from shelfmark.epoch_highest_offset");
+
+        assertThat(prefetch(key)).isEqualTo(readInPages(key));
     }
 
     @ParameterizedTest
@@ -144,8 +161,7 @@ final class PartitionPrefetchTest {
                 "segment set state = 9",
                 "segment set leader_epochs = array[null]::integer[]",
                 "topic_partition set deletion = 9",
-                "topic_partition set live_segments = -1",
-                "topic_partition set live_segments = 1001"
+                "topic_partition set live_segments = -1"
             })
     void aDamagedPartitionIsLeftToThePagesAndTheNextIsRead(String damage) {
         PartitionKey damaged = partitionWith(2, COPY_SEGMENT_FINISHED);

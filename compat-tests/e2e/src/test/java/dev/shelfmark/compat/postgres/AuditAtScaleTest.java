@@ -164,7 +164,7 @@ final class AuditAtScaleTest {
     }
 
     @Test
-    void statementsFollowRowsNotPartitions() {
+    void requestsFollowRowsNotPartitions() {
         database.execute("""
                 insert into shelfmark.topic_partition
                   (cluster_id, topic_id, partition, topic_name, version, live_segments, max_offset_span)
@@ -190,17 +190,17 @@ final class AuditAtScaleTest {
     }
 
     @Test
-    void aThousandSmallPartitionsCostCheckAndTopicsTwoStatements() {
+    void aThousandSmallPartitionsCostCheckAndTopicsTwoRequests() {
         try (PostgresDatabase small = new PostgresDatabase(server)) {
             migrate(small);
             small.execute("insert into shelfmark.cluster values ('c', 'ready', 1, now(), 'test', '')");
 
             addPartitionsOfOneSegment(small, 1_000);
-            long ofOneThousand = statementsOfCheck(small, 1_000);
-            assertThat(statementsOfTopics(small, 1_000)).isEqualTo(1 + 2);
+            long ofOneThousand = requestsOfCheck(small, 1_000);
+            assertThat(requestsOfTopics(small, 1_000)).isEqualTo(1 + 2);
             addPartitionsOfOneSegment(small, 9_000);
-            long ofTenThousand = statementsOfCheck(small, 10_000);
-            assertThat(statementsOfTopics(small, 10_000)).isEqualTo(1 + 2 * 10);
+            long ofTenThousand = requestsOfCheck(small, 10_000);
+            assertThat(requestsOfTopics(small, 10_000)).isEqualTo(1 + 2 * 10);
 
             assertThat(ofOneThousand).isLessThan(20);
             assertThat(ofTenThousand - ofOneThousand).isLessThanOrEqualTo(9 * 2);
@@ -223,8 +223,8 @@ final class AuditAtScaleTest {
                 analyze""", count));
     }
 
-    private static long statementsOfCheck(PostgresDatabase of, long partitions) {
-        return statementsOf(of, store -> {
+    private static long requestsOfCheck(PostgresDatabase of, long partitions) {
+        return requestsOf(of, store -> {
             ConsistencyChecker.Sources sources = new ConsistencyChecker.Sources(
                     "c", PartitionFilter.ALL, store.listing(), store.administration(), null);
             assertThat(new ConsistencyChecker(sources, new CheckOptions(), context(), noProgress())
@@ -233,8 +233,8 @@ final class AuditAtScaleTest {
         });
     }
 
-    private static long statementsOfTopics(PostgresDatabase of, long partitions) {
-        return statementsOf(of, store -> {
+    private static long requestsOfTopics(PostgresDatabase of, long partitions) {
+        return requestsOf(of, store -> {
             CatalogueReader reader = new CatalogueReader(store.listing(), context(), noProgress());
             SegmentTotals totals = new SegmentTotals(Instant.now());
             reader.readSegments(
@@ -245,7 +245,7 @@ final class AuditAtScaleTest {
         });
     }
 
-    private static long statementsOf(PostgresDatabase of, Consumer<CatalogueStore> audit) {
+    private static long requestsOf(PostgresDatabase of, Consumer<CatalogueStore> audit) {
         CountingListener counted = new CountingListener();
         JdbcStoreProvider provider = new JdbcStoreProvider();
         StoreContext auditor = new StoreContext(
