@@ -185,14 +185,15 @@ public final class Bench implements Callable<Integer> {
                         .brokerConfig("remote.log.storage.system.enable", "false")
                         .start()) {
             fillTopic(kafka, layout, into);
-            for (int round = 1; round < series.rounds(); round++) {
-                importAndDiscard(database, kafka, directory, into);
-            }
             importInto(database, kafka, directory, into);
             if (spread == Shape.WIDE) {
                 Audits.measure(database, layout, directory, into);
             }
             for (int round = 1; round <= series.rounds(); round++) {
+                // Each replay follows an import, because a machine's speed drifts from minute to minute.
+                if (round > 1) {
+                    importAndDiscard(database, kafka, directory, into);
+                }
                 step("measure Kafka's default, round " + round);
                 measure(layout, series, directory, kafkasDefault(kafka), into::kafka);
                 step("measure Shelfmark, round " + round);
