@@ -39,6 +39,9 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
      */
     private static final int FETCH_WAIT_MS = 20;
 
+    /** Lets the socket's buffer grow. With Kafka's 64 KiB, a fetch cannot arrive while the last one is being decoded. */
+    private static final int BUFFER_OF_OPERATING_SYSTEM = -1;
+
     /**
      * The client's settings, with bounded waits unless the operator sets others. Kafka requires
      * {@code default.api.timeout.ms} to be at least {@code request.timeout.ms}, so if the operator sets one of them,
@@ -70,6 +73,7 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
         settings.put("auto.offset.reset", "none");
         settings.put("allow.auto.create.topics", false);
         settings.putIfAbsent("fetch.max.wait.ms", FETCH_WAIT_MS);
+        settings.putIfAbsent("receive.buffer.bytes", BUFFER_OF_OPERATING_SYSTEM);
         settings.putAll(more);
         return create(() -> new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
     }
