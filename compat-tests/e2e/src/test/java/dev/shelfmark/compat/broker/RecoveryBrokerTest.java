@@ -89,6 +89,7 @@ class RecoveryBrokerTest {
                 TableBackup.delete(catalogue.ownerSettings());
                 backup.restore();
                 site.startBroker();
+                site.awaitRefusal();
             };
             site.recoverFrom(goBack, DATABASE);
             site.work();
@@ -349,6 +350,18 @@ class RecoveryBrokerTest {
             cluster.broker(1).start();
             cluster.awaitUp(cluster.broker(1));
             awaitInSync(1);
+        }
+
+        /**
+         * Waits for the symptom that sends an operator to the page. A restarted broker first waits for the process that the
+         * backup names, and a repair that begins meanwhile ends with the advice to run it again.
+         */
+        void awaitRefusal() {
+            TwoBrokers.eventually(
+                    "the broker's refusal",
+                    () -> assertThat(shelfmark("shelfmark state --config owner.properties")
+                                    .output())
+                            .contains("refuses the catalogue"));
         }
 
         private void awaitInSync(Integer... brokers) {
