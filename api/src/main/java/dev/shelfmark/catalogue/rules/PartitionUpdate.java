@@ -137,6 +137,15 @@ public final class PartitionUpdate {
         }
     }
 
+    /**
+     * Drops the record that the events have made for a segment, so that later events start from the stored records again.
+     * The head keeps its version, count and highest offsets. This is for a bulk load, which keeps no deleted segments and
+     * writes {@link #head} and {@link #segments}. Do not {@link #commit} afterwards.
+     */
+    public void forget(UUID segmentId) {
+        changed.remove(segmentId);
+    }
+
     private @Nullable SegmentRecord current(UUID segmentId) {
         SegmentRecord overlay = changed.get(segmentId);
         return overlay != null ? overlay : stored.apply(segmentId);
@@ -145,6 +154,11 @@ public final class PartitionUpdate {
     /** Returns the outcomes of the events so far, in order. */
     public List<WriteOutcome> outcomes() {
         return List.copyOf(outcomes);
+    }
+
+    /** Returns the last record of each segment that the events have changed, in the order of their first changes. */
+    public List<SegmentRecord> segments() {
+        return List.copyOf(changed.values());
     }
 
     /** Returns the head after the events, with all highest offsets. */
@@ -177,8 +191,7 @@ public final class PartitionUpdate {
     /** Returns the commit, or empty if nothing changes. */
     public Optional<PartitionCommit> commit() {
         return changesSomething()
-                ? Optional.of(new PartitionCommit(
-                        base.version(), head(raised.byEpoch()), List.copyOf(changed.values()), changes))
+                ? Optional.of(new PartitionCommit(base.version(), head(raised.byEpoch()), segments(), changes))
                 : Optional.empty();
     }
 

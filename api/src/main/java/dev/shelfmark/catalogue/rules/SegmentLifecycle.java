@@ -139,6 +139,7 @@ public final class SegmentLifecycle {
     }
 
     private static boolean equalsIgnoringVersion(SegmentRecord current, SegmentRecord next) {
-        return next.equals(current.toBuilder().version(next.version()).build());
+        return current.state() == next.state()
+                && next.equals(current.toBuilder().version(next.version()).build());
     }
 }

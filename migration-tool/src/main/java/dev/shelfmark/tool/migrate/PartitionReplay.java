@@ -17,7 +17,6 @@ import dev.shelfmark.tool.migrate.SkippedEvents.Reason;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -37,29 +36,31 @@ import org.jspecify.annotations.Nullable;
 final class PartitionReplay {
 
     /** A change of a user partition, with the record that reports it. */
-    record Event(MetadataRecord record, TopicIdPartition partition, MetadataEvent change) {}
+    record Event(MetadataRecord record, TopicIdPartition partition, MetadataEvent change) {
+
+        /** Whether it reports that a segment has reached this state. */
+        boolean reports(SegmentState state) {
+            return change instanceof UpdateSegment update && update.state() == state;
+        }
+    }
 
     private final PartitionKey key;
     private final List<Event> events = new ArrayList<>();
     private final PartitionHead base;
+    private final PartitionUpdate update;
+
+    /** The store's records of the segments that the events name, except those in {@link #deleted}. */
     private final Map<UUID, SegmentRecord> stored = new HashMap<>();
-    private final Map<UUID, SegmentRecord> current;
 
-    /**
-     * In the order of the events, which is nearly that of offsets and versions, so that inserts go to the right end of
-     * the indexes.
-     */
-    private final Set<UUID> touched = new LinkedHashSet<>();
-
-    private PartitionUpdate update;
+    /** The segments that the store has, and whose deletion the events have finished. */
+    private final Set<UUID> deleted = new HashSet<>();
 
     /** Takes as many of the pending events as fit into one load, and reads what they start from. */
     PartitionReplay(ImportedSegments imported, BulkLoader loader, PartitionKey key, Queue<Event> pending) {
         this.key = key;
         Set<UUID> named = take(pending, loader.maxSegmentsPerLoad(), loader.maxBytesPerLoad());
         this.base = imported.read(key, named, segment -> stored.put(segment.segmentId(), segment));
-        this.current = new HashMap<>(stored);
-        this.update = new PartitionUpdate(base, current::get);
+        this.update = new PartitionUpdate(base, stored::get);
     }
 
     /** Returns the segments that the taken events name. A segment's metadata counts again with each of its events. */
@@ -95,50 +96,53 @@ final class PartitionReplay {
     /** Applies the events in order. Returns the resulting load, or empty if they change nothing. Call it once. */
     Optional<PartitionLoad> fold(SkippedEvents skipped) {
         for (Event event : events) {
-            SegmentState reported = event.change() instanceof UpdateSegment change ? change.state() : null;
-            WriteOutcome outcome = update.apply(event.partition().topic(), event.change());
-            if (outcome instanceof WriteOutcome.Ignored ignored) {
-                skipped.add(event.record(), event.partition(), Reason.DELETION_OF_UNKNOWN, ignored.reason());
-            } else if (outcome instanceof WriteOutcome.Refused refused) {
-                boolean withoutStart = refused.missing() && reported == SegmentState.COPY_SEGMENT_FINISHED;
-                Reason reason = withoutStart ? Reason.FINISHED_WITHOUT_START : Reason.ILLEGAL_TRANSITION;
-                skipped.add(event.record(), event.partition(), reason, refused.reason());
-            } else if (reported == SegmentState.DELETE_SEGMENT_FINISHED) {
-                applyUpdate();
-            }
+            apply(event, skipped);
         }
-        applyUpdate();
-        return Optional.of(update.head())
-                .filter(head -> head.version() > base.version())
-                .map(this::load);
+        return update.changesSomething() ? Optional.of(load()) : Optional.empty();
     }
 
-    /** Applies what the rules have decided so far, and starts a new update from the result. */
-    private void applyUpdate() {
-        update.commit()
-                .ifPresent(commit -> commit.segments().forEach(segment -> {
-                    touched.add(segment.segmentId());
-                    current.compute(
-                            segment.segmentId(), (id, before) -> segment.state().live() ? segment : null);
-                }));
-        update = new PartitionUpdate(update.head(), current::get);
+    private void apply(Event event, SkippedEvents skipped) {
+        WriteOutcome outcome = update.apply(event.partition().topic(), event.change());
+        if (outcome instanceof WriteOutcome.Ignored ignored) {
+            skipped.add(event.record(), event.partition(), Reason.DELETION_OF_UNKNOWN, ignored.reason());
+        } else if (outcome instanceof WriteOutcome.Refused refused) {
+            boolean withoutStart = refused.missing() && event.reports(SegmentState.COPY_SEGMENT_FINISHED);
+            Reason reason = withoutStart ? Reason.FINISHED_WITHOUT_START : Reason.ILLEGAL_TRANSITION;
+            skipped.add(event.record(), event.partition(), reason, refused.reason());
+        } else if (outcome instanceof WriteOutcome.Done done
+                && done.changed()
+                && event.change() instanceof UpdateSegment change
+                && change.state() == SegmentState.DELETE_SEGMENT_FINISHED) {
+            drop(change.segmentId());
+        }
     }
 
-    private PartitionLoad load(PartitionHead head) {
+    /** Makes a deleted segment unknown to the events that follow. */
+    private void drop(UUID segmentId) {
+        update.forget(segmentId);
+        if (stored.remove(segmentId) != null) {
+            deleted.add(segmentId);
+        }
+    }
+
+    private PartitionLoad load() {
         List<SegmentRecord> added = new ArrayList<>();
         List<SegmentRecord> replaced = new ArrayList<>();
-        Set<UUID> removed = new HashSet<>();
-        for (UUID id : touched) {
-            SegmentRecord now = current.get(id);
-            if (now == null && stored.containsKey(id)) {
-                removed.add(id);
-            } else if (now != null) {
-                (stored.containsKey(id) ? replaced : added).add(now);
+        Set<UUID> removed = new HashSet<>(deleted);
+        // In the order of the events, which is nearly that of offsets and versions, so that inserts go to the right end
+        // of the indexes.
+        for (SegmentRecord segment : update.segments()) {
+            boolean addedAgain = removed.remove(segment.segmentId());
+            if (addedAgain || stored.containsKey(segment.segmentId())) {
+                replaced.add(segment);
+            } else {
+                added.add(segment);
             }
         }
+        PartitionHead head = raised(update.head());
         MetadataRecord last = events.get(events.size() - 1).record();
         return new PartitionLoad(
-                key, base.version(), raised(head), added, replaced, removed, last.partition(), last.offset() + 1);
+                key, base.version(), head, added, replaced, removed, last.partition(), last.offset() + 1);
     }
 
     private PartitionHead raised(PartitionHead head) {
