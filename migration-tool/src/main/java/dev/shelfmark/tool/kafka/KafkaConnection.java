@@ -58,6 +58,8 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
         settings.putIfAbsent("client.id", "shelfmark-command");
         // Do not send client metrics to the brokers.
         settings.put("enable.metrics.push", false);
+        // Nobody reads a command's metrics by JMX, and registering them slows its start.
+        settings.putIfAbsent("metric.reporters", "");
         return settings;
     }
 

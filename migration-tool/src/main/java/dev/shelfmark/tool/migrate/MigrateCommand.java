@@ -58,19 +58,27 @@ public final class MigrateCommand extends ToolCommand {
             new ResultFile("--skipped-events", skippedEvents);
         }
         options.validate();
-        // Kafka's client connects in the background, while the store is opened.
+        // Kafka's client connects in the background, while the store is opened and its schema is read.
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
-            StoreAdministration administration = target().schemaAdministration();
-            CatalogueStore store = target().store();
-            Migration run = new Migration(kafka, store, administration, options, progress(), context());
             if (options.check) {
+                Migration run = newRun(kafka);
                 exitWith(CheckResult.print(Preflight.check(run, goal()), run, out()));
                 return;
             }
+            boolean hasSchema = target().schemaAdministration().schema().current() > 0;
+            Migration run = newRun(kafka);
             Path standard = Path.of("shelfmark-skipped-" + run.clusterId.replaceAll("[^A-Za-z0-9_-]", "_") + ".jsonl");
             SkippedEvents skipped = new SkippedEvents(skippedEvents != null ? skippedEvents : standard);
+            begin(run, hasSchema);
             migrate(run, new Cutover(run, skipped, garbage));
         }
+    }
+
+    /** Opens the store, and then waits for the brokers to name their cluster. */
+    private Migration newRun(Brokers kafka) {
+        StoreAdministration administration = target().schemaAdministration();
+        CatalogueStore store = target().store();
+        return new Migration(kafka, store, administration, options, progress(), context());
     }
 
     private Goal goal() {
@@ -78,7 +86,6 @@ public final class MigrateCommand extends ToolCommand {
     }
 
     private void migrate(Migration run, Cutover work) {
-        begin(run);
         ClusterState state = run.record().state();
         if (importOnly) {
             if (state != ClusterState.IMPORTING) {
@@ -123,8 +130,7 @@ public final class MigrateCommand extends ToolCommand {
     }
 
     /** Looks for obstacles, and makes the cluster importing if its migration has not begun. */
-    private void begin(Migration run) {
-        boolean hasSchema = run.administration.schema().current() > 0;
+    private void begin(Migration run, boolean hasSchema) {
         Optional<ClusterState> stored = hasSchema ? run.storedState() : Optional.empty();
         if (stored.isPresent()) {
             target().warnOfRefusals();
