@@ -55,6 +55,15 @@ public interface BulkLoader extends AutoCloseable {
     /** Sets a source's checkpoint and removes the {@link #progress} that it covers, in one atomic change. */
     LoadResult checkpoint(int source, Checkpoint checkpoint);
 
+    /**
+     * Does what {@link #load} does, and if all loads are applied, what {@link #checkpoint} does. A store may do both in
+     * one atomic step.
+     */
+    default LoadResult loadAndCheckpoint(List<PartitionLoad> loads, int source, Checkpoint checkpoint) {
+        LoadResult loaded = load(loads);
+        return loaded == LoadResult.LOADED ? checkpoint(source, checkpoint) : loaded;
+    }
+
     /** Renews the claim while there is nothing to load. */
     LoadResult renew();
 

@@ -82,8 +82,12 @@ final class BulkStep {
         this.clusterId = clusterId;
     }
 
-    /** Writes all loads. After {@code VERSION_CONFLICT}, some heads may be written, and the caller must roll back. */
-    LoadResult apply(List<PartitionLoad> loads) throws SQLException {
+    /**
+     * Writes all loads. After {@code VERSION_CONFLICT}, some heads may be written, and the caller must roll back.
+     *
+     * @param checkpointed whether a checkpoint of the same transaction covers a load, which then needs no progress
+     */
+    LoadResult apply(List<PartitionLoad> loads, Predicate<PartitionLoad> checkpointed) throws SQLException {
         writeHeads(CREATE_HEADS, loads, load -> load.expectedVersion() == 0);
         writeHeads(UPDATE_HEADS, loads, load -> load.expectedVersion() > 0);
         if (ids.size() < loads.size()) {
@@ -92,11 +96,14 @@ final class BulkStep {
         deleteSegments(loads);
         copySegments(loads);
         raiseHighestOffsets(loads);
-        putProgress(loads);
+        putProgress(loads.stream().filter(checkpointed.negate()).toList());
         return LoadResult.LOADED;
     }
 
     private void putProgress(List<PartitionLoad> loads) {
+        if (loads.isEmpty()) {
+            return;
+        }
         Update update = session.update(PUT_PROGRESS);
         bindKeys(update, loads).ints("sources", PartitionLoad::source).longs("nextOffsets", PartitionLoad::nextOffset);
         update.execute();

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jdbi.v3.core.statement.SqlStatement;
 
 /** Bulk loading on PostgreSQL. A step is one transaction for any number of partitions; COPY writes the segments. */
@@ -170,14 +171,33 @@ public final class JdbcBulkLoader implements BulkLoader {
     public LoadResult load(List<PartitionLoad> loads) {
         for (List<PartitionLoad> step : steps(loads)) {
             LoadResult result = change(
-                    "import.load",
-                    rows(step),
-                    session -> new BulkStep(session, database.config().schema(), clusterId).apply(step));
+                    "import.load", rows(step), session -> bulkStep(session).apply(step, load -> false));
             if (result != LoadResult.LOADED) {
                 return result;
             }
         }
         return LoadResult.LOADED;
+    }
+
+    /** Uses one transaction where it can, because each waits for the disk and for the standby. */
+    @Override
+    public LoadResult loadAndCheckpoint(List<PartitionLoad> loads, int source, Checkpoint checkpoint) {
+        if (steps(loads).size() != 1) {
+            return BulkLoader.super.loadAndCheckpoint(loads, source, checkpoint);
+        }
+        Predicate<PartitionLoad> covered =
+                load -> load.source() == source && load.nextOffset() <= checkpoint.nextOffset();
+        return change("import.load", rows(loads) + 1, session -> {
+            LoadResult result = bulkStep(session).apply(loads, covered);
+            if (result == LoadResult.LOADED) {
+                putCheckpoint(session, source, checkpoint);
+            }
+            return result;
+        });
+    }
+
+    private BulkStep bulkStep(Session session) {
+        return new BulkStep(session, database.config().schema(), clusterId);
     }
 
     /** Splits loads into steps that contain each partition once, since its second load builds on the first. */
@@ -206,14 +226,18 @@ public final class JdbcBulkLoader implements BulkLoader {
     @Override
     public LoadResult checkpoint(int source, Checkpoint checkpoint) {
         return change("import.checkpoint", 1, session -> {
-            session.update(PUT_CHECKPOINT)
-                    .bind("clusterId", clusterId)
-                    .bind("source", source)
-                    .bind("sourceId", checkpoint.sourceId())
-                    .bind("nextOffset", checkpoint.nextOffset())
-                    .execute();
+            putCheckpoint(session, source, checkpoint);
             return LoadResult.LOADED;
         });
+    }
+
+    private void putCheckpoint(Session session, int source, Checkpoint checkpoint) {
+        session.update(PUT_CHECKPOINT)
+                .bind("clusterId", clusterId)
+                .bind("source", source)
+                .bind("sourceId", checkpoint.sourceId())
+                .bind("nextOffset", checkpoint.nextOffset())
+                .execute();
     }
 
     @Override
@@ -258,7 +282,6 @@ public final class JdbcBulkLoader implements BulkLoader {
     public void close() {
         if (!closed) {
             closed = true;
-
             database.update(
                     Request.ownersChange("import.release", clusterId), session -> bindClaim(session.update(RELEASE)));
         }

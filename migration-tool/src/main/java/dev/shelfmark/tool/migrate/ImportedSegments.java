@@ -71,6 +71,9 @@ final class ImportedSegments {
      */
     PartitionHead read(PartitionKey key, Collection<UUID> ids, Consumer<SegmentRecord> segments) {
         PartitionHead known = heads.get(key);
+        if (known != null && known.version() == 0) {
+            return known;
+        }
         Set<UUID> wanted = ids.stream()
                 .filter(id -> known == null || loadedIds.get(bit(id)))
                 .collect(Collectors.toCollection(HashSet::new));
@@ -83,7 +86,7 @@ final class ImportedSegments {
                 }
             }
         }
-        if (known != null && (wanted.isEmpty() || known.version() == 0)) {
+        if (known != null && wanted.isEmpty()) {
             return known;
         }
         PartitionHead head = readFromStore(key, List.copyOf(wanted), segments);
@@ -96,7 +99,8 @@ final class ImportedSegments {
     }
 
     /**
-     * Records a step before it is written. It has each partition once, and all earlier steps must be in the store.
+     * Records a step that may not be written yet. It has each partition once. All earlier steps must be in the store
+     * before the next call of {@link #findEmpty} or {@link #read}.
      */
     void record(List<PartitionLoad> step) {
         lastStep.clear();

@@ -22,21 +22,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Imports each metadata partition from its checkpoint to a given end. After a temporary failure it continues from the
  * checkpoints.
  *
- * <p>The calling thread reads a window of records and decides on its loads. A second thread writes them, a step at a
- * time, while the next ones are decided. A step begins only after the last one has succeeded, so only one thread at a
- * time uses the loader.
+ * <p>The calling thread reads a window of records and decides on its loads. A {@link WriteQueue} writes them, a step
+ * at a time, so only one thread at a time uses the loader. While one step is written, the next can wait for its turn,
+ * and the window after that is read.
  */
 final class TopicImport {
 
@@ -48,11 +44,9 @@ final class TopicImport {
     private final EventDecoder decoder;
     private final SkippedEvents skipped;
     private final Limits limits;
+    private final WriteQueue writes = new WriteQueue(this::countImported);
     private LongConsumer loaded = records -> {};
     private int failures;
-
-    /** The write that is under way. Its result is the number of records by which it has moved a checkpoint. */
-    private @Nullable CompletableFuture<Long> inFlight;
 
     /**
      * The limits of an import.
@@ -131,14 +125,14 @@ final class TopicImport {
             sources.forEach((offsets, applied) -> new SourceImport(offsets, applied, imported).readAll(reader));
         } catch (RuntimeException | Error later) {
             try {
-                awaitWrite();
+                writes.awaitAll();
             } catch (RuntimeException earlier) {
                 earlier.addSuppressed(later);
                 throw earlier;
             }
             throw later;
         }
-        awaitWrite();
+        writes.awaitAll();
     }
 
     /**
@@ -175,8 +169,8 @@ final class TopicImport {
                 records.forEach(this::decode);
                 if (position >= offsets.end() || position - windowBegins >= windowSize) {
                     loadWindow(position);
-                } else if (inFlight != null && inFlight.isDone()) {
-                    awaitWrite();
+                } else {
+                    writes.collectEnded();
                 }
             });
             imported.forgetPartitions();
@@ -199,8 +193,9 @@ final class TopicImport {
             }
         }
 
-        /** Decides on the window's loads. The write of the last of them moves the checkpoint to the window's end. */
+        /** Decides on the window's loads, and queues their writes. */
         private void loadWindow(long end) {
+            awaitEarlierSteps();
             imported.findEmpty(run.clusterId, window.keySet());
             List<PartitionLoad> step = new ArrayList<>();
             for (Map.Entry<PartitionKey, Queue<Event>> partition : window.entrySet()) {
@@ -211,56 +206,52 @@ final class TopicImport {
                             .ifPresent(step::add);
                     // A step has each partition once: further events are decided on the result of these.
                     if (!pending.isEmpty()) {
-                        beginWrite(step, () -> 0);
+                        queueStep(step);
+                        awaitEarlierSteps();
                         step = new ArrayList<>();
                     }
                 }
             }
-            long records = end - windowBegins;
-            beginWrite(step, () -> {
-                require(loader.checkpoint(
-                        offsets.partition(), new Checkpoint(topic.id().toString(), end)));
-                return records;
-            });
+            queueLastStep(step, end);
             window.clear();
             windowBegins = end;
         }
 
         /**
-         * Waits for the write in flight, and begins the next one.
-         *
-         * @param afterwards runs once the step is written, and returns the number of records that are then imported
+         * Waits until further loads can be decided. They start from the store's contents and from the last step, so all
+         * steps before that one must be written.
          */
-        private void beginWrite(List<PartitionLoad> step, LongSupplier afterwards) {
-            awaitWrite();
+        private void awaitEarlierSteps() {
+            writes.awaitAllButLast();
+            run.checkCancelled();
+        }
+
+        /** Queues a step that more of the same window will follow. */
+        private void queueStep(List<PartitionLoad> step) {
+            queue(step, () -> step.isEmpty() ? loader.renew() : loader.load(step), 0);
+        }
+
+        /** Queues the last step of a window, which also moves the checkpoint to the window's end. */
+        private void queueLastStep(List<PartitionLoad> step, long end) {
+            Checkpoint checkpoint = new Checkpoint(topic.id().toString(), end);
+            queue(step, () -> loader.loadAndCheckpoint(step, offsets.partition(), checkpoint), end - windowBegins);
+        }
+
+        /** Queues the write of a step, after which this many more records are imported. */
+        private void queue(List<PartitionLoad> step, Supplier<LoadResult> write, long records) {
             skipped.flush();
+            writes.add(() -> {
+                require(write.get());
+                return records;
+            });
             imported.record(step);
-            Supplier<Long> write = () -> {
-                require(step.isEmpty() ? loader.renew() : loader.load(step));
-                return afterwards.getAsLong();
-            };
-            inFlight = CompletableFuture.supplyAsync(write, task -> new Thread(task, "shelfmark-import-load").start());
         }
     }
 
-    /**
-     * Waits for the write in flight, if any, and rethrows its failure. An interrupt does not end the wait, because the
-     * write may still be applied.
-     */
-    private void awaitWrite() {
-        try {
-            long records = inFlight == null ? 0 : inFlight.join();
-            if (records > 0) {
-                loaded.accept(records);
-                failures = 0;
-            }
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw e.getCause() instanceof RuntimeException failure ? failure : e;
-        } finally {
-            inFlight = null;
+    private void countImported(long records) {
+        if (records > 0) {
+            loaded.accept(records);
+            failures = 0;
         }
     }
 

@@ -78,7 +78,7 @@ class ImportOverlapTest {
     }
 
     @Test
-    void theNextWindowIsReadWhileOneIsLoadedAndNoFurther() {
+    void twoMoreWindowsAreReadWhileOneIsLoadedAndNoFurther() {
         history(1);
         Thread reading = Thread.currentThread();
         List<Long> readMeanwhile = new ArrayList<>();
@@ -91,9 +91,9 @@ class ImportOverlapTest {
         run(new ImportFixture(brokers, directory), loader -> new HeldUp(loader, untilItWaits));
 
         assertThat(readMeanwhile)
-                .as("records read until it waited: two windows, each as large as the answers that fill it")
+                .as("records read until it waited: three windows, each as large as the answers that fill it")
                 .singleElement()
-                .satisfies(records -> assertThat(records).isBetween(2L * WINDOW, 3L * WINDOW));
+                .satisfies(records -> assertThat(records).isBetween(3L * WINDOW, 4L * WINDOW));
     }
 
     /** Each step reaches the store as late as it can. The partitions are new, or come from an earlier run. */

@@ -32,13 +32,15 @@ public abstract class LoadingContract extends StoreContract {
         return closeLater(((LoadClaim.Granted) claim).loader());
     }
 
-    /** Loads a partition's next version, which brings it up to an offset of the source. */
-    private static void load(BulkLoader loader, int source, PartitionKey key, long version, long nextOffset) {
+    /** Returns the load of a partition's next version, which brings it up to an offset of the source. */
+    private static PartitionLoad next(int source, PartitionKey key, long version, long nextOffset) {
         PartitionHead head =
                 new PartitionHead(version, TestPartition.TOPIC, 0, 0, PartitionDeletion.NONE, new TreeMap<>());
-        PartitionLoad load =
-                new PartitionLoad(key, version - 1, head, List.of(), List.of(), Set.of(), source, nextOffset);
-        assertThat(loader.load(List.of(load))).isEqualTo(LoadResult.LOADED);
+        return new PartitionLoad(key, version - 1, head, List.of(), List.of(), Set.of(), source, nextOffset);
+    }
+
+    private static void load(BulkLoader loader, int source, PartitionKey key, long version, long nextOffset) {
+        assertThat(loader.load(List.of(next(source, key, version, nextOffset)))).isEqualTo(LoadResult.LOADED);
     }
 
     private static void checkpoint(BulkLoader loader, int source, long nextOffset) {
@@ -80,5 +82,47 @@ public abstract class LoadingContract extends StoreContract {
         checkpoint(next, SOURCE, 120);
         assertThat(next.progress(SOURCE)).isEmpty();
         assertThat(next.progress(SOURCE + 1)).isEqualTo(Map.of(other, 5L));
+    }
+
+    @Test
+    @DisplayName("Loads with a checkpoint leave only the progress records that it has not reached")
+    void loadsWithCheckpoint() {
+        String clusterId = newClusterId();
+        setState(harness(), clusterId, ClusterState.IMPORTING, 1);
+        PartitionKey near = new PartitionKey(clusterId, UUID.randomUUID(), 0);
+        PartitionKey far = new PartitionKey(clusterId, UUID.randomUUID(), 1);
+        PartitionKey other = new PartitionKey(clusterId, UUID.randomUUID(), 2);
+        BulkLoader loader = claim(clusterId);
+        load(loader, SOURCE, near, 1, 4);
+
+        List<PartitionLoad> loads =
+                List.of(next(SOURCE, near, 2, 10), next(SOURCE, far, 1, 11), next(SOURCE + 1, other, 1, 5));
+        assertThat(loader.loadAndCheckpoint(loads, SOURCE, new Checkpoint("topic", 10)))
+                .isEqualTo(LoadResult.LOADED);
+
+        assertThat(loader.checkpoints()).isEqualTo(Map.of(SOURCE, new Checkpoint("topic", 10)));
+        assertThat(loader.progress(SOURCE)).isEqualTo(Map.of(far, 11L));
+        assertThat(loader.progress(SOURCE + 1)).isEqualTo(Map.of(other, 5L));
+        // Succeeds only on the version that the load above has written.
+        load(loader, SOURCE, near, 3, 12);
+    }
+
+    @Test
+    @DisplayName("A checkpoint moves without loads, but not after a load that was refused")
+    void checkpointAfterRefusedLoad() {
+        String clusterId = newClusterId();
+        setState(harness(), clusterId, ClusterState.IMPORTING, 1);
+        PartitionKey key = new PartitionKey(clusterId, UUID.randomUUID(), 0);
+        BulkLoader loader = claim(clusterId);
+        Checkpoint first = new Checkpoint("topic", 10);
+        Checkpoint second = new Checkpoint("topic", 20);
+        assertThat(loader.loadAndCheckpoint(List.of(), SOURCE, first)).isEqualTo(LoadResult.LOADED);
+
+        List<PartitionLoad> skipsAVersion = List.of(next(SOURCE, key, 2, 20));
+        assertThat(loader.loadAndCheckpoint(skipsAVersion, SOURCE, second)).isEqualTo(LoadResult.VERSION_CONFLICT);
+        List<PartitionLoad> secondIsRefused = List.of(next(SOURCE, key, 1, 15), next(SOURCE, key, 3, 20));
+        assertThat(loader.loadAndCheckpoint(secondIsRefused, SOURCE, second)).isEqualTo(LoadResult.VERSION_CONFLICT);
+
+        assertThat(loader.checkpoints()).isEqualTo(Map.of(SOURCE, first));
     }
 }

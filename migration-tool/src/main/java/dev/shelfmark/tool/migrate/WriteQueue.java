@@ -1,0 +1,75 @@
+package dev.shelfmark.tool.migrate;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Runs an import's writes in the background, in their order. A write begins as soon as the one before it has succeeded,
+ * so the store need not wait for the caller. After a failure, no further write begins.
+ *
+ * <p>The methods that wait rethrow the failure of a write, and the queue is then empty. An interrupt does not end a wait,
+ * because the write may still be applied. Not thread-safe.
+ */
+final class WriteQueue {
+
+    private static final Executor NEW_THREAD = task -> new Thread(task, "shelfmark-import-load").start();
+
+    private final LongConsumer imported;
+
+    /** The writes whose outcome the caller has not seen yet, oldest first. */
+    private final Deque<CompletableFuture<Long>> writes = new ArrayDeque<>();
+
+    /**
+     * Creates an empty queue.
+     *
+     * @param imported receives the result of each successful write, on the caller's thread
+     */
+    WriteQueue(LongConsumer imported) {
+        this.imported = imported;
+    }
+
+    /** Adds a write without waiting. Its result is the number of records by which it has moved a checkpoint. */
+    void add(LongSupplier write) {
+        CompletableFuture<Long> before = writes.isEmpty() ? CompletableFuture.completedFuture(0L) : writes.getLast();
+        writes.add(before.thenApplyAsync(unused -> write.getAsLong(), NEW_THREAD));
+    }
+
+    /** Takes the outcomes of the writes that have ended, without waiting for the others. */
+    void collectEnded() {
+        while (!writes.isEmpty() && writes.getFirst().isDone()) {
+            awaitOldest();
+        }
+    }
+
+    /** Waits until all writes have succeeded, except perhaps the last one. */
+    void awaitAllButLast() {
+        while (writes.size() > 1) {
+            awaitOldest();
+        }
+    }
+
+    /** Waits until all writes have succeeded. */
+    void awaitAll() {
+        while (!writes.isEmpty()) {
+            awaitOldest();
+        }
+    }
+
+    private void awaitOldest() {
+        try {
+            imported.accept(writes.removeFirst().join());
+        } catch (CompletionException e) {
+            // The later writes never begin, and would only repeat this failure.
+            writes.clear();
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+        }
+    }
+}
