@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An import that is killed between a load and its checkpoint ends with the rows of one that was not. */
+/** An import that is killed half-way, within the transaction of a window, ends with the rows of one that was not. */
 @Tag("long")
 @Timeout(600)
 final class ImportKilledTest {
@@ -38,6 +38,9 @@ final class ImportKilledTest {
                                       epoch_start_offsets, custom_metadata, deleted_at
                                from shelfmark.segment where partition_id = q.partition_id) s on true
             """;
+
+    private static final String MIDDLE_SOURCE =
+            "select percentile_disc(0.5) within group (order by source) from shelfmark.import_checkpoint";
 
     @TempDir
     private Path directory = Path.of("");
@@ -69,9 +72,10 @@ final class ImportKilledTest {
             catalogue.addEmpty("parts");
             ShelfmarkCommand parts = ShelfmarkCommand.in(
                     directory.resolve("parts"), catalogue.ownerSettings("parts"), cluster.bootstrapServers());
-            killBeforeACheckpoint(catalogue.server(), parts);
-            assertThat(catalogue.server().number("parts", "select count(*) from shelfmark.import_progress"))
-                    .isPositive();
+            int halfWay = (int) catalogue.server().number("whole", MIDDLE_SOURCE);
+            killBeforeCheckpoint(catalogue.server(), parts, cluster.clusterId(), halfWay);
+            assertThat(catalogue.server().number("parts", "select count(*) from shelfmark.segment"))
+                    .isStrictlyBetween(0.0, (double) LAYOUT.liveSegments());
 
             parts.run("migrate", "--import-only").exits(0);
 
@@ -82,12 +86,16 @@ final class ImportKilledTest {
         }
     }
 
-    private static void killBeforeACheckpoint(PostgresServer server, ShelfmarkCommand command) throws SQLException {
+    /** Kills the command when it has written the rows of a metadata partition, and is about to write its checkpoint. */
+    private static void killBeforeCheckpoint(
+            PostgresServer server, ShelfmarkCommand command, String clusterId, int source) throws SQLException {
         String waiting = " from pg_locks where not granted";
         try (Connection holder = server.connect("parts");
                 Statement statement = holder.createStatement()) {
             holder.setAutoCommit(false);
-            statement.execute("lock table shelfmark.import_checkpoint in share mode");
+            // Never committed. The command's own checkpoint has the same key, and waits for this transaction.
+            statement.execute("insert into shelfmark.import_checkpoint (cluster_id, source, source_id, next_offset)"
+                    + " values ('" + clusterId + "', " + source + ", 'held', 0)");
             ShelfmarkCommand.Run run = command.start("migrate", "--import-only");
             try {
                 Awaitility.await()

@@ -1,13 +1,17 @@
 package dev.shelfmark.compat.postgres;
 
 import dev.shelfmark.compat.PluginSuite;
+import dev.shelfmark.compat.harness.StoreHarness;
 import dev.shelfmark.compat.plugin.DegradedStoreContract;
 import dev.shelfmark.compat.plugin.FreshnessContract;
 import dev.shelfmark.compat.plugin.GateContract;
 import dev.shelfmark.compat.plugin.ModelContract;
 import dev.shelfmark.compat.plugin.OutageContract;
 import dev.shelfmark.compat.plugin.ReportsContract;
+import dev.shelfmark.store.StoreListener;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -18,7 +22,14 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 final class PostgresPluginTest extends PluginSuite {
 
     @Nested
-    final class Reports extends ReportsContract {}
+    final class Reports extends ReportsContract {
+
+        @Test
+        @Tag("long")
+        void topicDeletionOfAHundredThousandSegments() throws Exception {
+            assertPartitionIsDeleted(harness().open(StoreHarness.A_DAY, StoreListener.NONE), 100_000);
+        }
+    }
 
     @Nested
     final class Gate extends GateContract {}

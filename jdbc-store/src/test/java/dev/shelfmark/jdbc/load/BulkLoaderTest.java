@@ -181,6 +181,22 @@ class BulkLoaderTest {
     }
 
     @Test
+    void loadsAndTheirCheckpointAreOneTransaction() {
+        PartitionKey key = Fixtures.partition();
+        SegmentRecord added = segment(0, SegmentState.COPY_SEGMENT_FINISHED, 1);
+        List<PartitionLoad> loads = List.of(load(key, 0, List.of(added), List.of(), Set.of()));
+        database.execute("alter table shelfmark.import_checkpoint add check (source_id <> 'refused')");
+
+        assertThatThrownBy(() -> loader.loadAndCheckpoint(loads, 5, new Checkpoint("refused", 10)))
+                .isInstanceOf(StoreException.class);
+        assertThat(loader.empty()).isTrue();
+
+        assertThat(loader.loadAndCheckpoint(loads, 5, new Checkpoint("topic", 10)))
+                .isEqualTo(LoadResult.LOADED);
+        assertThat(segments(key)).containsExactly(added);
+    }
+
+    @Test
     void aStatementThatRunsTooLongNamesTheSettingForImports() throws SQLException {
         loader.close();
         try (Connection other = database.connect();

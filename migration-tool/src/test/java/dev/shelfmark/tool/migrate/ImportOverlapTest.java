@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,9 +109,12 @@ class ImportOverlapTest {
         Thread reading = Thread.currentThread();
 
         run(parts, loader -> new WatchedLoader(loader) {
+            /** The reader's wait for the load before. It may not have woken from that yet. */
+            private @Nullable Object lastWait;
+
             @Override
             public LoadResult load(List<PartitionLoad> loads) {
-                awaitState(reading, Thread.State.WAITING);
+                lastWait = awaitAnotherWait(reading, lastWait);
                 return super.load(loads);
             }
         });
@@ -212,6 +216,19 @@ class ImportOverlapTest {
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(thrown).isSameAs(outcome);
+    }
+
+    /** Returns the object on which the thread is parked, as soon as that is another one than before. */
+    private static Object awaitAnotherWait(Thread thread, @Nullable Object before) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        while (System.nanoTime() < deadline) {
+            Object blocker = LockSupport.getBlocker(thread);
+            if (blocker != null && !blocker.equals(before)) {
+                return blocker;
+            }
+            LockSupport.parkNanos(100_000);
+        }
+        throw new AssertionError("the reader did not wait for the load");
     }
 
     private static void awaitState(Thread thread, Thread.State... states) {

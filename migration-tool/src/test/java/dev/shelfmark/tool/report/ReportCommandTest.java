@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -183,6 +184,34 @@ final class ReportCommandTest {
             assertThat(browser.manage().logs().get(LogType.BROWSER).getAll())
                     .as("errors, and requests that the page's policy refused")
                     .isEmpty();
+        } finally {
+            browser.quit();
+        }
+    }
+
+    /** Most of the time goes to the store in memory, which sorts all partitions for each page of its listing. */
+    @Test
+    @Tag("long")
+    @Timeout(600)
+    @EnabledIf("chromiumIsThere")
+    void aHundredThousandPartitionsInABrowser() throws Exception {
+        for (int i = 0; i < 100_000; i++) {
+            AuditFixture.of(shell.store(), "topic-" + i / 100, i % 100)
+                    .put(AuditFixture.finished(1, 0, 99), AuditFixture.finished(1, 100, 199));
+        }
+        write().exits(0);
+        assertThat(Files.size(report)).isLessThan(20L << 20);
+
+        ChromeDriver browser = Browser.start();
+        try {
+            browser.get(report.toUri().toString());
+            assertThat(shown(browser)).isEqualTo("100 of 100000 shown, 100000 in all");
+            assertThat((Long) browser.executeScript("return document.getElementsByTagName('*').length"))
+                    .as("elements that the browser lays out")
+                    .isLessThan(20_000);
+
+            new Actions(browser).sendKeys("/topic-999-42").perform();
+            assertThat(shown(browser)).startsWith("1 of 1 shown");
         } finally {
             browser.quit();
         }

@@ -237,7 +237,7 @@ public abstract class ReportsContract extends PluginContract {
     @DisplayName("A partition that needs several commits is deleted with its topic")
     void largeTopicDeletion() throws Exception {
         CatalogueStore store = harness().open(StoreHarness.A_DAY, StoreListener.NONE);
-        assertPartitionIsDeleted(store, Integer.getInteger("deletion.segments", 2 * store.maxSegmentsPerCommit() + 1));
+        assertPartitionIsDeleted(store, 2 * store.maxSegmentsPerCommit() + 1);
     }
 
     /** Fills a partition, and deletes it as Kafka does when its topic is deleted, by a plugin on the given store. */
