@@ -150,6 +150,14 @@ public final class CommitJournal {
         return commits;
     }
 
+    /** Returns the commits that had ended before that mark was begun, oldest first. */
+    public synchronized List<RememberedCommit> before(long storedMark) {
+        return finished.stream()
+                .filter(entry -> entry.mark() < storedMark)
+                .map(Entry::commit)
+                .toList();
+    }
+
     /** Returns how many records of segments the journal has. */
     public synchronized int records() {
         return records;

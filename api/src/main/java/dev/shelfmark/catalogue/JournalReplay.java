@@ -28,6 +28,10 @@ import java.util.UUID;
 /**
  * Finds a broker's remembered commits in a store, and writes again those that are missing. The work is done in steps, as
  * a partition may have to wait for the commits of another broker. Not thread-safe.
+ *
+ * <p>Each commit since the store's mark is compared record by record. For those before it, the partition's version is
+ * enough. It is compared all the same, because a broker that has not noticed a loss yet may have written its mark on top
+ * of it.
  */
 public final class JournalReplay {
 
@@ -42,20 +46,42 @@ public final class JournalReplay {
 
     private static final class Partition {
         private final PartitionKey key;
+
+        /** The commits before the mark, until the partition's version has been compared with them. */
+        private final List<RememberedCommit> beforeMark = new ArrayList<>();
+
+        /** The commits to find or to write again, oldest first. */
         private final Deque<RememberedCommit> commits = new ArrayDeque<>();
+
         private long foundVersion;
 
         Partition(PartitionKey key) {
             this.key = key;
         }
+
+        int pendingCommits() {
+            return beforeMark.size() + commits.size();
+        }
+
+        RememberedCommit lastCommit() {
+            return commits.isEmpty() ? beforeMark.get(beforeMark.size() - 1) : commits.getLast();
+        }
     }
 
-    /** Prepares the replay of these commits, which are in the order in which they were made. */
-    public JournalReplay(CatalogueStore store, List<RememberedCommit> commits) {
+    /**
+     * Prepares a replay. Both lists are in the order in which the commits were made.
+     *
+     * @param beforeMark the commits that the store should have, by the mark that it holds
+     * @param sinceMark the commits that it may lack
+     */
+    public JournalReplay(CatalogueStore store, List<RememberedCommit> beforeMark, List<RememberedCommit> sinceMark) {
         this.store = store;
         Map<PartitionKey, Partition> partitions = new LinkedHashMap<>();
-        for (RememberedCommit commit : commits) {
+        for (RememberedCommit commit : sinceMark) {
             partitions.computeIfAbsent(commit.key(), Partition::new).commits.add(commit);
+        }
+        for (RememberedCommit commit : beforeMark) {
+            partitions.computeIfAbsent(commit.key(), Partition::new).beforeMark.add(commit);
         }
         pending.addAll(partitions.values());
     }
@@ -71,7 +97,7 @@ public final class JournalReplay {
             try {
                 replay(partition, deadline);
             } finally {
-                if (!partition.commits.isEmpty()) {
+                if (partition.pendingCommits() > 0) {
                     pending.addLast(partition);
                 }
             }
@@ -80,13 +106,36 @@ public final class JournalReplay {
 
     private void replay(Partition partition, Deadline deadline) {
         try {
-            boolean advanced;
-            do {
-                advanced = replayBatch(partition);
-            } while (advanced && !partition.commits.isEmpty() && !deadline.passed());
+            if (!partition.beforeMark.isEmpty()) {
+                findLossBeforeMark(partition);
+            }
+            boolean continues = true;
+            while (continues && !partition.commits.isEmpty()) {
+                continues = replayBatch(partition) && !deadline.passed();
+            }
         } catch (StoreException.Corrupt | StoreException.Unsupported | StoreException.PartialCommit damaged) {
             // Its commits stay pending, so it is quarantined in the end. The other partitions continue.
             foundLoss = true;
+        }
+    }
+
+    /**
+     * Adds those commits before the mark to the replay that the partition's version has not reached. The others are left
+     * alone: the store may have purged their records since, and a merge would bring deleted segments back.
+     */
+    private void findLossBeforeMark(Partition partition) {
+        long version = store.read(partition.key, new Selection.HeadOnly(), unused -> {})
+                .version();
+        partition.foundVersion = version;
+        List<RememberedCommit> missing = partition.beforeMark.stream()
+                .filter(commit -> commit.version() > version)
+                .toList();
+        partition.beforeMark.clear();
+        // A commit that was not acknowledged may never have been applied, so it alone shows no loss.
+        if (missing.stream().anyMatch(RememberedCommit::acknowledged)) {
+            for (int i = missing.size() - 1; i >= 0; i--) {
+                partition.commits.addFirst(missing.get(i));
+            }
         }
     }
 
@@ -150,7 +199,7 @@ public final class JournalReplay {
     public List<QuarantinedPartition> abandon() {
         List<QuarantinedPartition> lost = new ArrayList<>();
         for (Partition partition : pending) {
-            RememberedCommit last = partition.commits.getLast();
+            RememberedCommit last = partition.lastCommit();
             lost.add(new QuarantinedPartition(
                     partition.key, last.topicName(), Quarantine.rolledBack(last.version(), partition.foundVersion)));
         }
@@ -162,7 +211,7 @@ public final class JournalReplay {
     public int pendingCommits() {
         int commits = 0;
         for (Partition partition : pending) {
-            commits += partition.commits.size();
+            commits += partition.pendingCommits();
         }
         return commits;
     }

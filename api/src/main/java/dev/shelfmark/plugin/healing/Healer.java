@@ -1,6 +1,8 @@
 package dev.shelfmark.plugin.healing;
 
 import dev.shelfmark.catalogue.JournalReplay;
+import dev.shelfmark.catalogue.SeenVersions;
+import dev.shelfmark.catalogue.rules.RememberedCommit;
 import dev.shelfmark.plugin.healing.RoundRules.Outcome;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
@@ -10,6 +12,7 @@ import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.Doubt;
 import dev.shelfmark.store.cluster.RoundReport.Suspicion;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -173,8 +176,21 @@ public final class Healer {
         if (!memory.versions().suspects().all().isEmpty()) {
             suspicion = suspicion.max(Suspicion.LOST_COMMITS);
         }
-        JournalReplay replay = new JournalReplay(store, memory.journal().since(mark));
+        JournalReplay replay = new JournalReplay(
+                store, commitsToCheckBefore(mark), memory.journal().since(mark));
         return new HealingRound(start, suspicion, replay, ticker, broker.answerTime());
+    }
+
+    /**
+     * Returns the commits before a mark, except for two kinds of partitions that may lack them without a new loss. One that
+     * this broker no longer has may have been removed since. A quarantined one would hold up each later round.
+     */
+    private List<RememberedCommit> commitsToCheckBefore(long mark) {
+        SeenVersions versions = memory.versions();
+        return memory.journal().before(mark).stream()
+                .filter(commit -> versions.versionOf(commit.key()) > 0)
+                .filter(commit -> !versions.quarantines().contains(commit.key()))
+                .toList();
     }
 
     private RoundRules.Broker participant(Poll poll) {

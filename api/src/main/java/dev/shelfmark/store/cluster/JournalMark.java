@@ -2,7 +2,8 @@ package dev.shelfmark.store.cluster;
 
 /**
  * A point in the commits of a broker's process. A failover loses the latest writes, and none before them. So a database
- * that has a mark also has every commit that the process had finished before it wrote the mark.
+ * that has a mark also has every commit that the process had finished before it wrote the mark, unless the mark
+ * was written after a loss that the process had not noticed yet.
  *
  * @param process the process, named as in its {@link BrokerRegistration}
  * @param number rises with each mark of this process, from 1

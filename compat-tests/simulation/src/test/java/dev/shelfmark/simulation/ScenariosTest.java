@@ -100,6 +100,19 @@ class ScenariosTest {
     }
 
     @Test
+    @DisplayName("Behind a pooler, a mark that reaches the new primary does not hide the commits that it lacks")
+    void aMarkOvertakesLostCommits() {
+        startCluster();
+        SimulatedStore store = cluster.process(1).store;
+        store.isBehindPooler = true;
+        store.beforeNextProgressWrite = () -> failOverLosing(Duration.ofSeconds(40));
+        loop.runFor(HEALING_TIME);
+
+        assertThat(database.hasFailedOver()).isTrue();
+        assertAllTiering();
+    }
+
+    @Test
     @DisplayName("A backup that is older than the brokers' memory is refused until a repair")
     void anOldBackup() {
         startCluster();

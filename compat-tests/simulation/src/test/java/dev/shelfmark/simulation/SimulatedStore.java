@@ -39,6 +39,13 @@ final class SimulatedStore implements CatalogueStore {
 
     boolean isCutOff;
 
+    /** A pooler hides the new connection after a failover, so requests reach the new server unnoticed. */
+    boolean isBehindPooler;
+
+    /** A fault between the reads of a poll and its write. It is caused once. */
+    @Nullable
+    Runnable beforeNextProgressWrite;
+
     SimulatedStore(Database database, EventLoop loop, SimulatedEnvironment process) {
         this.database = database;
         this.address = database.address;
@@ -58,7 +65,7 @@ final class SimulatedStore implements CatalogueStore {
         }
         boolean hasChanged = last != null && last.identity.differsFrom(server.identity);
         last = server;
-        if (hasChanged) {
+        if (hasChanged && !isBehindPooler) {
             serverChanges++;
             throw new StoreException.Unavailable("another server answers", null);
         }
@@ -140,6 +147,11 @@ final class SimulatedStore implements CatalogueStore {
 
     @Override
     public void putProgress(String clusterId, BrokerProgress progress) {
+        Runnable fault = beforeNextProgressWrite;
+        beforeNextProgressWrite = null;
+        if (fault != null) {
+            fault.run();
+        }
         update(store -> store.putProgress(clusterId, progress));
     }
 

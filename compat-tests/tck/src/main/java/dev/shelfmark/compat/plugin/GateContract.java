@@ -32,6 +32,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starting, stopping, and the conditions under which the plugin serves a cluster. */
 @DisplayName("Gate: the plugin gives no answer, not even an empty one, until the cluster is known and ready")
@@ -328,9 +330,10 @@ public abstract class GateContract extends PluginContract {
         awaitReady(start(1, onDisk));
     }
 
-    @Test
+    @ParameterizedTest(name = "in the middle of a poll: {0}")
+    @ValueSource(booleans = {false, true})
     @DisplayName("Running brokers write again what a failover has lost, and continue without an operator")
-    void healsFailover() throws Exception {
+    void healsFailover(boolean inTheMiddleOfAPoll) throws Exception {
         StoreHarness another = closeLater(another());
         setState(another, cluster, ClusterState.READY, 1);
         LaggingStandby standby = new LaggingStandby(harness(), another);
@@ -340,15 +343,21 @@ public abstract class GateContract extends PluginContract {
         CatalogueRemoteLogMetadataManager second = awaitReady(start(standby::open, 2, settings));
         TopicIdPartition created = anotherPartition();
         RemoteLogSegmentMetadata kept = copy(first, started(orders, 0, 9));
-        Awaitility.await().atMost(SOON).until(() -> progress().counter() > 0);
+        standby.awaitWholePolls(SOON);
 
         standby.stopReplication();
-        long counter = progress().counter();
         RemoteLogSegmentMetadata lost = copy(first, started(orders, 10, 19));
         RemoteLogSegmentMetadata lostOfNextLeader = copy(second, started(orders, 20, 29));
         RemoteLogSegmentMetadata lostWithItsPartition = copy(second, started(created, 0, 9));
-        Awaitility.await().atMost(SOON).until(() -> progress().counter() > counter);
-        standby.promote();
+        // The server's name does not change here, so only a lower counter shows the loss.
+        standby.awaitWholePolls(SOON);
+        if (inTheMiddleOfAPoll) {
+            standby.promoteBeforeProgressOf(2);
+            // A new leader writes a mark. It reaches a database that lacks the commits before it.
+            second.onPartitionLeadershipChanges(Set.of(anotherPartition()), Set.of());
+        } else {
+            standby.promote();
+        }
 
         StoreAdministration promoted = closeLater(another.administration());
         Awaitility.await("both brokers have healed")
