@@ -7,6 +7,7 @@ import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.compat.remote.StoragePoint;
 import dev.shelfmark.servers.ChildProcess;
 import dev.shelfmark.servers.LocalPostgres;
 import dev.shelfmark.store.SegmentRecord;
@@ -105,6 +106,19 @@ class RecoveryBrokerTest {
                 Site site = new Site(catalogue, cluster, "--aiven-custom-metadata", "REMOTE_SIZE,OBJECT_KEY")) {
             site.loseRegionAndTheLastLeader(() -> lose(catalogue));
             site.loseASegment();
+        }
+    }
+
+    @Test
+    void aBrokerDiesInTheMiddleOfATopicsDeletion() {
+        SkippedBackEnds.abortIfNamed("postgres");
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
+                TestCluster cluster = start(catalogue, 1);
+                Site site = new Site(catalogue, cluster, "--aiven-custom-metadata", "REMOTE_SIZE,OBJECT_KEY")) {
+            TieredTopic deleted = site.killBrokerWhileItDeletesATopic();
+            site.finishDeletionOf(deleted);
+            site.work();
+            site.verify();
         }
     }
 
@@ -249,7 +263,7 @@ class RecoveryBrokerTest {
             broker.pause();
             FileTrees.copy(broker.data(), snapshot);
             broker.resume();
-            Set<String> uploadedBefore = objectsOfKept();
+            Set<String> uploadedBefore = objectsOf(kept);
             work();
             broker.kill();
             FileTrees.delete(broker.data());
@@ -260,7 +274,7 @@ class RecoveryBrokerTest {
             expiringRecords.lost(expiring.offsets(0).end());
 
             assertThat(follow(REGION)).contains("x OUTSIDE_LOG", "x NOT_COVERED", "is ready");
-            assertThat(objectsOfKept()).isEqualTo(uploadedBefore);
+            assertThat(objectsOf(kept)).isEqualTo(uploadedBefore);
             work();
             verify();
         }
@@ -315,7 +329,7 @@ class RecoveryBrokerTest {
         /** Retires a segment whose objects are gone, and runs the command that {@code repair} prints for consumers. */
         void loseASegment() {
             SegmentRecord lost = liveRows(kept).get(1);
-            objectsOfKept().stream()
+            objectsOf(kept).stream()
                     .filter(key -> key.contains(TextualId.of(lost.segmentId())))
                     .forEach(new DirectoryStorage(cluster.remoteTier())::delete);
 
@@ -339,9 +353,51 @@ class RecoveryBrokerTest {
             keptRecords.verify(lost.endOffset() + 1, "read_committed");
         }
 
-        private Set<String> objectsOfKept() {
+        /** Kills the broker when it is about to delete the objects of a new topic, and starts it again. */
+        TieredTopic killBrokerWhileItDeletesATopic() {
+            TieredTopic topic = cluster.create(TopicSpec.named("deleted", 1));
+            try (Ledger records = new Ledger(topic, 0)) {
+                records.write(RECORDS);
+            }
+            topic.awaitTiered(0);
+            Set<String> segments = topic.remoteSegments(0);
+
+            Broker broker = cluster.broker(1);
+            broker.storage().pauseAt(StoragePoint.BEFORE_DELETE);
+            topic.delete();
+            TwoBrokers.eventually(
+                    "the first deletion of an object",
+                    () -> assertThat(broker.storage().reached(StoragePoint.BEFORE_DELETE))
+                            .isTrue());
+            broker.kill();
+            broker.storage().release(StoragePoint.BEFORE_DELETE);
+            startBroker();
+
+            assertThat(topic.remoteSegments(0)).as("Kafka does not try again").isEqualTo(segments);
+            assertThat(liveRows(topic))
+                    .allMatch(row -> row.state() == SegmentState.DELETE_SEGMENT_STARTED)
+                    .map(row -> TextualId.of(row.segmentId()))
+                    .hasSameElementsAs(segments);
+            return topic;
+        }
+
+        /** Runs the commands of docs/repair.md for a deletion that Kafka has given up. */
+        void finishDeletionOf(TieredTopic topic) {
+            String options = " --config owner.properties --bootstrap-server broker:9092 --bucket s3://tiered --age 1m";
+            assertThat(shelfmark("shelfmark check" + options).exits(1).output()).contains("UNKNOWN_TOPIC");
+
+            run("shelfmark repair" + options + " --retire " + topic.name() + " --yes");
+            run("shelfmark clean" + options + " --plan plan.jsonl");
+            run("shelfmark clean" + options + " --plan plan.jsonl --yes");
+
+            assertThat(liveRows(topic)).isEmpty();
+            assertThat(objectsOf(topic)).isEmpty();
+            run("shelfmark check" + options);
+        }
+
+        private Set<String> objectsOf(TieredTopic topic) {
             return new DirectoryStorage(cluster.remoteTier())
-                    .list("kept-")
+                    .list(topic.name() + "-")
                     .map(StoredObject::key)
                     .collect(Collectors.toSet());
         }
