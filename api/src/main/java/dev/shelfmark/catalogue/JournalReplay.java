@@ -29,15 +29,18 @@ import java.util.UUID;
  * Finds a broker's remembered commits in a store, and writes again those that are missing. The work is done in steps, as
  * a partition may have to wait for the commits of another broker. Not thread-safe.
  *
- * <p>Each commit since the store's mark is compared record by record. For those before it, the partition's version is
- * enough. It is compared all the same, because a broker that has not noticed a loss yet may have written its mark on top
- * of it.
+ * <p>Commits since the store's mark are compared record by record. Those before it should be there, but a broker that had
+ * not noticed a loss yet may have written its mark on top of it. So they are compared too, in each partition whose version
+ * is too low for them.
  */
 public final class JournalReplay {
 
     private final CatalogueStore store;
 
-    /** The partitions with commits left, in the order of their next turn. */
+    /** The partitions with commits before the mark, until their versions have been read. */
+    private final Deque<Partition> unchecked = new ArrayDeque<>();
+
+    /** The other partitions with commits left, in the order of their next turn. */
     private final Deque<Partition> pending = new ArrayDeque<>();
 
     private final Set<PartitionKey> healedPartitions = new HashSet<>();
@@ -47,24 +50,53 @@ public final class JournalReplay {
     private static final class Partition {
         private final PartitionKey key;
 
-        /** The commits before the mark, until the partition's version has been compared with them. */
-        private final List<RememberedCommit> beforeMark = new ArrayList<>();
-
         /** The commits to find or to write again, oldest first. */
         private final Deque<RememberedCommit> commits = new ArrayDeque<>();
 
+        /** The version of the last commit before the mark; 0 for none. */
+        private long versionAtMark;
+
+        /** The version that was found, if it was lower than that at the mark; else 0. */
+        private long rolledBackTo;
+
         private long foundVersion;
+
+        /** How many of the commits are from before the mark, until the version has been read. */
+        private int commitsBeforeMark;
 
         Partition(PartitionKey key) {
             this.key = key;
         }
 
-        int pendingCommits() {
-            return beforeMark.size() + commits.size();
+        void addBeforeMark(RememberedCommit commit) {
+            commits.add(commit);
+            commitsBeforeMark++;
+            versionAtMark = Math.max(versionAtMark, commit.version());
         }
 
-        RememberedCommit lastCommit() {
-            return commits.isEmpty() ? beforeMark.get(beforeMark.size() - 1) : commits.getLast();
+        /** Keeps the commits before the mark only if the store's version shows that some of them are lost. */
+        void compareWith(long storedVersion) {
+            foundVersion = storedVersion;
+            if (storedVersion >= versionAtMark) {
+                dropCommitsBeforeMark();
+            } else {
+                rolledBackTo = storedVersion;
+            }
+        }
+
+        void dropCommitsBeforeMark() {
+            for (; commitsBeforeMark > 0; commitsBeforeMark--) {
+                commits.removeFirst();
+            }
+        }
+
+        /**
+         * Whether a record is gone although the version has reached its commit. It was lost, and a new leader has used its
+         * version again. Or it was deleted and purged, and must not come back. Only a repair can tell which.
+         */
+        boolean mayBePurged(RememberedCommit commit, Set<UUID> storedIds) {
+            return commit.version() <= rolledBackTo
+                    && commit.segments().stream().anyMatch(segment -> !storedIds.contains(segment.segmentId()));
         }
     }
 
@@ -77,13 +109,15 @@ public final class JournalReplay {
     public JournalReplay(CatalogueStore store, List<RememberedCommit> beforeMark, List<RememberedCommit> sinceMark) {
         this.store = store;
         Map<PartitionKey, Partition> partitions = new LinkedHashMap<>();
+        for (RememberedCommit commit : beforeMark) {
+            partitions.computeIfAbsent(commit.key(), Partition::new).addBeforeMark(commit);
+        }
         for (RememberedCommit commit : sinceMark) {
             partitions.computeIfAbsent(commit.key(), Partition::new).commits.add(commit);
         }
-        for (RememberedCommit commit : beforeMark) {
-            partitions.computeIfAbsent(commit.key(), Partition::new).beforeMark.add(commit);
+        for (Partition partition : partitions.values()) {
+            (partition.commitsBeforeMark > 0 ? unchecked : pending).add(partition);
         }
-        pending.addAll(partitions.values());
     }
 
     /**
@@ -92,50 +126,51 @@ public final class JournalReplay {
      * @throws StoreException if the store fails; the next call continues
      */
     public void advance(Deadline deadline) {
+        while (!unchecked.isEmpty() && !deadline.passed()) {
+            checkNextVersions();
+        }
         for (int turns = pending.size(); turns > 0 && !deadline.passed(); turns--) {
             Partition partition = pending.removeFirst();
             try {
                 replay(partition, deadline);
             } finally {
-                if (partition.pendingCommits() > 0) {
+                if (!partition.commits.isEmpty()) {
                     pending.addLast(partition);
                 }
             }
         }
     }
 
-    private void replay(Partition partition, Deadline deadline) {
-        try {
-            if (!partition.beforeMark.isEmpty()) {
-                findLossBeforeMark(partition);
+    private void checkNextVersions() {
+        List<PartitionKey> keys = unchecked.stream()
+                .limit(PartitionVersions.maxPartitions(store))
+                .map(partition -> partition.key)
+                .toList();
+        Map<PartitionKey, Long> versions = PartitionVersions.read(store, keys);
+        for (PartitionKey key : keys) {
+            Partition partition = unchecked.removeFirst();
+            Long version = versions.get(key);
+            if (version == null) {
+                // A damaged head is no sign of a loss, and must not hold up the other partitions.
+                partition.dropCommitsBeforeMark();
+            } else {
+                partition.compareWith(version);
             }
-            boolean continues = true;
-            while (continues && !partition.commits.isEmpty()) {
-                continues = replayBatch(partition) && !deadline.passed();
+            if (!partition.commits.isEmpty()) {
+                pending.addLast(partition);
             }
-        } catch (StoreException.Corrupt | StoreException.Unsupported | StoreException.PartialCommit damaged) {
-            // Its commits stay pending, so it is quarantined in the end. The other partitions continue.
-            foundLoss = true;
         }
     }
 
-    /**
-     * Adds those commits before the mark to the replay that the partition's version has not reached. The others are left
-     * alone: the store may have purged their records since, and a merge would bring deleted segments back.
-     */
-    private void findLossBeforeMark(Partition partition) {
-        long version = store.read(partition.key, new Selection.HeadOnly(), unused -> {})
-                .version();
-        partition.foundVersion = version;
-        List<RememberedCommit> missing = partition.beforeMark.stream()
-                .filter(commit -> commit.version() > version)
-                .toList();
-        partition.beforeMark.clear();
-        // A commit that was not acknowledged may never have been applied, so it alone shows no loss.
-        if (missing.stream().anyMatch(RememberedCommit::acknowledged)) {
-            for (int i = missing.size() - 1; i >= 0; i--) {
-                partition.commits.addFirst(missing.get(i));
-            }
+    private void replay(Partition partition, Deadline deadline) {
+        try {
+            boolean advanced;
+            do {
+                advanced = replayBatch(partition);
+            } while (advanced && !partition.commits.isEmpty() && !deadline.passed());
+        } catch (StoreException.Corrupt | StoreException.Unsupported | StoreException.PartialCommit damaged) {
+            // Its commits stay pending, so it is quarantined in the end. The other partitions continue.
+            foundLoss = true;
         }
     }
 
@@ -151,7 +186,8 @@ public final class JournalReplay {
         RecordMerge merge = new RecordMerge(head, stored);
         int done = 0;
         for (RememberedCommit commit : batch) {
-            RecordMerge.Result result = merge.merge(commit);
+            RecordMerge.Result result =
+                    partition.mayBePurged(commit, stored.keySet()) ? RecordMerge.Result.BLOCKED : merge.merge(commit);
             if (result == RecordMerge.Result.BLOCKED) {
                 foundLoss = true;
                 break;
@@ -198,20 +234,27 @@ public final class JournalReplay {
     /** Gives up the commits that are left. Returns their partitions, which must be quarantined. */
     public List<QuarantinedPartition> abandon() {
         List<QuarantinedPartition> lost = new ArrayList<>();
-        for (Partition partition : pending) {
-            RememberedCommit last = partition.lastCommit();
+        for (Partition partition : unfinished()) {
+            RememberedCommit last = partition.commits.getLast();
             lost.add(new QuarantinedPartition(
                     partition.key, last.topicName(), Quarantine.rolledBack(last.version(), partition.foundVersion)));
         }
+        unchecked.clear();
         pending.clear();
         return lost;
+    }
+
+    private List<Partition> unfinished() {
+        List<Partition> partitions = new ArrayList<>(unchecked);
+        partitions.addAll(pending);
+        return partitions;
     }
 
     /** Returns how many commits have been neither found nor written again. */
     public int pendingCommits() {
         int commits = 0;
-        for (Partition partition : pending) {
-            commits += partition.pendingCommits();
+        for (Partition partition : unfinished()) {
+            commits += partition.commits.size();
         }
         return commits;
     }

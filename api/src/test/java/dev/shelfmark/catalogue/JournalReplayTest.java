@@ -14,12 +14,15 @@ import dev.shelfmark.catalogue.rules.RememberedCommit;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,26 +41,26 @@ class JournalReplayTest {
 
     /** Commits an event to the primary only. */
     private RememberedCommit lost(MetadataEvent event) {
-        PartitionCommit commit = commitOf(event);
+        PartitionCommit commit = commitOf(primary, event);
         primary.commit(PARTITION, commit);
         return RememberedCommit.of(PARTITION, commit).asAcknowledged();
     }
 
     private RememberedCommit replicated(MetadataEvent event) {
-        standby.reference.commit(PARTITION, commitOf(event));
+        standby.reference.commit(PARTITION, commitOf(primary, event));
         return lost(event);
     }
 
-    private PartitionCommit commitOf(MetadataEvent event) {
+    private static PartitionCommit commitOf(WatchedStore store, MetadataEvent event) {
         Map<UUID, SegmentRecord> stored = new HashMap<>();
-        PartitionUpdate update = new PartitionUpdate(read(primary, stored), stored::get);
+        PartitionUpdate update = new PartitionUpdate(read(store, stored), stored::get);
         update.apply(TOPIC, event);
         return update.commit().orElseThrow();
     }
 
     private static PartitionHead read(WatchedStore store, Map<UUID, SegmentRecord> into) {
         return store.reference.read(
-                PARTITION, new Selection.ById(Set.of(id(1), id(2))), row -> into.put(row.segmentId(), row));
+                PARTITION, new Selection.ById(Set.of(id(1), id(2), id(3))), row -> into.put(row.segmentId(), row));
     }
 
     private JournalReplay replay(List<RememberedCommit> beforeMark, List<RememberedCommit> sinceMark) {
@@ -86,29 +89,66 @@ class JournalReplayTest {
     }
 
     @Test
-    @DisplayName("Commits that the version has reached cost one read, and do not bring back a purged record")
+    @DisplayName("If the versions are high enough, one request checks many partitions, and no record is read")
     void nothingIsLost() {
-        List<RememberedCommit> beforeMark = List.of(replicated(add(1, 0, 9)), replicated(finish(1)));
+        WatchedStore batching = new WatchedStore.OfVersions(WatchedStore.database(), LONG);
+        PartitionCommit commit = commitOf(primary, add(1, 0, 9));
+        List<RememberedCommit> beforeMark = new ArrayList<>();
+        for (int partition = 0; partition < 300; partition++) {
+            PartitionKey key = new PartitionKey(PARTITION.clusterId(), PARTITION.topicId(), partition);
+            batching.reference.commit(key, commit);
+            beforeMark.add(RememberedCommit.of(key, commit).asAcknowledged());
+        }
+
+        JournalReplay replay = new JournalReplay(batching, beforeMark, List.of());
+        replay.advance(Deadline.in(LONG));
+
+        assertThat(replay.pendingCommits()).isZero();
+        assertThat(replay.foundLoss()).isFalse();
+        assertThat(batching.asked).containsExactly("versions of 300");
+    }
+
+    @Test
+    @DisplayName("A lost change is written again although a new leader has used its version")
+    void versionIsUsedAgain() {
+        List<RememberedCommit> beforeMark = List.of(replicated(add(1, 0, 9)), lost(finish(1)), lost(add(2, 10, 19)));
+        standby.reference.commit(PARTITION, commitOf(standby, add(3, 0, 9)));
+
+        JournalReplay replay = replay(beforeMark, List.of());
+
+        Map<UUID, SegmentRecord> stored = new HashMap<>();
+        read(standby, stored);
+        assertThat(replay.pendingCommits()).isZero();
+        assertThat(stored).containsOnlyKeys(id(1), id(2), id(3));
+        assertThat(stored.get(id(1))).extracting(SegmentRecord::state).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
+    }
+
+    @Test
+    @DisplayName("A record that may have been purged does not come back, and its partition is given up")
+    void recordIsGone() {
+        RememberedCommit uploaded = replicated(add(1, 0, 9));
         Segments.deletion(1).forEach(this::replicated);
         standby.lost = Set.of(id(1));
+
+        JournalReplay replay = replay(List.of(uploaded, lost(add(2, 10, 19))), List.of());
+
+        assertThat(standby.asked).noneMatch(request -> request.startsWith("commit"));
+        assertThat(replay.abandon())
+                .containsExactly(new QuarantinedPartition(PARTITION, TOPIC, Quarantine.rolledBack(4, 3)));
+    }
+
+    @Test
+    @DisplayName("A damaged head is no sign of a loss, and does not hold up the round")
+    void damagedHead() {
+        List<RememberedCommit> beforeMark = List.of(replicated(add(1, 0, 9)));
+        standby.beforeRead = () -> {
+            throw new StoreException.Corrupt("the head cannot be read", null);
+        };
 
         JournalReplay replay = replay(beforeMark, List.of());
 
         assertThat(replay.pendingCommits()).isZero();
         assertThat(replay.foundLoss()).isFalse();
-        assertThat(standby.asked).containsExactly("HeadOnly");
-    }
-
-    @Test
-    @DisplayName("An old commit that was never acknowledged is not written")
-    void neverAcknowledged() {
-        List<RememberedCommit> beforeMark =
-                List.of(replicated(add(1, 0, 9)), RememberedCommit.of(PARTITION, commitOf(finish(1))));
-
-        JournalReplay replay = replay(beforeMark, List.of());
-
-        assertThat(replay.pendingCommits()).isZero();
-        assertStandbyEqualsPrimary();
     }
 
     @Test

@@ -182,13 +182,14 @@ public final class Healer {
     }
 
     /**
-     * Returns the commits before a mark, except for two kinds of partitions that may lack them without a new loss. One that
-     * this broker no longer has may have been removed since. A quarantined one would hold up each later round.
+     * Returns those commits before a mark whose absence would show a new loss. This broker must have seen their versions,
+     * because a commit with an unknown outcome may never have been applied. A partition that is quarantined, or may have been
+     * before it left this broker, is left out: an old loss would hold up each later round.
      */
     private List<RememberedCommit> commitsToCheckBefore(long mark) {
         SeenVersions versions = memory.versions();
         return memory.journal().before(mark).stream()
-                .filter(commit -> versions.versionOf(commit.key()) > 0)
+                .filter(commit -> commit.version() <= versions.versionOf(commit.key()))
                 .filter(commit -> !versions.quarantines().contains(commit.key()))
                 .toList();
     }

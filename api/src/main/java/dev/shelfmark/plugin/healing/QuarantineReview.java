@@ -1,9 +1,9 @@
 package dev.shelfmark.plugin.healing;
 
+import dev.shelfmark.catalogue.PartitionVersions;
 import dev.shelfmark.catalogue.SeenVersions;
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
@@ -17,9 +17,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -27,9 +25,6 @@ import java.util.Set;
  * and begins that generation itself where this broker knows that nothing is missing. Not thread-safe.
  */
 final class QuarantineReview {
-
-    /** How many heads a poll reads from a store that has to read them one by one. */
-    private static final int MAX_SINGLE_READS = 100;
 
     private final CatalogueStore store;
     private final BrokerIdentity broker;
@@ -74,7 +69,10 @@ final class QuarantineReview {
      */
     void releaseProved() {
         proofsLeft = Set.of();
-        readVersions(nextTurn()).forEach(this::lift);
+        List<PartitionKey> keys = nextTurn();
+        if (!keys.isEmpty()) {
+            memory.trust().read(() -> PartitionVersions.read(store, keys)).forEach(this::lift);
+        }
     }
 
     /**
@@ -94,27 +92,12 @@ final class QuarantineReview {
         if (turn.isEmpty()) {
             turn.addAll(versions.quarantines().all().keySet());
         }
-        int limit = store instanceof BatchVersionReader ? BatchVersionReader.MAX_PARTITIONS : MAX_SINGLE_READS;
+        int limit = PartitionVersions.maxPartitions(store);
         List<PartitionKey> keys = new ArrayList<>();
         while (!turn.isEmpty() && keys.size() < limit) {
             keys.add(turn.removeFirst());
         }
         return keys;
-    }
-
-    private Map<PartitionKey, Long> readVersions(List<PartitionKey> keys) {
-        if (store instanceof BatchVersionReader batch) {
-            return memory.trust().read(() -> batch.versions(broker.clusterId(), keys));
-        }
-        Map<PartitionKey, Long> found = new HashMap<>();
-        for (PartitionKey key : keys) {
-            try {
-                found.put(key, readHead(key).version());
-            } catch (StoreException.Corrupt | StoreException.PartialCommit damaged) {
-                // It stays quarantined, and 'shelfmark check' names the damage.
-            }
-        }
-        return found;
     }
 
     private PartitionHead readHead(PartitionKey key) {
