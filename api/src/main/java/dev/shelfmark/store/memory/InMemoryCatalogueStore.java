@@ -11,7 +11,6 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
-import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.ZeroPadded;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PartitionSummary;
@@ -264,13 +263,10 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
 
     @Override
     public Page<PartitionSummary> partitions(String clusterId, @Nullable String after, int limit) {
-        NavigableMap<String, PartitionSummary> all = new TreeMap<>();
-        InMemoryCluster cluster = database.of(clusterId);
-        synchronized (cluster) {
-            cluster.partitions.forEach((key, partition) -> all.put(
-                    TextualId.of(key.topicId()) + sortable(key.partition()), PartitionSummary.of(key, partition.head)));
-        }
-        return page("list.partitions", all, after, limit);
+        // One more than a page, which tells whether another page follows.
+        NavigableMap<String, PartitionSummary> next =
+                database.of(clusterId).partitionsAfter(after, Math.min(limit, MAX_PAGE) + 1);
+        return page("list.partitions", next, after, limit);
     }
 
     @Override

@@ -3,7 +3,10 @@ package dev.shelfmark.store.memory;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.ZeroPadded;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerProgress;
@@ -21,10 +24,12 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Everything that the reference store keeps of one cluster. Whoever uses the partitions or the claim holds its lock. */
 final class InMemoryCluster {
@@ -43,6 +48,9 @@ final class InMemoryCluster {
     private Set<String> replaces = Set.of();
     private RepairFence fence = RepairFence.NONE;
 
+    /** The keys of all partitions, by their position in a listing. */
+    private final NavigableMap<String, PartitionKey> listingOrder = new TreeMap<>();
+
     /** The live segments of the partition that was listed last, so that its next page need not sort them again. */
     private final Map<PartitionKey, NavigableMap<String, SegmentRecord>> lastListed = new HashMap<>();
 
@@ -60,6 +68,19 @@ final class InMemoryCluster {
         return partitions.getOrDefault(key, new Partition());
     }
 
+    /** Returns up to so many partitions by their position in a listing, after a position or from the start. */
+    synchronized NavigableMap<String, PartitionSummary> partitionsAfter(@Nullable String after, int count) {
+        NavigableMap<String, PartitionSummary> found = new TreeMap<>();
+        Map.Entry<String, PartitionKey> next =
+                after == null ? listingOrder.firstEntry() : listingOrder.higherEntry(after);
+        while (next != null && found.size() < count) {
+            PartitionKey key = next.getValue();
+            found.put(next.getKey(), PartitionSummary.of(key, partition(key).head));
+            next = listingOrder.higherEntry(next.getKey());
+        }
+        return found;
+    }
+
     /** Returns a partition's live segments as {@code sort} orders them. The caller must not change the result. */
     NavigableMap<String, SegmentRecord> liveInOrder(
             PartitionKey key, Supplier<NavigableMap<String, SegmentRecord>> sort) {
@@ -74,7 +95,9 @@ final class InMemoryCluster {
             return false;
         }
         lastListed.remove(key);
-        partitions.put(key, partition);
+        if (partitions.put(key, partition) == null) {
+            listingOrder.put(TextualId.of(key.topicId()) + ZeroPadded.of(key.partition(), ZeroPadded.LONG), key);
+        }
         partition.head = head.after(partition.head);
         segments.forEach(segment -> partition.segments.put(segment.segmentId(), segment));
         return true;
