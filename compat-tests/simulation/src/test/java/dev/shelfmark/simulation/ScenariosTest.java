@@ -2,6 +2,7 @@ package dev.shelfmark.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.Refusal;
 import java.time.Duration;
@@ -110,6 +111,32 @@ class ScenariosTest {
 
         assertThat(database.hasFailedOver()).isTrue();
         assertAllTiering();
+    }
+
+    @Test
+    @DisplayName("The old loss of a quarantined partition casts no doubt on a later failover that loses nothing")
+    void anOldLossIsNoNewEvidence() {
+        database = new Database(loop, true);
+        cluster = new Cluster(loop, database);
+        startCluster();
+        // Only rows of partitions are lost, so no counter is lower, and no round begins.
+        Server older = database.snapshot(Duration.ofSeconds(40));
+        for (BrokerProgress broker : database.progress().brokers()) {
+            older.write(loop.nanoTime(), store -> {
+                store.putProgress(Database.CLUSTER, broker);
+                return true;
+            });
+        }
+        database.restore(older);
+        run(60);
+        assertRefusedByAll(ledBy(1));
+
+        cluster.kill(cluster.process(3));
+        failOverLosing(Duration.ZERO);
+        run(60);
+
+        assertThat(database.progress().latestRound()).isOne();
+        assertThat(database.progress().doubt().round()).isZero();
     }
 
     @Test
