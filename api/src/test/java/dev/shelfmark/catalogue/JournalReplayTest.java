@@ -109,6 +109,18 @@ class JournalReplayTest {
     }
 
     @Test
+    @DisplayName("A partition that a batch of versions leaves out is lost as a whole, and is written again")
+    void wholePartitionIsLost() {
+        WatchedStore batching = new WatchedStore.OfVersions(WatchedStore.database(), LONG);
+
+        new JournalReplay(batching, List.of(lost(add(1, 0, 9))), List.of()).advance(Deadline.in(LONG));
+
+        Map<UUID, SegmentRecord> stored = new HashMap<>();
+        assertThat(read(batching, stored).version()).isOne();
+        assertThat(stored).containsOnlyKeys(id(1));
+    }
+
+    @Test
     @DisplayName("A lost change is written again although a new leader has used its version")
     void versionIsUsedAgain() {
         List<RememberedCommit> beforeMark = List.of(replicated(add(1, 0, 9)), lost(finish(1)), lost(add(2, 10, 19)));

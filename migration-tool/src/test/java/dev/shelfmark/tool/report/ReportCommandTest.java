@@ -189,7 +189,6 @@ final class ReportCommandTest {
         }
     }
 
-    /** Most of the time goes to the store in memory, which sorts all partitions for each page of its listing. */
     @Test
     @Tag("long")
     @Timeout(600)
