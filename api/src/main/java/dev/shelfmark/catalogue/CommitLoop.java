@@ -19,7 +19,6 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,7 +44,6 @@ public final class CommitLoop {
     private final Ticker ticker;
     private final Cache<PartitionKey, CachedPartition> cache;
     private final CatalogueListener listener;
-    private volatile boolean mayWithdrawOffsets;
 
     CommitLoop(
             BoundedReads reads,
@@ -83,11 +81,6 @@ public final class CommitLoop {
         return outcomes;
     }
 
-    /** Takes note of what the schema allows. Release 0.1.0 would give a withdrawn offset to Kafka as it is stored. */
-    public void adaptTo(CatalogueProgress progress) {
-        mayWithdrawOffsets = progress.supportsHealing();
-    }
-
     private List<WriteOutcome> writeBatch(
             PartitionKey key, String topicName, List<MetadataEvent> events, Deadline deadline) {
         // A commit on top of an older catalogue would make it diverge from the remote storage permanently.
@@ -105,7 +98,8 @@ public final class CommitLoop {
                     // Deciding again on the result would refuse the first of several steps of a segment.
                     return unanswered.outcomes();
                 }
-                Optional<PartitionCommit> commit = commitOf(update);
+                update.withdrawOffsetsIfTieringEnded();
+                Optional<PartitionCommit> commit = update.commit();
                 unanswered = commit.isPresent() ? update : unanswered;
                 if (commit.isEmpty() || commit(key, commit.get(), update.head())) {
                     return update.outcomes();
@@ -123,13 +117,6 @@ public final class CommitLoop {
             }
             pause(attempt, deadline, failure);
         }
-    }
-
-    private Optional<PartitionCommit> commitOf(PartitionUpdate update) {
-        if (mayWithdrawOffsets) {
-            update.withdrawOffsetsIfTieringEnded();
-        }
-        return update.commit();
     }
 
     /**

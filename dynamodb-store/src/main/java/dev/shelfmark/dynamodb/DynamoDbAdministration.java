@@ -140,7 +140,7 @@ record DynamoDbAdministration(
 
     @Override
     public boolean putFence(String clusterId, RepairFence next) {
-        progressTable.assume(TableSchema.require(table));
+        TableSchema.require(table);
         return progressTable.putFence(clusterId, next);
     }
 

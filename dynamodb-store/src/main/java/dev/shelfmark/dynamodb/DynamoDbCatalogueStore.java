@@ -50,7 +50,7 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
     @Override
     public void verify() {
         known.forget();
-        progress.assume(TableSchema.requireWritable(table));
+        TableSchema.requireWritable(table);
     }
 
     @Override

@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.shelfmark.compat.store.SchemaUpgradeCheck;
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
+import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.schema.TableLayout;
 import dev.shelfmark.dynamodb.schema.TableSchema;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.io.IOException;
@@ -307,7 +310,7 @@ final class DynamoDbAdministrationTest {
     }
 
     @Test
-    void aRunningStoreNoticesTheUpgradeAndKeepsWhatVersion1Held() {
+    void version1IsRefusedAndNotUpgraded() {
         String table = newTable();
         StoreAdministration administration = dynamoDb.administration(Map.of(DynamoDbStoreConfig.TABLE, table));
         administration.migrate();
@@ -316,7 +319,41 @@ final class DynamoDbAdministrationTest {
         CatalogueStore store =
                 dynamoDb.store(dynamoDb.context(StoreListener.NONE, Map.of(DynamoDbStoreConfig.TABLE, table)));
 
-        SchemaUpgradeCheck.run(store, administration);
+        for (Runnable use : List.<Runnable>of(administration::migrate, administration::schema, store::verify)) {
+            assertThatThrownBy(use::run)
+                    .isInstanceOf(StoreException.SchemaMismatch.class)
+                    .hasMessageContaining("with Shelfmark 0.2.0 first");
+        }
+    }
+
+    @Test
+    void itemsThatAnUpgradeLeftAsTextsKeepTheirMeaning() {
+        String table = newTable();
+        dynamoDb.administration(Map.of(DynamoDbStoreConfig.TABLE, table)).migrate();
+        CatalogueStore store =
+                dynamoDb.store(dynamoDb.context(StoreListener.NONE, Map.of(DynamoDbStoreConfig.TABLE, table)));
+        store.initCatalogueId("c", "first");
+        List<Item> items = List.of(
+                Item.of("clusters", "c")
+                        .with("state", "RESTORING")
+                        .with("revision", 2)
+                        .with("changedAt", "2026-01-01T00:00:00Z")
+                        .with("changedBy", "ada")
+                        .with("note", "replaced by cluster d"),
+                Item.of("progress#c", "0000000001")
+                        .with("counter", 5)
+                        .with("regressedId", "first")
+                        .with("seenIds", "")
+                        .with("reason", "why"),
+                Item.of("progress#c", "PRESENCE#0000000001")
+                        .with("process", "stopped")
+                        .with("askedBy", ""));
+        items.forEach(item -> client.putItem(request -> request.tableName(table).item(item.attributes())));
+
+        assertThat(store.cluster("c").orElseThrow().condition()).isEqualTo(CatalogueCondition.REPLACED);
+        BrokerProgress broker = store.progress("c").orElseThrow().broker(1);
+        assertThat(broker.status().closedBecause()).isPresent();
+        assertThat(broker.registration()).isEqualTo(BrokerRegistration.stopped(""));
     }
 
     @Test
@@ -339,23 +376,10 @@ final class DynamoDbAdministrationTest {
         dynamoDb.administration(Map.of(DynamoDbStoreConfig.TABLE, table)).migrate();
         ScriptedAnswers answers = new ScriptedAnswers();
         answers.fail(operation, 400, "AccessDeniedException");
-        answers.fail(operation, 400, "AccessDeniedException");
         CatalogueStore store =
                 dynamoDb.store(dynamoDb.context(StoreListener.NONE, Map.of(DynamoDbStoreConfig.TABLE, table)), answers);
 
         assertThatThrownBy(store::verify).isInstanceOf(StoreException.AccessDenied.class);
-    }
-
-    @Test
-    void aPolicyThatListsTheKeysOfTheFirstReleaseStillPasses() {
-        Map<String, String> settings = Map.of(DynamoDbStoreConfig.TABLE, newTable());
-        dynamoDb.administration(settings).migrate();
-        ScriptedAnswers answers = new ScriptedAnswers();
-        answers.fail("TransactWriteItems", 400, "AccessDeniedException");
-
-        dynamoDb.store(dynamoDb.context(StoreListener.NONE, settings), answers).verify();
-
-        assertThat(answers.calls("TransactWriteItems")).isEqualTo(2);
     }
 
     /** Only creating a table may take as long as a migration. */

@@ -43,6 +43,10 @@ public final class MemoryStoreProvider implements StoreProvider {
 
     public final Database database = new Database(new DatabaseClock());
     public volatile int schemaVersion;
+
+    /** The version that an upgrade leads to. */
+    public volatile int supportedVersion = SUPPORTED;
+
     volatile @Nullable StoreException failure;
     /** Of the question for heartbeats alone. */
     public volatile @Nullable StoreException failureOfHeartbeats;
@@ -178,10 +182,7 @@ public final class MemoryStoreProvider implements StoreProvider {
         @Override
         public Optional<CatalogueProgress> progress(String clusterId) {
             onProgress.run();
-            return super.progress(clusterId)
-                    .map(found -> schemaVersion == 1
-                            ? CatalogueProgress.ofSchemaOne(found.catalogueId(), found.replaces(), found.brokers())
-                            : found);
+            return super.progress(clusterId);
         }
 
         @Override
@@ -195,7 +196,7 @@ public final class MemoryStoreProvider implements StoreProvider {
         @Override
         public List<String> migrate() {
             List<String> done = schema().pending();
-            schemaVersion = SUPPORTED;
+            schemaVersion = supportedVersion;
             return done;
         }
 
@@ -204,8 +205,8 @@ public final class MemoryStoreProvider implements StoreProvider {
             logIn();
             return new SchemaStatus(
                     schemaVersion,
-                    SUPPORTED,
-                    List.of("V1 segments", "V2 audit views").subList(schemaVersion, SUPPORTED));
+                    supportedVersion,
+                    List.of("V1 segments", "V2 audit views", "V3 more").subList(schemaVersion, supportedVersion));
         }
 
         @Override

@@ -7,11 +7,12 @@ import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Refusal;
-import dev.shelfmark.store.cluster.SchemaOneNote;
+import dev.shelfmark.store.cluster.UpgradedRows;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.console.Keyboard;
@@ -94,14 +95,16 @@ public final class Shell {
     /** A cluster that is ready, in a store that has its schema. */
     public void registered(String cluster) {
         provider.schemaVersion = MemoryStoreProvider.SUPPORTED;
-        provider.database.putCluster(SchemaOneNote.decode(cluster, ClusterState.READY, 1, NOW, "bob", ""));
+        provider.database.putCluster(new ClusterRecord(
+                cluster, ClusterState.READY, 1, NOW, "bob", "", CatalogueCondition.REGISTERED_AS_NEW));
     }
 
     /** Registers the cluster in this state, or changes it. */
     public void registered(ClusterState state) {
         provider.schemaVersion = MemoryStoreProvider.SUPPORTED;
         long revision = provider.database.clusters().size() + 1L;
-        provider.database.putCluster(SchemaOneNote.decode(CLUSTER, state, revision, NOW, "bob", ""));
+        provider.database.putCluster(new ClusterRecord(
+                CLUSTER, state, revision, NOW, "bob", "", UpgradedRows.condition(state, revision, "")));
     }
 
     /** Registers another cluster. */

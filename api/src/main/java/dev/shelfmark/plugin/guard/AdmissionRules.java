@@ -52,8 +52,7 @@ final class AdmissionRules {
         Optional<Refusal> contradiction = seen == null ? Optional.empty() : contradiction(seen, now);
         if (seen != null && contradiction.isPresent()) {
             boolean mayBeStranger = contradiction.get().kind() == Kind.OTHER_CATALOGUE || hasOtherAddress(seen, now);
-            // In a schema of version 1, only a closure can tell 'shelfmark repair' which catalogue the broker expects.
-            return mayBeStranger && progress.supportsHealing()
+            return mayBeStranger
                     ? new Admission.RefuseAlone(contradiction.get())
                     : new Admission.CloseCluster(contradiction.get());
         }
@@ -169,7 +168,7 @@ final class AdmissionRules {
     static boolean holdsRounds(@Nullable CatalogueCheckpoint seen, Observation now) {
         boolean isInRound =
                 seen != null && seen.isAbout(now.progress()) && seen.rounds().isInRound() && isAuthoritative(seen, now);
-        return now.progress().supportsHealing() && (now.cluster().state() == ClusterState.READY || isInRound);
+        return now.cluster().state() == ClusterState.READY || isInRound;
     }
 
     /** Whether the broker's settings name another address than before. It may be another name of the same server. */

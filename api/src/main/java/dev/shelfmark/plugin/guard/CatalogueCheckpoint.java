@@ -38,8 +38,7 @@ import java.util.TreeSet;
  * missing 3
  * </pre>
  *
- * <p>The lines after the counters are written only with version 2 of the schema. Until then release 0.1.0 can read
- * the file, so a broker can be downgraded.
+ * <p>A file that was last written before schema version 2 ends after the counters.
  *
  * @param catalogueId the catalogue's id
  * @param replaced the ids of the catalogues that it replaced
@@ -47,8 +46,8 @@ import java.util.TreeSet;
  * @param revision the revision of the cluster's record
  * @param address where the catalogue was, as {@link dev.shelfmark.store.CatalogueStore#address} says
  * @param counters each broker's counter, by broker id
- * @param directoryId a random id of the directory that holds the file; empty with version 1 of the schema
- * @param process the process that has written the file; empty with version 1 of the schema
+ * @param directoryId a random id of the directory that holds the file; empty if the file does not say
+ * @param process the process that has written the file; empty if the file does not say
  * @param server the server that had the catalogue
  * @param rounds the healing rounds that the broker knows
  */
@@ -146,17 +145,15 @@ record CatalogueCheckpoint(
         lines.add("address " + address);
         new TreeSet<>(replaced).forEach(id -> lines.add("replaced " + id));
         counters.forEach((broker, counter) -> lines.add("counter " + broker + " " + counter));
-        if (!directoryId.isEmpty()) {
-            lines.add("directory " + directoryId);
-            lines.add("process " + process);
-            lines.add("server " + server.id());
-            lines.add("synchronous " + yesOrNo(server.synchronous()));
-            lines.add("joined-round " + rounds.joined());
-            lines.add("concluded-round " + rounds.concluded());
-            lines.add("suspicion " + rounds.suspicion().name());
-            lines.add("doubt " + rounds.doubt().round());
-            new TreeSet<>(rounds.doubt().missingBrokers()).forEach(broker -> lines.add("missing " + broker));
-        }
+        lines.add("directory " + directoryId);
+        lines.add("process " + process);
+        lines.add("server " + server.id());
+        lines.add("synchronous " + yesOrNo(server.synchronous()));
+        lines.add("joined-round " + rounds.joined());
+        lines.add("concluded-round " + rounds.concluded());
+        lines.add("suspicion " + rounds.suspicion().name());
+        lines.add("doubt " + rounds.doubt().round());
+        new TreeSet<>(rounds.doubt().missingBrokers()).forEach(broker -> lines.add("missing " + broker));
         return lines;
     }
 

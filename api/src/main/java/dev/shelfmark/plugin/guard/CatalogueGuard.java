@@ -26,7 +26,6 @@ import dev.shelfmark.store.cluster.Doubt;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.Refusal;
-import dev.shelfmark.store.cluster.SchemaOneProgress;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.HashSet;
@@ -216,13 +215,12 @@ public final class CatalogueGuard {
         return new Verdict.Closed(refusal.reason());
     }
 
-    /** Only the process that is registered as this broker may close the cluster. With version 1 of the schema, any process may. */
+    /** Only the process that is registered as this broker may close the cluster. */
     private void writeClosure(Refusal refusal, Observation now) {
         CatalogueProgress progress = now.progress();
-        if (progress.supportsHealing()
-                && duplicates.register(checkpoints.directoryId()).isPresent()) {
+        if (duplicates.register(checkpoints.directoryId()).isPresent()) {
             duplicates.publishRefusal(refusal(Refusal.Kind.STRANGER, progress, refusal.reason()), now);
-        } else if (!progress.supportsHealing() || duplicates.isRegistered()) {
+        } else if (duplicates.isRegistered()) {
             writer.writeStatus(progress, progress.statusOf(broker.brokerId()).withClosure(refusal));
         }
     }
@@ -246,7 +244,7 @@ public final class CatalogueGuard {
         if (olderDisks.isPresent()) {
             return Optional.of(refusal(Refusal.Kind.OLDER_DISKS, progress, olderDisks.get()));
         }
-        Optional<String> rival = duplicates.register(progress.supportsHealing() ? checkpoints.directoryId() : "");
+        Optional<String> rival = duplicates.register(checkpoints.directoryId());
         if (rival.isPresent()) {
             return Optional.of(refusal(Refusal.Kind.DUPLICATE_BROKER, progress, rival.get()));
         }
@@ -322,7 +320,6 @@ public final class CatalogueGuard {
             quarantines.apply(doubt);
         }
         quarantines.adoptNotices(progress);
-        catalogue.writer().adaptTo(progress);
         TrustedPoll trusted = new TrustedPoll(now, progress, history.withDoubt(doubt));
         checkpoints.saveTrusted(now, progress, trusted.history());
         healer.onTrustedPoll(progress);
@@ -332,7 +329,7 @@ public final class CatalogueGuard {
             catalogue.invalidateCache();
             memory.trust().grant(trustedServerChanges);
         }
-        quarantines.release(progress);
+        quarantines.release();
         if (now.cluster().state() == ClusterState.READY && duplicates.isRegistered()) {
             quarantines.prove(progress);
         }
@@ -357,9 +354,7 @@ public final class CatalogueGuard {
         if (!written.equals(poll.progress())) {
             checkpoints.saveTrusted(poll.observation(), written, poll.history());
         }
-        if (written.supportsHealing()) {
-            silentBrokers.observe(written).forEach(this::markStopped);
-        }
+        silentBrokers.observe(written).forEach(this::markStopped);
     }
 
     private BrokerStatus status(TrustedPoll poll, QuarantineNotice notice) {
@@ -371,9 +366,7 @@ public final class CatalogueGuard {
                 .filter(partition -> partition.quarantine().cause() == Quarantine.Cause.ROLLED_BACK)
                 .count();
         // A new replica would not learn of a lost partition that the notice has no room for.
-        boolean namesAllLost = progress.supportsHealing()
-                ? lost < QuarantineNotice.MAX_NAMED || notice.omitted() == 0
-                : lost <= SchemaOneProgress.MAX_NAMED;
+        boolean namesAllLost = lost < QuarantineNotice.MAX_NAMED || notice.omitted() == 0;
         if (namesAllLost) {
             return status;
         }

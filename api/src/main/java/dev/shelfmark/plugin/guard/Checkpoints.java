@@ -120,7 +120,7 @@ final class Checkpoints {
 
     /** Returns the rounds that this broker knows of this catalogue. */
     RoundHistory roundsOf(CatalogueProgress progress) {
-        if (seen == null || !progress.supportsHealing()) {
+        if (seen == null) {
             return RoundHistory.NONE;
         }
         return seen.isAbout(progress) ? seen.rounds() : RoundHistory.ofAccepted(progress);
@@ -178,8 +178,8 @@ final class Checkpoints {
                 now.cluster().revision(),
                 now.address(),
                 counters,
-                progress.supportsHealing() ? directoryId : "",
-                progress.supportsHealing() ? process : "",
+                directoryId,
+                process,
                 progress.server(),
                 history);
     }

@@ -170,10 +170,6 @@ final class DuplicateBrokerGuard {
 
     /** Tells the command why this process stays closed. A heartbeat would replace that of the process that works. */
     void publishRefusal(Refusal refusal, Observation now) {
-        if (!now.progress().supportsHealing() && registration.isAsked()) {
-            // Version 1 of the schema keeps both in one place, and replacing a question would answer it.
-            return;
-        }
         ProcessRefusal notice = new ProcessRefusal(broker.process(), now.at(), refusal);
         ProcessRefusal last = registration.refusal();
         if (last != null
@@ -188,11 +184,9 @@ final class DuplicateBrokerGuard {
     }
 
     private boolean isDue(ProcessRefusal last, ProcessRefusal next, Instant now) {
-        // Version 1 of the schema keeps neither the process nor the kind.
-        boolean isOtherNotice = !last.process().isEmpty()
-                && (!hasPublishedRefusal
-                        || last.refusal().kind() != next.refusal().kind()
-                        || !last.refusal().catalogueId().equals(next.refusal().catalogueId()));
+        boolean isOtherNotice = !hasPublishedRefusal
+                || last.refusal().kind() != next.refusal().kind()
+                || !last.refusal().catalogueId().equals(next.refusal().catalogueId());
         return isOtherNotice || last.at().plus(ProcessRefusal.RENEWAL).isBefore(now);
     }
 
@@ -205,7 +199,7 @@ final class DuplicateBrokerGuard {
         if (notice == null || !isRegistered) {
             return;
         }
-        if (notice.process().equals(broker.process()) || (notice.process().isEmpty() && hasPublishedRefusal)) {
+        if (notice.process().equals(broker.process())) {
             write(registration.withRefusal(null));
             hasPublishedRefusal = false;
         } else if (notice.refusal().kind().blamesCatalogue()) {

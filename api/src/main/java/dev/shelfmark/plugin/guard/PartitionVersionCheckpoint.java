@@ -23,7 +23,7 @@ import java.util.Set;
 /**
  * Saves a broker's partitions across restarts, in a {@link CheckpointFile}. Each has a line: topic id, partition, the
  * version that was seen, and the one at which the store was found last, which is lower after a rollback. Other quarantines
- * follow with their cause and the version that ends them; release 0.1.0 ignores those. Not thread-safe.
+ * follow with their cause and the version that ends them. Not thread-safe.
  *
  * <pre>
  * catalogue xtzWWN4bTjitpL3kfd9s5g

@@ -10,7 +10,6 @@ import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.JournalMark;
-import dev.shelfmark.store.cluster.SchemaOneProgress.StatusTexts;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -58,7 +57,7 @@ public final class ProgressWriter {
         boolean hasCommitted = uncounted.getAndSet(false);
         try {
             long counter = progress.broker(broker.brokerId()).counter() + (hasCommitted ? 1 : 0);
-            boolean needsMark = progress.supportsHealing() && (isMarkDue(status, progress.server()) || hasCommitted);
+            boolean needsMark = isMarkDue(status, progress.server()) || hasCommitted;
             return write(progress, counter, needsMark ? status.withMark(nextMark(progress.server())) : status);
         } catch (RuntimeException | Error e) {
             uncounted.compareAndSet(false, hasCommitted);
@@ -80,10 +79,7 @@ public final class ProgressWriter {
     /** Writes a counter and a status, unless the store has them. */
     CatalogueProgress write(CatalogueProgress progress, long counter, BrokerStatus status) {
         BrokerProgress stored = progress.broker(broker.brokerId());
-        boolean isStored = progress.supportsHealing()
-                ? stored.status().equals(status)
-                : StatusTexts.of(stored.status()).equals(StatusTexts.of(status));
-        if (isStored && stored.counter() == counter) {
+        if (stored.status().equals(status) && stored.counter() == counter) {
             return progress;
         }
         BrokerProgress next = new BrokerProgress(broker.brokerId(), counter, status, stored.registration());

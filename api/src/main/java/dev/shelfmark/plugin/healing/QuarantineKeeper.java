@@ -131,18 +131,18 @@ public final class QuarantineKeeper {
     }
 
     /** Releases the partitions that have been proved complete. */
-    public void release(CatalogueProgress progress) {
+    public void release() {
         forgetStrayPartitions();
-        review(progress, review::releaseProved);
+        review(review::releaseProved);
     }
 
     /** Proves and releases the partitions that this broker can vouch for, as far as half a poll allows. */
     public void prove(CatalogueProgress progress) {
-        review(progress, () -> review.prove(progress, Deadline.in(broker.poll().dividedBy(2), ticker)));
+        review(() -> review.prove(progress, Deadline.in(broker.poll().dividedBy(2), ticker)));
     }
 
-    private void review(CatalogueProgress progress, Runnable step) {
-        if (!progress.supportsHealing() || quarantines.all().isEmpty()) {
+    private void review(Runnable step) {
+        if (quarantines.all().isEmpty()) {
             return;
         }
         try {

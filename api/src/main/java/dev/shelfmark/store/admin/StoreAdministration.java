@@ -26,11 +26,15 @@ public interface StoreAdministration extends AutoCloseable {
      * completes one that was interrupted. Of two runs at the same time, one waits for the other.
      *
      * @return what was done, one line per step, for display
-     * @throws StoreException.SchemaMismatch if the schema is newer than this build
+     * @throws StoreException.SchemaMismatch if the schema is newer than this build, or too old for it to upgrade
      */
     List<String> migrate();
 
-    /** Returns the schema's version and what {@link #migrate} would do. */
+    /**
+     * Returns the schema's version and what {@link #migrate} would do.
+     *
+     * @throws StoreException.SchemaMismatch if the schema is too old for this build to upgrade
+     */
     SchemaStatus schema();
 
     /**
@@ -100,7 +104,6 @@ public interface StoreAdministration extends AutoCloseable {
      * when the catalogue gets another id.
      *
      * @return false if the current revision is another, or the catalogue has no id; nothing is changed then
-     * @throws StoreException.SchemaMismatch unless the schema {@linkplain CatalogueProgress#supportsHealing supports it}
      */
     boolean putFence(String clusterId, RepairFence next);
 

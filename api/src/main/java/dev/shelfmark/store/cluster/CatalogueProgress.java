@@ -15,16 +15,13 @@ import java.util.TreeMap;
  * @param brokers each broker's progress, by broker id
  * @param fence the partitions that are under repair
  * @param server the server that this was read from
- * @param supportsHealing whether the schema has version 2 or later. Version 1 keeps only what {@link SchemaOneProgress}
- *     has, and brokers of release 0.1.0 may be using it
  */
 public record CatalogueProgress(
         String catalogueId,
         Set<String> replaces,
         List<BrokerProgress> brokers,
         RepairFence fence,
-        DatabaseServer server,
-        boolean supportsHealing) {
+        DatabaseServer server) {
 
     public CatalogueProgress {
         if (catalogueId.isEmpty()) {
@@ -32,12 +29,6 @@ public record CatalogueProgress(
         }
         replaces = Set.copyOf(replaces);
         brokers = List.copyOf(brokers);
-    }
-
-    /** Creates the progress that a schema of version 1 holds. */
-    public static CatalogueProgress ofSchemaOne(
-            String catalogueId, Set<String> replaces, List<BrokerProgress> brokers) {
-        return new CatalogueProgress(catalogueId, replaces, brokers, RepairFence.NONE, DatabaseServer.UNKNOWN, false);
     }
 
     /** Returns a broker's progress. If it has no record, its counter is 0, and it has no status or registration. */
@@ -115,6 +106,6 @@ public record CatalogueProgress(
         all.removeIf(broker -> broker.brokerId() == next.brokerId());
         all.add(next);
         all.sort(Comparator.comparingInt(BrokerProgress::brokerId));
-        return new CatalogueProgress(catalogueId, replaces, all, fence, server, supportsHealing);
+        return new CatalogueProgress(catalogueId, replaces, all, fence, server);
     }
 }

@@ -112,8 +112,8 @@ final class InMemoryCluster {
     }
 
     synchronized Optional<CatalogueProgress> progress() {
-        return catalogueId.map(id -> new CatalogueProgress(
-                id, replaces, List.copyOf(brokers.values()), fence, DatabaseServer.UNKNOWN, true));
+        return catalogueId.map(id ->
+                new CatalogueProgress(id, replaces, List.copyOf(brokers.values()), fence, DatabaseServer.UNKNOWN));
     }
 
     synchronized boolean replaceCatalogueId(Optional<String> current, String next, Set<String> accepted) {

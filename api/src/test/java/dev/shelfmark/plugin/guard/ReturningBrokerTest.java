@@ -30,7 +30,6 @@ import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
-import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -38,7 +37,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -72,16 +70,6 @@ class ReturningBrokerTest {
         return new CatalogueGuard(on, broker(1), memory, catalogue, directory, PluginEnvironment.SYSTEM);
     }
 
-    private CatalogueStore withSchemaOne() {
-        return (CatalogueStore) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {CatalogueStore.class},
-                (proxy, method, arguments) -> method.getName().equals("progress")
-                        ? Optional.of(CatalogueProgress.ofSchemaOne(
-                                "catalogue", Set.of(), progress().brokers()))
-                        : method.invoke(store, arguments));
-    }
-
     private Verdict pollTwiceAfterLosing(int partitions, CatalogueGuard guard) {
         assertThat(guard.check(READY, 0)).isInstanceOf(Verdict.Open.class);
         for (int partition = 0; partition < partitions; partition++) {
@@ -91,14 +79,6 @@ class ReturningBrokerTest {
         }
         guard.publishProgress((Verdict.Open) guard.check(READY, 0));
         return guard.check(READY, 0);
-    }
-
-    @Test
-    void onSchemaOneTooManyLostPartitionsToNameCloseTheCatalogue(@TempDir Path directory) {
-        assertThat(pollTwiceAfterLosing(101, guard(withSchemaOne(), directory)))
-                .isInstanceOfSatisfying(
-                        Verdict.Closed.class,
-                        closed -> assertThat(closed.reason()).contains("101 partitions are lost"));
     }
 
     @Test

@@ -35,7 +35,7 @@ final class Server {
     Optional<CatalogueProgress> progress(String clusterId) {
         return store.progress(clusterId)
                 .map(found -> new CatalogueProgress(
-                        found.catalogueId(), found.replaces(), found.brokers(), found.fence(), identity, true));
+                        found.catalogueId(), found.replaces(), found.brokers(), found.fence(), identity));
     }
 
     /** Returns a server that has this one's writes up to a time. */

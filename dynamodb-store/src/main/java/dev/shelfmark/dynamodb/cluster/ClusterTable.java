@@ -11,8 +11,8 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.SchemaOneNote;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
+import dev.shelfmark.store.cluster.UpgradedRows;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,7 +29,7 @@ import java.util.Optional;
  * changedAt  "2026-01-01T00:00:00Z"
  * changedBy  "anna@example.org"
  * note       ""
- * condition  "ORDINARY"; release 0.1.0 ignores it, and writes records without it
+ * condition  "ORDINARY", may be missing: see {@link UpgradedRows}
  *
  * pk                    "brokers#lkc-1"
  * sk                    "0000000003", the broker's id
@@ -42,7 +42,7 @@ import java.util.Optional;
  * leaseMs               15000
  * at                    "2026-01-01T00:00:00Z"
  * waitingFor            ""
- * topicManager          "RUNNING", missing in the heartbeats of 0.1.0
+ * topicManager          "RUNNING", may be missing
  * </pre>
  */
 public final class ClusterTable {
@@ -105,10 +105,9 @@ public final class ClusterTable {
             Instant changedAt = Instant.parse(item.text("changedAt"));
             String changedBy = item.text("changedBy");
             String note = item.text("note");
-            if (!item.has("condition")) {
-                return SchemaOneNote.decode(item.sortKey(), state, revision, changedAt, changedBy, note);
-            }
-            CatalogueCondition condition = item.constant("condition", CatalogueCondition.class);
+            CatalogueCondition condition = item.has("condition")
+                    ? item.constant("condition", CatalogueCondition.class)
+                    : UpgradedRows.condition(state, revision, note);
             return new ClusterRecord(item.sortKey(), state, revision, changedAt, changedBy, note, condition);
         });
     }

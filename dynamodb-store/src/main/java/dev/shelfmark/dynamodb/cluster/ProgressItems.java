@@ -14,8 +14,7 @@ import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.cluster.RoundReport;
-import dev.shelfmark.store.cluster.SchemaOneProgress.RegistrationTexts;
-import dev.shelfmark.store.cluster.SchemaOneProgress.StatusTexts;
+import dev.shelfmark.store.cluster.UpgradedRows;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +31,7 @@ import java.util.Set;
  * doubt        {round, missingBrokers}                       refusal      as closure, with process and at, if any
  * quarantine   {partitions, omitted, acknowledgedFence}
  *
- * in schema version 1, and until they are written again:
+ * instead, in the items that {@link UpgradedRows} reads:
  * regressedId, seenIds, reason                               process, askedBy
  * </pre>
  *
@@ -85,14 +84,6 @@ final class ProgressItems {
                                 .with("acknowledgedFence", notice.acknowledgedFence()));
     }
 
-    /** Adds a status to an item, as release 0.1.0 reads it. */
-    static Item withStatusTexts(Item item, BrokerStatus status) {
-        StatusTexts texts = StatusTexts.of(status);
-        return item.with(REGRESSED_ID, texts.regressedId())
-                .with("seenIds", texts.seenIds())
-                .with("reason", texts.reason());
-    }
-
     /** Adds a registration to an item. */
     static Item withRegistration(Item item, BrokerRegistration registration) {
         return item.with("state", registration.state())
@@ -102,12 +93,6 @@ final class ProgressItems {
                 .with(
                         "refusal",
                         registration.refusedBecause().map(ProgressItems::encode).orElse(null));
-    }
-
-    /** Adds a registration to an item, as release 0.1.0 reads it. */
-    static Item withRegistrationTexts(Item item, BrokerRegistration registration) {
-        RegistrationTexts texts = RegistrationTexts.of(registration);
-        return item.with("process", texts.process()).with(ASKED_BY, texts.askedBy());
     }
 
     private static Item encode(ProcessRefusal notice) {
@@ -138,11 +123,10 @@ final class ProgressItems {
                 .toList();
     }
 
-    /** Reads a status of either version. */
+    /** Reads a status. */
     static BrokerStatus readStatus(String clusterId, Item item) {
         if (item.has(REGRESSED_ID)) {
-            return new StatusTexts(item.text(REGRESSED_ID), item.text("seenIds"), item.text("reason"))
-                    .toStatus(clusterId);
+            return UpgradedRows.status(clusterId, item.text(REGRESSED_ID), item.text("seenIds"), item.text("reason"));
         }
         Item mark = item.item("mark");
         Item report = item.item("report");
@@ -170,10 +154,10 @@ final class ProgressItems {
                         notice.number("acknowledgedFence")));
     }
 
-    /** Reads a registration of either version. */
+    /** Reads a registration. */
     static BrokerRegistration readRegistration(Item item) {
         if (item.has(ASKED_BY)) {
-            return new RegistrationTexts(item.text("process"), item.text(ASKED_BY)).toRegistration();
+            return UpgradedRows.registration(item.text("process"));
         }
         return new BrokerRegistration(
                 item.constant("state", BrokerRegistration.State.class),

@@ -7,7 +7,6 @@ import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.Query;
 import dev.shelfmark.dynamodb.items.Write;
-import dev.shelfmark.dynamodb.schema.TableSchema;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerRegistration;
@@ -15,7 +14,6 @@ import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.RepairFence;
-import dev.shelfmark.store.cluster.SchemaOneProgress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,23 +42,9 @@ public final class ProgressTable {
     private static final String PRESENCE_PREFIX = "PRESENCE#";
 
     private final DynamoDbTable table;
-    private volatile boolean hasSeenVersion2;
 
     public ProgressTable(DynamoDbTable table) {
         this.table = table;
-    }
-
-    /** Takes note of the table's version, which was just read. */
-    public void assume(TableSchema schema) {
-        hasSeenVersion2 = schema.version() >= 2;
-    }
-
-    /** Asks again while the answer is no, because the schema is upgraded under running brokers. */
-    private boolean hasVersion2() {
-        if (!hasSeenVersion2) {
-            assume(TableSchema.require(table));
-        }
-        return hasSeenVersion2;
     }
 
     /** Reads the catalogue's id and all brokers' progress with one strongly consistent query. */
@@ -76,15 +60,13 @@ public final class ProgressTable {
                 brokers.put(broker.brokerId(), broker);
             }
         }
-        // The version is read last: an item of version 2 is never reported as one of version 1.
         return Optional.ofNullable(catalogue)
                 .map(item -> new CatalogueProgress(
                         item.text(ID),
                         TextualId.split(item.text(REPLACES)),
                         List.copyOf(brokers.values()),
                         item.parse(() -> fence(clusterId, item)),
-                        DatabaseServer.UNKNOWN,
-                        hasVersion2()));
+                        DatabaseServer.UNKNOWN));
     }
 
     /** A registration completes a progress that was read before it, because it sorts after them all. */
@@ -124,9 +106,6 @@ public final class ProgressTable {
 
     /** Replaces a catalogue's fence if it has the preceding revision, and returns whether it did. */
     public boolean putFence(String clusterId, RepairFence next) {
-        if (!hasVersion2()) {
-            throw SchemaOneProgress.noPlaceForFence();
-        }
         Write update = Write.update(Item.of(ItemKeys.progress(clusterId), CATALOGUE)
                 .with(ItemKeys.FENCE_REVISION, next.revision())
                 .with(ItemKeys.FENCE_PARTITIONS, ProgressItems.encode(next.partitions())));
@@ -145,9 +124,7 @@ public final class ProgressTable {
     public void put(String clusterId, BrokerProgress progress) {
         Item counted = Item.of(ItemKeys.progress(clusterId), ItemKeys.broker(progress.brokerId()))
                 .with(COUNTER, progress.counter());
-        Item item = hasVersion2()
-                ? ProgressItems.withStatus(counted, progress.status())
-                : ProgressItems.withStatusTexts(counted, progress.status());
+        Item item = ProgressItems.withStatus(counted, progress.status());
         Write put = Write.put(item).onlyIf("attribute_not_exists(#counter) or #counter <= ?", progress.counter());
         String about = "progress of broker " + progress.brokerId() + " of cluster " + clusterId;
         table.changing("progress.put", about).transaction(put);
@@ -156,9 +133,7 @@ public final class ProgressTable {
     /** Replaces a broker's registration. */
     public void put(String clusterId, int brokerId, BrokerRegistration registration) {
         Item key = Item.of(ItemKeys.progress(clusterId), PRESENCE_PREFIX + ItemKeys.broker(brokerId));
-        Item item = hasVersion2()
-                ? ProgressItems.withRegistration(key, registration)
-                : ProgressItems.withRegistrationTexts(key, registration);
+        Item item = ProgressItems.withRegistration(key, registration);
         String about = "registration of broker " + brokerId + " of cluster " + clusterId;
         table.changing("progress.presence", about).transaction(Write.put(item));
     }

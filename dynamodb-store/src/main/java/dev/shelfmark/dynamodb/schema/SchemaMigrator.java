@@ -154,7 +154,9 @@ public final class SchemaMigrator {
     }
 
     private int version() {
-        return TableSchema.read(call("schema")).map(TableSchema::version).orElse(0);
+        int found = TableSchema.read(call("schema")).map(TableSchema::version).orElse(0);
+        TableSchema.requireUpgradable(found, items);
+        return found;
     }
 
     private void requireLayout(TableDescription description) {

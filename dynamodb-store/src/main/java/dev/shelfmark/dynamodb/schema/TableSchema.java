@@ -27,10 +27,7 @@ public record TableSchema(int version, int oldestBuild) {
     /** The layout version of this build. */
     public static final int SUPPORTED = 2;
 
-    /** The oldest layout that this build can work with. */
-    static final int OLDEST_SUPPORTED = 1;
-
-    /** Release 0.1.0 takes no part in healing, and does not know the fence, so it must not use version 2. */
+    /** What this build writes. */
     public static final TableSchema CURRENT = new TableSchema(SUPPORTED, 2);
 
     private static final String SCHEMA_VERSION = "schemaVersion";
@@ -52,19 +49,14 @@ public record TableSchema(int version, int oldestBuild) {
         TableSchema found = require(table.reading("schema", "schema version", call.deadline()));
         call.batch(List.of(ItemKeys.of(ItemKeys.SHELFMARK, ItemKeys.SCHEMA)));
         call.first(1, new Query(ItemKeys.SHELFMARK).index(Index.LIVE));
-        try {
-            probeWrites(call, ItemKeys.PROBE);
-        } catch (StoreException.AccessDenied denied) {
-            // A policy that lists the partition keys of 0.1.0 allows the probe only where that release sent it.
-            probeWrites(call, ItemKeys.SHELFMARK);
-        }
+        probeWrites(call);
         return found;
     }
 
     /** Sends both kinds of action that commits use, on a condition that is never met: DynamoDB checks permissions first. */
-    private static void probeWrites(Call call, String partitionKey) {
-        Write put = Write.put(Item.of(partitionKey, "probe-put"));
-        Write update = Write.update(Item.of(partitionKey, "probe-update").with("probe", true));
+    private static void probeWrites(Call call) {
+        Write put = Write.put(Item.of(ItemKeys.PROBE, "probe-put"));
+        Write update = Write.update(Item.of(ItemKeys.PROBE, "probe-update").with("probe", true));
         call.transaction(put.onlyIf("attribute_exists(pk)"), update.onlyIf("attribute_exists(pk)"));
     }
 
@@ -77,10 +69,18 @@ public record TableSchema(int version, int oldestBuild) {
         } else if (found.oldestBuild > SUPPORTED) {
             throw table.mismatch("is of schema version " + found.version + ", which this build (version " + SUPPORTED
                     + ") cannot work with; upgrade Shelfmark");
-        } else if (found.version < OLDEST_SUPPORTED) {
-            throw table.mismatch("is of schema version " + found.version + "; run 'shelfmark upgrade-schema'");
         }
+        requireUpgradable(found.version, table);
+        table.assumeVersion(found.version);
         return found;
+    }
+
+    /** Throws {@link StoreException.SchemaMismatch} for a layout that only an earlier release can upgrade. */
+    static void requireUpgradable(int version, DynamoDbTable table) {
+        if (version == 1) {
+            throw table.mismatch("is of schema version 1, which this build no longer supports: upgrade the brokers and"
+                    + " the schema with Shelfmark 0.2.0 first");
+        }
     }
 
     /** Encodes the table's schema item. */

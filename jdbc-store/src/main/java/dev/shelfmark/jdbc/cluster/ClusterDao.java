@@ -8,11 +8,10 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.SchemaOneNote;
+import dev.shelfmark.store.cluster.UpgradedRows;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
@@ -22,25 +21,11 @@ import org.jdbi.v3.core.statement.Update;
 /** Cluster records and brokers' heartbeats, and the removal of brokers and clusters. */
 public final class ClusterDao {
 
-    /** Reads {@code condition} through JSON, because schema version 1 lacks the column. */
-    private static final String SELECT = """
-            select cluster_id, state, revision, changed_at, changed_by, note, to_jsonb(stored) ->> 'condition' as condition
-            from <schema>.cluster as stored""";
+    private static final String SELECT =
+            "select cluster_id, state, revision, changed_at, changed_by, note, condition from <schema>.cluster";
 
     public static final String FIND = SELECT + " where cluster_id = :clusterId";
     private static final String ALL = SELECT + " order by cluster_id";
-
-    private static final String CREATE_OF_VERSION_1 = """
-            insert into <schema>.cluster (cluster_id, state, revision, changed_at, changed_by, note)
-            values (:clusterId, :state, 1, :changedAt, :changedBy, :note)
-            on conflict (cluster_id) do nothing
-            """;
-
-    private static final String UPDATE_OF_VERSION_1 = """
-            update <schema>.cluster
-            set state = :state, revision = :revision, changed_at = :changedAt, changed_by = :changedBy, note = :note
-            where cluster_id = :clusterId and revision = :revision - 1
-            """;
 
     private static final String CREATE = """
             insert into <schema>.cluster (cluster_id, state, revision, changed_at, changed_by, note, condition)
@@ -53,18 +38,6 @@ public final class ClusterDao {
             set state = :state, revision = :revision, changed_at = :changedAt, changed_by = :changedBy, note = :note,
                 condition = :condition
             where cluster_id = :clusterId and revision = :revision - 1
-            """;
-
-    private static final String PUT_HEARTBEAT_OF_VERSION_1 = """
-            insert into <schema>.broker_heartbeat
-              (cluster_id, broker_id, incarnation, beats, mode, version, acknowledged, acknowledged_revision, lease_ms, at, waiting_for)
-            values
-              (:clusterId, :brokerId, :incarnation, :beats, :mode, :version, :acknowledged, :acknowledgedRevision, :leaseMs, :at,
-               :waitingFor)
-            on conflict (cluster_id, broker_id) do update
-            set incarnation = excluded.incarnation, beats = excluded.beats, mode = excluded.mode, version = excluded.version,
-                acknowledged = excluded.acknowledged, acknowledged_revision = excluded.acknowledged_revision,
-                lease_ms = excluded.lease_ms, at = excluded.at, waiting_for = excluded.waiting_for
             """;
 
     private static final String PUT_HEARTBEAT = """
@@ -81,11 +54,10 @@ public final class ClusterDao {
                 topic_manager = excluded.topic_manager
             """;
 
-    /** Reads {@code topic_manager} through JSON, because schema version 1 lacks the column. */
     private static final String HEARTBEATS = """
             select cluster_id, broker_id, incarnation, beats, mode, version, acknowledged, acknowledged_revision, lease_ms, at, waiting_for,
-                   coalesce(to_jsonb(beat) ->> 'topic_manager', 'not_reported') as topic_manager
-            from <schema>.broker_heartbeat as beat
+                   topic_manager
+            from <schema>.broker_heartbeat
             where cluster_id = :clusterId
             order by broker_id
             """;
@@ -144,11 +116,7 @@ public final class ClusterDao {
         boolean creates = next.revision() == 1;
         int written = database.update(
                 Request.ownersChange("put.cluster", next.clusterId()),
-                session -> bind(session.update(creates ? CREATE_OF_VERSION_1 : UPDATE_OF_VERSION_1), next)
-                        .bind("note", SchemaOneNote.encode(next)),
-                session -> bind(session.update(creates ? CREATE : UPDATE), next)
-                        .bind("note", next.note())
-                        .bind("condition", StateCodes.word(next.condition())));
+                session -> bind(session.update(creates ? CREATE : UPDATE), next));
         return written == 1;
     }
 
@@ -158,14 +126,15 @@ public final class ClusterDao {
                 .bind("state", StateCodes.word(record.state()))
                 .bind("revision", record.revision())
                 .bind("changedAt", record.changedAt().atOffset(ZoneOffset.UTC))
-                .bind("changedBy", record.changedBy());
+                .bind("changedBy", record.changedBy())
+                .bind("note", record.note())
+                .bind("condition", StateCodes.word(record.condition()));
     }
 
     /** Replaces the broker's previous heartbeat. */
     public void put(BrokerHeartbeat beat) {
         database.update(
                 Request.change("heartbeat", "broker " + beat.brokerId() + " of cluster " + beat.clusterId()),
-                session -> bind(session.update(PUT_HEARTBEAT_OF_VERSION_1), beat),
                 session -> bind(session.update(PUT_HEARTBEAT), beat));
     }
 
@@ -218,24 +187,20 @@ public final class ClusterDao {
     }
 
     private static ClusterRecord cluster(ResultSet row) throws SQLException {
-        String clusterId = row.getString("cluster_id");
         ClusterState state = StateCodes.clusterState(row.getString("state"));
         long revision = row.getLong("revision");
-        Instant changedAt = Rows.instant(row, "changed_at");
-        String changedBy = row.getString("changed_by");
         String note = row.getString("note");
         String condition = row.getString("condition");
-        if (condition == null) {
-            return SchemaOneNote.decode(clusterId, state, revision, changedAt, changedBy, note);
-        }
         return new ClusterRecord(
-                clusterId,
+                row.getString("cluster_id"),
                 state,
                 revision,
-                changedAt,
-                changedBy,
+                Rows.instant(row, "changed_at"),
+                row.getString("changed_by"),
                 note,
-                StateCodes.constant(CatalogueCondition.class, "condition of a catalogue", condition));
+                condition == null
+                        ? UpgradedRows.condition(state, revision, note)
+                        : StateCodes.constant(CatalogueCondition.class, "condition of a catalogue", condition));
     }
 
     private static BrokerHeartbeat heartbeat(ResultSet row) throws SQLException {

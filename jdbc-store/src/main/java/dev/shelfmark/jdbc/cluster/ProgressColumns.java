@@ -16,8 +16,7 @@ import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.cluster.RepairFence;
 import dev.shelfmark.store.cluster.RoundReport;
-import dev.shelfmark.store.cluster.SchemaOneProgress.RegistrationTexts;
-import dev.shelfmark.store.cluster.SchemaOneProgress.StatusTexts;
+import dev.shelfmark.store.cluster.UpgradedRows;
 import java.sql.Array;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -35,7 +34,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts statuses, registrations and fences to the columns of schema version 2, and back. An empty array is stored as
+ * Converts statuses, registrations and fences to columns, and back. An empty array is stored as
  * null, which spares the driver its classes for arrays in an ordinary poll.
  */
 final class ProgressColumns {
@@ -47,7 +46,7 @@ final class ProgressColumns {
 
     private ProgressColumns() {}
 
-    /** Returns the values of a status by column. They replace the texts of version 1. */
+    /** Returns the values of a status by column. They replace the texts that {@link UpgradedRows} reads. */
     static Map<String, @Nullable Object> of(BrokerStatus status) {
         Map<String, @Nullable Object> columns = new LinkedHashMap<>();
         columns.put("v1_regressed_id", null);
@@ -75,7 +74,7 @@ final class ProgressColumns {
         return columns;
     }
 
-    /** Returns the values of a registration by column. They replace the texts of version 1. */
+    /** Returns the values of a registration by column. They replace the texts that {@link UpgradedRows} reads. */
     static Map<String, @Nullable Object> of(BrokerRegistration registration) {
         Map<String, @Nullable Object> columns = new LinkedHashMap<>();
         columns.put("v1_process", null);
@@ -124,12 +123,12 @@ final class ProgressColumns {
         return values.isEmpty() ? null : values.stream().map(element).toArray(type);
     }
 
-    /** Reads a status. One that was written before the upgrade is still in the texts of version 1. */
+    /** Reads a status. */
     static BrokerStatus readStatus(String clusterId, ResultSet row) throws SQLException {
         String regressedId = row.getString("v1_regressed_id");
         if (regressedId != null) {
-            return new StatusTexts(regressedId, row.getString("v1_seen_ids"), row.getString("v1_reason"))
-                    .toStatus(clusterId);
+            return UpgradedRows.status(
+                    clusterId, regressedId, row.getString("v1_seen_ids"), row.getString("v1_reason"));
         }
         return new BrokerStatus(
                 row.getString("status_catalogue_id"),
@@ -154,11 +153,11 @@ final class ProgressColumns {
                         row.getLong("acknowledged_fence")));
     }
 
-    /** Reads a registration. One that was written before the upgrade is still in the texts of version 1. */
+    /** Reads a registration. */
     static BrokerRegistration readRegistration(ResultSet row) throws SQLException {
         String process = row.getString("v1_process");
         if (process != null) {
-            return new RegistrationTexts(process, row.getString("v1_asked_by")).toRegistration();
+            return UpgradedRows.registration(process);
         }
         Refusal refusal = readRefusal(row, REFUSAL);
         return new BrokerRegistration(

@@ -12,7 +12,6 @@ import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.RepairFence;
-import dev.shelfmark.store.cluster.SchemaOneProgress;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -110,13 +109,7 @@ public final class ProgressDao {
     /** Returns a cluster's progress, or empty if its catalogue has no id. */
     public Optional<CatalogueProgress> find(String clusterId) {
         long serverChanges = database.servers().changes();
-        return database.run(
-                Request.read("progress", clusterId),
-                session -> database.versioned()
-                        .run(
-                                session,
-                                onVersion1 -> SchemaOneStatements.find(onVersion1, clusterId),
-                                onVersion2 -> find(onVersion2, clusterId, serverChanges)));
+        return database.run(Request.read("progress", clusterId), session -> find(session, clusterId, serverChanges));
     }
 
     private Optional<CatalogueProgress> find(Session session, String clusterId, long serverChanges) {
@@ -147,7 +140,7 @@ public final class ProgressDao {
                         ProgressColumns.readRegistration(row)));
             }
         } while (row.next());
-        return new CatalogueProgress(id, replaces, brokers, fence, server, true);
+        return new CatalogueProgress(id, replaces, brokers, fence, server);
     }
 
     /**
@@ -157,10 +150,9 @@ public final class ProgressDao {
      * @return false if it has another id
      */
     public boolean putId(Request request, String clusterId, @Nullable String current, String id, Set<String> replaces) {
-        String replaceId = database.versioned().hasVersion2() ? REPLACE_ID : SchemaOneStatements.REPLACE_ID;
         int written = database.update(
                 request,
-                session -> session.update(current == null ? INIT_ID : replaceId)
+                session -> session.update(current == null ? INIT_ID : REPLACE_ID)
                         .bind("clusterId", clusterId)
                         .bind("current", current)
                         .bind("id", id)
@@ -171,9 +163,6 @@ public final class ProgressDao {
 
     /** Replaces a catalogue's fence if it has the preceding revision, and returns whether it did. */
     public boolean putFence(String clusterId, RepairFence next) {
-        if (!database.versioned().hasVersion2()) {
-            throw SchemaOneProgress.noPlaceForFence();
-        }
         int written = database.update(
                 Request.ownersChange("progress.fence", clusterId),
                 session -> bind(session.update(PUT_FENCE), ProgressColumns.ofFenced(next.partitions()))
@@ -186,7 +175,6 @@ public final class ProgressDao {
     public void put(String clusterId, BrokerProgress progress) {
         write(
                 Request.change("progress.put", "broker " + progress.brokerId() + " of cluster " + clusterId),
-                session -> SchemaOneStatements.putStatus(session, clusterId, progress),
                 session -> bind(session.update(PUT_STATUS), ProgressColumns.of(progress.status()))
                         .bind("clusterId", clusterId)
                         .bind("brokerId", progress.brokerId())
@@ -197,17 +185,13 @@ public final class ProgressDao {
     public void put(Request request, String clusterId, int brokerId, BrokerRegistration registration) {
         write(
                 request,
-                session -> SchemaOneStatements.putRegistration(session, clusterId, brokerId, registration),
                 session -> bind(session.update(PUT_REGISTRATION), ProgressColumns.of(registration))
                         .bind("clusterId", clusterId)
                         .bind("brokerId", brokerId));
     }
 
-    private void write(Request request, Function<Session, Update> onVersion1, Function<Session, Update> onVersion2) {
-        database.update(
-                request,
-                session -> onVersion1.apply(session).addCustomizer(Replication.CHECK),
-                session -> onVersion2.apply(session).addCustomizer(Replication.CHECK));
+    private void write(Request request, Function<Session, Update> statement) {
+        database.update(request, session -> statement.apply(session).addCustomizer(Replication.CHECK));
     }
 
     private static Update bind(Update statement, Map<String, @Nullable Object> columns) {

@@ -97,18 +97,6 @@ public final class Database implements AutoCloseable {
         });
     }
 
-    /** Like {@link #update(Request, Function)}, with a statement for each version of the schema. */
-    public int update(Request request, Function<Session, Update> onVersion1, Function<Session, Update> onVersion2) {
-        return run(request, session -> {
-            int changed = versioned.run(
-                    session,
-                    same -> onVersion1.apply(same).execute(),
-                    same -> onVersion2.apply(same).execute());
-            session.countRows(changed);
-            return changed;
-        });
-    }
-
     /** Runs a request in one transaction. */
     public <T> T transaction(Request request, Session.Work<T> work) {
         return run(request, session -> session.handle().inTransaction(handle -> work.run(session)));

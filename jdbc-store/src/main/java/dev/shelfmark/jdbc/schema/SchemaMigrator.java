@@ -70,6 +70,8 @@ public final class SchemaMigrator {
                 .schemas(schema.name())
                 .createSchemas(true)
                 .table(HISTORY)
+                // One transaction, so that an interrupted installation does not look like the schema of an old release.
+                .group(true)
                 .cleanDisabled(true)
                 .baselineOnMigrate(false)
                 .placeholderReplacement(false)
@@ -153,7 +155,8 @@ public final class SchemaMigrator {
                 .list();
         if (tables.contains(HISTORY)) {
             int found = StartupChecks.version(session);
-            if (found == version.supported()) {
+            SchemaVersion.requireUpgradable(found, schema);
+            if (found >= version.oldest() && found <= version.supported()) {
                 requireAll(tables);
             }
             return found;

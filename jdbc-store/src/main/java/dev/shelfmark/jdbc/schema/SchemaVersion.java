@@ -12,18 +12,29 @@ import dev.shelfmark.store.StoreException;
  */
 public record SchemaVersion(int oldest, int supported) {
 
-    public static final SchemaVersion CURRENT = new SchemaVersion(1, 2);
+    public static final SchemaVersion CURRENT = new SchemaVersion(2, 2);
 
     /** Throws {@link StoreException.SchemaMismatch} unless this build can work with the version found. */
     public void require(int found, SchemaName schema) {
         if (found > supported) {
             throw newer(found, schema);
         }
+        requireUpgradable(found, schema);
         if (found < oldest) {
             throw new StoreException.SchemaMismatch(
                     "the schema " + schema.name() + " is at version " + found + ", but this build needs "
                             + (oldest == supported ? "" : oldest + " to ") + supported
                             + ": run 'shelfmark upgrade-schema'",
+                    null);
+        }
+    }
+
+    /** Throws {@link StoreException.SchemaMismatch} for a schema that only an earlier release can upgrade. */
+    static void requireUpgradable(int found, SchemaName schema) {
+        if (found == 1) {
+            throw new StoreException.SchemaMismatch(
+                    "the schema " + schema.name() + " is at version 1, which this build no longer supports: upgrade the"
+                            + " brokers and the schema with Shelfmark 0.2.0 first",
                     null);
         }
     }

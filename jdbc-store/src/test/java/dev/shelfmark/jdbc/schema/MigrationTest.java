@@ -3,7 +3,6 @@ package dev.shelfmark.jdbc.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.shelfmark.compat.store.SchemaUpgradeCheck;
 import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.SchemaName;
 import dev.shelfmark.jdbc.fixture.Fixtures;
@@ -14,10 +13,12 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.store.cluster.BrokerStatus;
+import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.TopicManagerStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,43 +89,42 @@ final class MigrationTest {
         return database;
     }
 
-    /** The upgrade is not told the brokers' role, so it grants nothing. */
     @Test
-    void aRunningStoreNoticesTheUpgradeAndKeepsWhatVersion1Held() {
+    void version1IsRefusedAndNotUpgraded() {
         TestDatabase database = databaseOfVersion1();
         try (CatalogueStore store = database.store();
                 StoreAdministration administration = database.administration()) {
-            SchemaUpgradeCheck.run(store, administration);
+            for (Runnable use : List.<Runnable>of(administration::migrate, administration::schema, store::verify)) {
+                assertThatThrownBy(use::run)
+                        .isInstanceOf(StoreException.SchemaMismatch.class)
+                        .hasMessageContaining("with Shelfmark 0.2.0 first");
+            }
         }
     }
 
     @Test
-    void heartbeatsWorkOnVersion1AndAreCompleteAfterTheNextPoll() {
-        TestDatabase database = databaseOfVersion1();
-        BrokerHeartbeat beat = new BrokerHeartbeat(
-                "c",
-                1,
-                "start",
-                1,
-                BrokerHeartbeat.Mode.BRIDGE,
-                "1.0",
-                null,
-                0,
-                Duration.ofSeconds(1),
-                Instant.EPOCH,
-                "",
-                TopicManagerStatus.RUNNING);
-        try (CatalogueStore store = database.store();
-                StoreAdministration administration = database.administration()) {
-            store.heartbeat(beat);
-            assertThat(administration.heartbeats("c"))
-                    .extracting(BrokerHeartbeat::topicManager)
-                    .containsExactly(TopicManagerStatus.NOT_REPORTED);
+    void rowsThatAnUpgradeLeftAsTextsKeepTheirMeaningUntilTheyAreWritten() {
+        TestDatabase database = TestServer.shared().emptyDatabase();
+        database.migrate();
+        database.execute("""
+                insert into shelfmark.cluster (cluster_id, state, revision, changed_at, changed_by, note)
+                values ('c', 'restoring', 2, now(), 'ada', 'replaced by cluster d');
+                insert into shelfmark.broker_progress
+                  (cluster_id, broker_id, counter, v1_regressed_id, v1_seen_ids, v1_reason, v1_process, v1_asked_by)
+                values ('c', 1, 5, 'first', '', 'why', 'stopped', '')""");
+        try (CatalogueStore store = database.store()) {
+            store.initCatalogueId("c", "first");
 
-            administration.migrate();
-            store.progress("c");
-            store.heartbeat(beat);
-            assertThat(administration.heartbeats("c")).containsExactly(beat);
+            assertThat(store.cluster("c").orElseThrow().condition()).isEqualTo(CatalogueCondition.REPLACED);
+            BrokerProgress broker = store.progress("c").orElseThrow().broker(1);
+            assertThat(broker.status().closedBecause()).isPresent();
+            assertThat(broker.registration()).isEqualTo(BrokerRegistration.stopped(""));
+
+            BrokerProgress next =
+                    new BrokerProgress(1, 6, BrokerStatus.of("first"), BrokerRegistration.running("p", "d"));
+            store.putProgress("c", next);
+            store.putRegistration("c", 1, next.registration());
+            assertThat(store.progress("c").orElseThrow().broker(1)).isEqualTo(next);
         }
     }
 
@@ -158,7 +158,9 @@ final class MigrationTest {
                 .hasMessageContaining("create schema shelfmark_audit authorization owner");
         database.execute("create schema shelfmark_audit authorization owner");
         assertThat(database.migrate())
-                .containsExactly("audit views", "privileges of a broker: broker", "privileges of an auditor: auditor");
+                .as("a failed installation leaves no version behind")
+                .containsAll(STEPS)
+                .endsWith("privileges of a broker: broker", "privileges of an auditor: auditor");
     }
 
     @Test
@@ -224,7 +226,7 @@ final class MigrationTest {
                     .isInstanceOf(StoreException.SchemaMismatch.class)
                     .hasMessageContaining("version " + wrong);
         }
-        assertThatThrownBy(() -> new SchemaVersion(2, 4).require(1, schema)).hasMessageContaining("needs 2 to 4");
+        assertThatThrownBy(() -> new SchemaVersion(2, 4).require(0, schema)).hasMessageContaining("needs 2 to 4");
         assertThatThrownBy(() -> new SchemaVersion(1, 1).require(0, schema))
                 .isInstanceOf(StoreException.SchemaMismatch.class)
                 .hasMessageContaining("needs 1: run 'shelfmark upgrade-schema'");
@@ -232,7 +234,7 @@ final class MigrationTest {
 
     @Test
     void aBuildWorksWithTheVersionBeforeItsOwn() {
-        assertThat(SchemaVersion.CURRENT.oldest()).isBetween(1, Math.max(1, SchemaVersion.CURRENT.supported() - 1));
+        assertThat(SchemaVersion.CURRENT.oldest()).isBetween(2, Math.max(2, SchemaVersion.CURRENT.supported() - 1));
     }
 
     @Test

@@ -74,9 +74,9 @@ public final class HealingStatus {
         }
     }
 
-    /** Whether single partitions can be fenced and opened. Otherwise, only a recovery ends a quarantine. */
-    public boolean supportsHealing() {
-        return progress != null && progress.supportsHealing();
+    /** Whether the catalogue has an id, which a fence needs. It gets one when the first broker uses it. */
+    public boolean hasCatalogueId() {
+        return progress != null;
     }
 
     /** Whether a healing round is under way. The catalogue may lack changes until it ends. */

@@ -40,7 +40,9 @@ final class ClusterRules {
         } else {
             refusals.ofCatalogue().forEach(why -> found.accept(FindingType.REFUSED_BY_BROKER, why));
             if (cluster.state() == ClusterState.READY && findings.isEmpty()) {
-                checkHealing(sources, topics.healing(), found);
+                if (topics.healing().isHealing()) {
+                    found.accept(FindingType.HEALING, HealingStatus.ROUND_UNDER_WAY);
+                }
             }
             if (cluster.state() == ClusterState.RESTORING) {
                 String detail = "set to restoring by " + cluster.changedBy() + ": " + cluster.note();
@@ -73,18 +75,6 @@ final class ClusterRules {
         }
         topics.all().forEach((topicId, topic) -> checkCleanupPolicy(sources, topicId, topic.info(), findings));
         return findings;
-    }
-
-    private static void checkHealing(
-            ConsistencyChecker.Sources sources, HealingStatus healing, BiConsumer<FindingType, String> found) {
-        if (healing.isHealing()) {
-            found.accept(FindingType.HEALING, HealingStatus.ROUND_UNDER_WAY);
-        }
-        if (!healing.supportsHealing()) {
-            // In this schema only a new id of the catalogue opens a partition.
-            healing.describeQuarantines(sources.listing())
-                    .ifPresent(why -> found.accept(FindingType.REFUSED_BY_BROKER, why));
-        }
     }
 
     private static void checkCleanupPolicy(

@@ -131,7 +131,7 @@ final class OrphanRules {
         return possibleLastCopy(FindingType.UNREADABLE_SEGMENT, objects, objects.problem());
     }
 
-    /** Version 0.1.0 put rows without a size in the place of unreadable ones. Their offsets mean nothing. */
+    /** An upgraded catalogue may hold rows without a size, which stand for unreadable ones. Their offsets mean nothing. */
     private static Optional<SegmentRecord> withKnownOffsets(@Nullable SegmentRecord row) {
         return Optional.ofNullable(row).filter(known -> known.sizeInBytes() > 0);
     }

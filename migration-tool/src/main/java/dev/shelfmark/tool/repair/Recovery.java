@@ -7,7 +7,6 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.SchemaOneNote;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Heartbeats;
 import dev.shelfmark.tool.cluster.Refusals;
@@ -26,6 +25,9 @@ import java.util.function.Supplier;
  */
 final class Recovery implements AutoCloseable {
 
+    private static final String UNFINISHED_NOTE = "'shelfmark repair' has not finished";
+    private static final String RECONCILED_NOTE = "reconciled with the remote storage";
+
     private final StoreAdministration administration;
     private final ClusterRecords records;
     private final RenewedClaim claim;
@@ -41,18 +43,12 @@ final class Recovery implements AutoCloseable {
         this.administration = administration;
         this.records = records;
         records.registerIfUnknown(
-                clusterId,
-                ClusterState.RESTORING,
-                CatalogueCondition.REPAIR_UNFINISHED,
-                SchemaOneNote.REPAIR_UNFINISHED);
+                clusterId, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
         cluster = records.get(clusterId);
         claim = new RenewedClaim(clusterId, claiming.get(), renewal);
         try {
             cluster = records.move(
-                    cluster,
-                    ClusterState.RESTORING,
-                    CatalogueCondition.REPAIR_UNFINISHED,
-                    SchemaOneNote.REPAIR_UNFINISHED);
+                    cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -80,8 +76,7 @@ final class Recovery implements AutoCloseable {
 
     /** Records that the catalogue agrees with the bucket, and leaves it closed. */
     void markReconciled() {
-        cluster =
-                records.move(cluster, ClusterState.RESTORING, CatalogueCondition.RECONCILED, SchemaOneNote.RECONCILED);
+        cluster = records.move(cluster, ClusterState.RESTORING, CatalogueCondition.RECONCILED, RECONCILED_NOTE);
     }
 
     /**
@@ -101,7 +96,7 @@ final class Recovery implements AutoCloseable {
                 throw claim.takenOver();
             }
         });
-        cluster = records.move(cluster, ClusterState.READY, CatalogueCondition.RECONCILED, SchemaOneNote.RECONCILED);
+        cluster = records.move(cluster, ClusterState.READY, CatalogueCondition.RECONCILED, RECONCILED_NOTE);
     }
 
     @Override

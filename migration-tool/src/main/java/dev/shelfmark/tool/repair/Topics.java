@@ -243,9 +243,9 @@ final class Topics {
         return quarantinesAt(key, version(key));
     }
 
-    /** The quarantines that can be ended one by one. In an older schema they count against the whole catalogue. */
+    /** The quarantines of a partition at this version. */
     List<Quarantine> quarantinesAt(PartitionKey key, long version) {
-        return healing.supportsHealing() ? healing.quarantinesAt(key, version) : List.of();
+        return healing.quarantinesAt(key, version);
     }
 
     /** The tiered partitions with a leader that has neither proved nor named them since the last doubt. */

@@ -20,7 +20,6 @@ import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.SchemaOneNote;
 import dev.shelfmark.tool.cli.StoreHandle;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.Workers;
@@ -230,7 +229,7 @@ final class RowTransfer {
                 ClusterState.RESTORING,
                 CatalogueCondition.REPLACED,
                 lost.revision() + 1,
-                SchemaOneNote.REPLACED + plan.clusterId());
+                "replaced by cluster " + plan.clusterId());
         put(
                 plan.clusterId(),
                 ClusterState.RESTORING,

@@ -8,7 +8,6 @@ import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.HealingStatus;
 import dev.shelfmark.tool.cluster.Refusals;
-import dev.shelfmark.tool.cluster.SchemaUpgrade;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.console.Column;
 import dev.shelfmark.tool.console.Column.Form;
@@ -87,8 +86,6 @@ public final class StateCommand extends ToolCommand {
                 .filter(beat -> !beat.waitingFor().isEmpty())
                 .forEach(beat -> err().println("warning  " + beat.clusterId() + ": broker " + beat.brokerId()
                         + " waits for " + beat.waitingFor()));
-        SchemaUpgrade.nextStep(administration, clusters, context().now())
-                .ifPresent(step -> err().println("next     " + step));
         print(CLUSTERS, clusters, ClusterRecords.NO_CLUSTER);
     }
 

@@ -2,9 +2,9 @@ package dev.shelfmark.tool.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.SchemaOneNote;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.cluster.StateMeaning;
@@ -49,9 +49,8 @@ class StateCommandTest {
 
     @Test
     void noChangeOfTheStateEndsAnUnfinishedRepair() {
-        // As release 0.1.0 has left it.
-        shell.cluster(SchemaOneNote.decode(
-                Shell.CLUSTER, ClusterState.RESTORING, 1, Shell.NOW, "bob", "'shelfmark repair' has not finished"));
+        shell.cluster(new ClusterRecord(
+                Shell.CLUSTER, ClusterState.RESTORING, 1, Shell.NOW, "bob", "", CatalogueCondition.REPAIR_UNFINISHED));
         for (String state : new String[] {"importing", "restoring"}) {
             shell.runConfigured(
                             "state",

@@ -43,33 +43,30 @@ class UpgradeSchemaCommandTest {
     }
 
     @Test
-    void theUpgradeWaitsForRunningBrokersOfTheFirstReleaseAndWarnsOfStoppedOnes() {
+    void theUpgradeWaitsForRunningBrokersOfThePreviousReleaseAndWarnsOfStoppedOnes() {
         shell.registered();
-        shell.provider.schemaVersion = 1;
+        shell.provider.supportedVersion = 3;
         shell.store().initCatalogueId(Shell.CLUSTER, "id");
-        heartbeat(1, "0.1.0", Duration.ofMinutes(1));
-        heartbeat(2, "0.10.0", Duration.ZERO);
-        heartbeat(3, "0.1.0", Duration.ofMinutes(6));
-        heartbeat(4, "0.1.0", Duration.ZERO);
+        heartbeat(1, "0.2.0", Duration.ofMinutes(1));
+        heartbeat(2, "0.20.0", Duration.ZERO);
+        heartbeat(3, "0.2.0", Duration.ofMinutes(6));
+        heartbeat(4, "0.2.0", Duration.ZERO);
         shell.store().putRegistration(Shell.CLUSTER, 4, BrokerRegistration.stopped(""));
         String onlyTheFirst = "broker 1 of cluster " + Shell.CLUSTER + ". Upgrade";
 
-        assertThat(shell.runConfigured("upgrade-schema").exits(1).err()).contains("release 0.1: " + onlyTheFirst);
+        assertThat(shell.runConfigured("upgrade-schema").exits(1).err()).contains("release 0.2: " + onlyTheFirst);
         assertThat(shell.runConfigured("init", "--cluster-id", "new", "--no-broker-check")
                         .exits(1)
                         .err())
                 .contains(onlyTheFirst);
         assertThat(shell.runConfigured("upgrade-schema", "--dry-run").exits(0).err())
                 .contains(onlyTheFirst);
-        assertThat(shell.runConfigured("state").exits(0).err())
-                .contains("healing", "upgrade the plugin of broker 1 of");
-        assertThat(shell.provider.schemaVersion).isOne();
+        assertThat(shell.provider.schemaVersion).isEqualTo(2);
 
-        heartbeat(1, "0.2.0", Duration.ZERO);
-        assertThat(shell.runConfigured("state").exits(0).err()).contains("version 2: run 'shelfmark upgrade-schema'");
+        heartbeat(1, "0.3.0", Duration.ZERO);
         assertThat(shell.runConfigured("upgrade-schema").exits(0).err())
                 .contains("stay closed", "broker 3", "broker 4");
-        assertThat(shell.runConfigured("state").exits(0).err()).doesNotContain("upgrade");
+        assertThat(shell.provider.schemaVersion).isEqualTo(3);
     }
 
     @Test

@@ -29,11 +29,12 @@ class ReleasedNamesTest {
     }
 
     @Test
-    void every_release_of_the_changelog_is_recorded() throws IOException {
-        assertThat(found(page("../CHANGELOG.md"), "(?m)^## (\\d\\S*) - "))
-                .allSatisfy(version -> assertThat(Releases.DIRECTORY.resolve(version))
-                        .as("see docs/development/release.md#make-a-release")
-                        .isDirectory());
+    void the_latest_release_is_recorded() throws IOException {
+        String latest = found(page("../CHANGELOG.md"), "(?m)^## (\\d\\S*) - ").get(0);
+
+        assertThat(Releases.DIRECTORY.resolve(latest))
+                .as("see docs/development/release.md#make-a-release")
+                .isDirectory();
     }
 
     @ParameterizedTest

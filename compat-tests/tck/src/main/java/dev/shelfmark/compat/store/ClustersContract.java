@@ -24,7 +24,6 @@ import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.cluster.RepairFence;
 import dev.shelfmark.store.cluster.RoundReport;
-import dev.shelfmark.store.cluster.SchemaOneNote;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -86,13 +85,9 @@ public abstract class ClustersContract extends StoreContract {
     @Test
     @DisplayName("A record's condition is kept, whatever its note says")
     void keepsCondition() {
-        assertKeepsConditions(administration, clusterId);
-    }
-
-    static void assertKeepsConditions(StoreAdministration administration, String clusterId) {
         long revision = 0;
         for (CatalogueCondition condition : CatalogueCondition.values()) {
-            for (String note : List.of("", SchemaOneNote.REPAIR_UNFINISHED, SchemaOneNote.RECONCILED, "[REPLACED] x")) {
+            for (String note : List.of("", "'shelfmark repair' has not finished", "[REPLACED] x")) {
                 ClusterRecord next =
                         new ClusterRecord(clusterId, ClusterState.READY, ++revision, WHEN, "", note, condition);
                 assertThat(administration.putCluster(next)).isTrue();
@@ -247,7 +242,6 @@ public abstract class ClustersContract extends StoreContract {
             store().putProgress(clusterId, new BrokerProgress(1, 2, fullStatus(clusterId)));
             assertProgress(store(), new BrokerProgress(1, 2, fullStatus(clusterId), registration));
         }
-        assertThat(store().progress(clusterId).orElseThrow().supportsHealing()).isTrue();
 
         store().putProgress(clusterId, progress(1, 2));
         administration.forgetBroker(clusterId, 1);
