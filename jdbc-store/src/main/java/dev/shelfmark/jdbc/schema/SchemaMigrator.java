@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 import org.flywaydb.core.api.MigrationInfo;
+import org.flywaydb.core.api.callback.BaseCallback;
+import org.flywaydb.core.api.callback.Context;
+import org.flywaydb.core.api.callback.Event;
 import org.flywaydb.core.api.exception.FlywayValidateException;
 import org.jdbi.v3.core.JdbiException;
 
@@ -56,11 +59,13 @@ public final class SchemaMigrator {
     private final SchemaName schema;
     private final Flyway flyway;
     private final AuditViews views;
+    private final Ownership ownership;
 
     public SchemaMigrator(Database database) {
         this.database = database;
         this.schema = database.config().schema();
         this.views = new AuditViews(schema);
+        this.ownership = new Ownership(schema);
         this.flyway = Flyway.configure(SchemaMigrator.class.getClassLoader())
                 .dataSource(database.dataSource())
                 .locations("classpath:dev/shelfmark/jdbc/schema/migration")
@@ -76,6 +81,7 @@ public final class SchemaMigrator {
                 .baselineOnMigrate(false)
                 .placeholderReplacement(false)
                 .connectRetries(0)
+                .callbacks(new AsOwner())
                 .loggers("slf4j")
                 .load();
     }
@@ -97,6 +103,11 @@ public final class SchemaMigrator {
             if (found > version.supported()) {
                 throw version.newer(found, schema);
             }
+            database.withConnection(session -> {
+                ownership.requireMovable(session);
+                ownership.createSchemas(session);
+                return true;
+            });
             List<String> pending = database.withConnection(this::pending);
             // Also called if nothing is pending: it then still validates the history.
             flyway.migrate();
@@ -128,12 +139,16 @@ public final class SchemaMigrator {
     private List<String> pending(Session session) {
         Stream<String> migrations = Stream.of(flyway.info().pending()).map(SchemaMigrator::line);
         Stream<String> droppedViews = views.anyMissing(session) ? Stream.of(AuditViews.STEP) : Stream.empty();
-        return Stream.concat(migrations, droppedViews).distinct().toList();
+        return Stream.of(ownership.pending(session).stream(), migrations, droppedViews)
+                .flatMap(steps -> steps)
+                .distinct()
+                .toList();
     }
 
     private void restoreDroppedViews() throws SQLException {
         if (database.withConnection(views::anyMissing)) {
             database.transaction(Request.ownersChange("views", schema.name()), session -> {
+                ownership.becomeOwner(session.handle().getConnection());
                 views.create(session);
                 return true;
             });
@@ -154,6 +169,10 @@ public final class SchemaMigrator {
                 .mapTo(String.class)
                 .list();
         if (tables.contains(HISTORY)) {
+            if (!mayReadHistory(session)) {
+                // PostgreSQL's refusal would not tell the owner why it is locked out.
+                ownership.requireMovable(session);
+            }
             int found = StartupChecks.version(session);
             SchemaVersion.requireUpgradable(found, schema);
             if (found >= version.oldest() && found <= version.supported()) {
@@ -168,6 +187,13 @@ public final class SchemaMigrator {
                 "the schema " + schema.name() + " holds tables that are not Shelfmark's (" + String.join(", ", tables)
                         + "): choose another name with " + JdbcStoreConfig.SCHEMA,
                 null);
+    }
+
+    private boolean mayReadHistory(Session session) {
+        return session.query("select has_table_privilege(:table, 'select')")
+                .bind("table", schema.quoted() + "." + HISTORY)
+                .mapTo(Boolean.class)
+                .one();
     }
 
     private void requireAll(List<String> tables) {
@@ -192,6 +218,31 @@ public final class SchemaMigrator {
                     e);
         } catch (FlywayException | SQLException e) {
             throw database.translate(request, e);
+        }
+    }
+
+    /** Gives the owner what exists, including a history table that Flyway has just created, and migrates as the owner. */
+    private final class AsOwner extends BaseCallback {
+
+        @Override
+        public boolean supports(Event event, Context context) {
+            return event == Event.BEFORE_MIGRATE || event == Event.BEFORE_EACH_MIGRATE;
+        }
+
+        @Override
+        public void handle(Event event, Context context) {
+            try {
+                if (event == Event.BEFORE_EACH_MIGRATE) {
+                    ownership.becomeOwner(context.getConnection());
+                } else {
+                    database.withConnection(session -> {
+                        ownership.handOver(session);
+                        return true;
+                    });
+                }
+            } catch (SQLException e) {
+                throw new FlywayException(e);
+            }
         }
     }
 }

@@ -1,0 +1,131 @@
+package dev.shelfmark.jdbc.schema;
+
+import dev.shelfmark.jdbc.connection.SchemaName;
+import dev.shelfmark.jdbc.connection.Session;
+import dev.shelfmark.store.StoreException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+
+/**
+ * Keeps all objects of a catalogue with the owner of its schema. PostgreSQL gives an object to the login that creates it.
+ * If that is a member of the owner, such as an administrator or a login from Vault, the owner is locked out, and
+ * {@code drop owned by} that login drops the catalogue.
+ */
+final class Ownership {
+
+    /** The owner that roles.sql creates. */
+    private static final String USUAL_OWNER = "shelfmark_owner";
+
+    private static final String NEEDS_SCHEMAS = """
+            select to_regnamespace(:schemaName) is null and coalesce(pg_has_role(to_regrole(:owner), 'member'), false)""";
+
+    private static final String BECOME_OWNER = """
+            select set_config('role', pg_get_userbyid(nspowner), true)
+            from pg_catalog.pg_namespace
+            where nspname = ? and pg_has_role(nspowner, 'member')""";
+
+    /**
+     * A schema comes before its contents, and tables before the views that read them with their owner's privileges. A role
+     * that is no member of the owner and may create objects all the same was set up so on purpose, and keeps what it has.
+     */
+    private static final String STRAYS = """
+            with schemas as (select * from pg_catalog.pg_namespace where nspname in (:schemaName, :auditName)),
+            objects (rank, name, holder) as (
+                select case relkind when 'r' then 1 else 2 end, format('table %I.%I', nspname, relname), relowner
+                from pg_catalog.pg_class join schemas on schemas.oid = relnamespace
+                where relkind in ('r', 'v')
+                union all
+                select 3, 'function ' || p.oid::regprocedure, proowner
+                from pg_catalog.pg_proc p join schemas on schemas.oid = pronamespace
+                union all
+                select 0, format('schema %I', nspname), nspowner from schemas)
+            select name, holder::regrole::text as holder, nspowner::regrole::text as owner,
+                   pg_has_role(holder, 'usage') and pg_has_role(nspowner, 'member') as movable
+            from objects join schemas on nspname = :schemaName
+            where holder <> nspowner
+              and (pg_has_role(holder, nspowner, 'member') or not has_schema_privilege(holder, schemas.oid, 'create'))
+            order by rank, name""";
+
+    /**
+     * An object that belongs to another role than the owner. All names are quoted for SQL.
+     *
+     * @param movable whether this login may give it to the owner
+     */
+    private record Stray(String name, String holder, String owner, boolean movable) {}
+
+    private final SchemaName schema;
+
+    Ownership(SchemaName schema) {
+        this.schema = schema;
+    }
+
+    /** Creates missing schemas for the usual owner, if this login is a member of it. Otherwise they will be the login's. */
+    void createSchemas(Session session) {
+        boolean needed = session.query(NEEDS_SCHEMAS)
+                .bind("schemaName", schema.name())
+                .bind("owner", USUAL_OWNER)
+                .mapTo(Boolean.class)
+                .one();
+        if (needed) {
+            session.update("create schema if not exists " + schema.auditQuoted() + " authorization " + USUAL_OWNER)
+                    .execute();
+            session.update("create schema <schema> authorization " + USUAL_OWNER)
+                    .execute();
+        }
+    }
+
+    /** Lets a member of the owner act as the owner until the connection's transaction ends. */
+    void becomeOwner(Connection connection) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(BECOME_OWNER)) {
+            statement.setString(1, schema.name());
+            statement.execute();
+        }
+    }
+
+    /** Returns a line for each role that has objects which {@link #handOver} gives to the owner. */
+    List<String> pending(Session session) {
+        return strays(session).stream()
+                .map(stray -> "ownership: from " + stray.holder() + " to " + stray.owner())
+                .distinct()
+                .toList();
+    }
+
+    /** Throws if an object belongs to a role from which this login cannot take it. */
+    void requireMovable(Session session) {
+        for (Stray stray : strays(session)) {
+            if (!stray.movable()) {
+                throw new StoreException.AccessDenied(
+                        "the " + stray.name() + " belongs to " + stray.holder() + " instead of " + stray.owner()
+                                + ", and would be dropped with that role. Run 'shelfmark upgrade-schema' once as "
+                                + stray.holder() + " or as an administrator who is a member of both roles (grant "
+                                + stray.holder() + " to current_user): it gives all objects to " + stray.owner(),
+                        null);
+            }
+        }
+    }
+
+    /** Gives all objects to the owner. Each has its own transaction, so that no deadlock with a broker is possible. */
+    void handOver(Session session) throws SQLException {
+        // Not through Jdbi, which would look for parameters in the names.
+        try (Statement statement = session.handle().getConnection().createStatement()) {
+            for (Stray stray : strays(session)) {
+                statement.execute("alter " + stray.name() + " owner to " + stray.owner());
+            }
+        }
+    }
+
+    private List<Stray> strays(Session session) {
+        return session.query(STRAYS)
+                .bind("schemaName", schema.name())
+                .bind("auditName", schema.audit())
+                .map((row, context) -> new Stray(
+                        row.getString("name"),
+                        row.getString("holder"),
+                        row.getString("owner"),
+                        row.getBoolean("movable")))
+                .list();
+    }
+}
