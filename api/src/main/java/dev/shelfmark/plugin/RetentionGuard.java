@@ -20,12 +20,15 @@ import org.slf4j.LoggerFactory;
  * knows too low a one counts segments that are both local and tiered twice. Retention by size then deletes segments that
  * are well within the limit. Thread-safe.
  *
- * <p>Before Kafka 4.4 (KAFKA-20732), every new leader waits. Later versions ask by themselves if they know no offset, but
- * keep the one from their last poll as a follower. They wait only if more was tiered than that poll said.
+ * <p>Before Kafka 4.4 (KAFKA-20732) and on unknown versions, every new leader waits. Later versions ask by themselves if
+ * they know no offset, but keep the one from their last poll as a follower. They wait only if more was tiered than that poll said.
  */
 public final class RetentionGuard {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetentionGuard.class);
+    /** Apache Kafka 4.4 to 5.x. A vendor's own number, such as 7.9.0-ccs for Kafka 3.9, says nothing. */
+    private static final String FIXED_VERSIONS = "(4\\.([4-9]|[1-9][0-9])|5\\.[0-9]+)\\..*";
+
     private static final long QUIET_NANOS = Duration.ofMinutes(2).toNanos();
 
     /** Ends the wait of a former follower that never asks, because copying is disabled. */
@@ -53,7 +56,7 @@ public final class RetentionGuard {
      */
     RetentionGuard(String kafkaVersion, Ticker ticker) {
         this.ticker = ticker;
-        alwaysWaits = kafkaVersion.matches("(3|4\\.[0-3])\\..*");
+        alwaysWaits = !kafkaVersion.matches(FIXED_VERSIONS);
     }
 
     /** The class that knows Kafka's version is not in the same package in all supported versions; its file is. */
@@ -66,7 +69,7 @@ public final class RetentionGuard {
         } catch (IOException e) {
             LOG.warn("Kafka's version cannot be read, so retention waits as it must before Kafka 4.4", e);
         }
-        return new RetentionGuard(version.getProperty("version", "3.9"), Ticker.SYSTEM);
+        return new RetentionGuard(version.getProperty("version", "unknown"), Ticker.SYSTEM);
     }
 
     /** Begins the wait for those partitions that this broker did not lead already. */
@@ -117,8 +120,8 @@ public final class RetentionGuard {
         if (alwaysWaits && !wait.warned && waitedNanos > QUIET_NANOS) {
             wait.warned = true;
             LOG.warn(
-                    "Retention of the tiered segments of {} waits: this version of Kafka would delete too many before it"
-                            + " has begun to copy; enable copying (remote.log.copy.disable=false), or run Kafka 4.4",
+                    "Retention of the tiered segments of {} waits: this version of Kafka may delete too many before it"
+                            + " has begun to copy; enable copying (remote.log.copy.disable=false), or run Apache Kafka 4.4",
                     partition.topicPartition());
         }
         throw KafkaExceptions.notReady("retention of " + partition.topicPartition()

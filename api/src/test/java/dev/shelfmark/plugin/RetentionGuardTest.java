@@ -21,7 +21,7 @@ class RetentionGuardTest {
     private static final Map<Integer, Long> TIERED = Map.of(0, 9L, 1, 19L);
 
     @ParameterizedTest
-    @ValueSource(strings = {"3.9.2", "4.0.2", "4.3.1"})
+    @ValueSource(strings = {"3.9.2", "4.0.2", "4.3.1", "7.9.0-ccs", "8.0.0-ce", "unknown", ""})
     void waitsForTheHighestOffsetInEachTermOfALeader(String version) {
         RetentionGuard retention = new RetentionGuard(version, Ticker.SYSTEM);
         for (int term = 0; term < 2; term++) {
@@ -37,9 +37,10 @@ class RetentionGuardTest {
         }
     }
 
-    @Test
-    void doesNotWaitWhereKafkaCountsRight() {
-        RetentionGuard retention = new RetentionGuard("4.4.0", Ticker.SYSTEM);
+    @ParameterizedTest
+    @ValueSource(strings = {"4.4.0", "4.5.0-SNAPSHOT", "4.10.1", "5.0.0"})
+    void doesNotWaitWhereKafkaCountsRight(String version) {
+        RetentionGuard retention = new RetentionGuard(version, Ticker.SYSTEM);
         retention.onBecomeLeader(Set.of(PARTITION));
         assertThatCode(() -> retention.check(PARTITION, () -> TIERED)).doesNotThrowAnyException();
     }
