@@ -177,14 +177,40 @@ public final class Bucket implements AutoCloseable {
     public StoredSegment find(SegmentName name, String topic, SegmentRecord row) {
         String path = layout.segmentPrefix(topic, name, row.startOffset());
         StoredSegment found = objectsAt(prefix + path, name);
-        CustomMetadata metadata = row.customMetadata();
-        if (found.files().isEmpty() && metadata != null && layout instanceof AivenLayout) {
-            return AivenCustomMetadata.prefix(metadata)
-                    .filter(former -> !former.equals(prefix))
-                    .map(former -> objectsAt(former + path, name))
-                    .orElse(found);
+        if (!found.files().isEmpty()) {
+            return found;
         }
-        return found;
+        return formerPrefix(row).map(former -> objectsAt(former + path, name)).orElse(found);
+    }
+
+    /** The prefix in a row's custom metadata, if it is not this bucket's. */
+    public Optional<String> formerPrefix(SegmentRecord row) {
+        return Optional.ofNullable(row.customMetadata())
+                .filter(metadata -> layout instanceof AivenLayout)
+                .flatMap(AivenCustomMetadata::prefix)
+                .filter(former -> !former.equals(prefix));
+    }
+
+    /**
+     * Says why the plugin cannot read a segment whose row has a {@link #formerPrefix}; empty if it can. Aiven's plugin
+     * fetches the manifest below its present prefix, and the other objects below the row's.
+     *
+     * @param found all objects of the segment, below either prefix
+     */
+    public Optional<String> prefixProblem(StoredSegment found, String topic, SegmentRecord row) {
+        String former = formerPrefix(row).orElseThrow();
+        if (!inFolderOf(topic, found)) {
+            return Optional.of("its objects are below the prefix '" + former + "', but the storage plugin looks for its"
+                    + " manifest below key.prefix '" + prefix + "'; copy them there, and keep the originals");
+        }
+        // A directory or a mount may begin within the plugin's prefix.
+        boolean mayBeSamePlace = former.endsWith(prefix);
+        String path = former + layout.segmentPrefix(topic, found.name(), row.startOffset());
+        if (mayBeSamePlace || missing(objectsAt(path, found.name())).isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("its objects are below the prefix '" + prefix + "', but the storage plugin looks for its"
+                + " records below the row's prefix '" + former + "'; copy them there too");
     }
 
     /** Returns the objects that the segment of a key has now, which may be none. {@link #name} must accept the key. */

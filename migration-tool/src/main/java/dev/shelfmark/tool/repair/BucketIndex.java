@@ -305,6 +305,24 @@ final class BucketIndex implements AutoCloseable {
         requests.finish();
     }
 
+    /** Marks the segments that the storage plugin cannot read because its prefix has changed since their upload. */
+    void checkFormerPrefixes(PartitionSnapshot snapshot) {
+        Map<UUID, Segment> segments = Objects.requireNonNull(snapshot.objects());
+        for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
+            Segment segment = segments.get(row.segmentId());
+            if (segment != null
+                    && segment.complete()
+                    && bucket.formerPrefix(row).isPresent()) {
+                requests.start(
+                        () -> bucket.prefixProblem(
+                                segment.stored(), snapshot.topic().name(), row),
+                        problem -> problem.ifPresent(
+                                why -> segments.put(segment.id(), new Segment(segment.stored(), true, null, why))));
+            }
+        }
+        requests.finish();
+    }
+
     /** Reads what it finds, because a damaged segment must not make an intact one pass for its duplicate. */
     private Segment find(PartitionKey key, String topic, SegmentRecord row) {
         StoredSegment found = bucket.find(new SegmentName(key.topicId(), key.partition(), row.segmentId()), topic, row);

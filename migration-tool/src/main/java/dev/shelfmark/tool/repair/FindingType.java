@@ -80,7 +80,7 @@ public enum FindingType {
     DAMAGED_OBJECT(
             Severity.LOSS,
             Remedy.BY_HAND,
-            "An object of a finished segment is cut short, damaged or archived, and no other segment has its records."
+            "An object of a finished segment is cut short, damaged, archived or below another prefix, and no other segment has its records."
                     + " Consumers get stuck there, or skip records without an error.",
             "Restore the object, for example from an earlier version in the bucket. If you cannot, move the segment's"
                     + " objects elsewhere, and see ROW_WITHOUT_OBJECT."),

@@ -107,6 +107,7 @@ final class SnapshotReader {
             index.readDescriptions(snapshot);
         }
         index.searchLostObjects(snapshot);
+        index.checkFormerPrefixes(snapshot);
     }
 
     Optional<String> whySizesWereNotCompared() {
