@@ -79,7 +79,7 @@ public final class AssessCommand implements Callable<Integer> {
             Assessor assessor = new Assessor(kafka, context, progress);
             Assessor.Result result = assessor.assess(thresholds, objects);
             if (file.isPresent()) {
-                assessor.writeReport(result.report(), file.get());
+                assessor.writeReport(result, file.get());
                 progress.line("wrote " + report);
             }
             print(result.assessment());
@@ -95,7 +95,7 @@ public final class AssessCommand implements Callable<Integer> {
         if (format == Format.JSON) {
             out.println(Json.pretty(assessment));
         } else {
-            new AssessmentPrinter(assessment, new EscapingWriter(out)).print();
+            new AssessmentPrinter(assessment).print(new EscapingWriter(out));
         }
     }
 }

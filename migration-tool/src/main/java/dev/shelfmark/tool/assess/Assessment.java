@@ -2,6 +2,7 @@ package dev.shelfmark.tool.assess;
 
 import dev.shelfmark.tool.migrate.Obstacle;
 import dev.shelfmark.tool.repair.FindingType;
+import dev.shelfmark.tool.repair.RecentLeftovers;
 import java.util.List;
 
 /**
@@ -18,6 +19,7 @@ record Assessment(
         CatalogueNeeds catalogue,
         boolean bucketCompared,
         List<FindingCount> findings,
+        RecentLeftovers recent,
         List<String> notExamined,
         List<Obstacle> obstacles,
         boolean defaultSuffices) {

@@ -3,48 +3,53 @@ package dev.shelfmark.tool.assess;
 import dev.shelfmark.tool.console.Formats;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import dev.shelfmark.tool.migrate.Obstacle;
+import dev.shelfmark.tool.repair.RecentLeftovers;
+import dev.shelfmark.tool.report.Report;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/** Prints an assessment for people, on one screen. */
+/** Words an assessment for people: for one screen, and for the HTML report. */
 final class AssessmentPrinter {
 
     private static final int LABEL_WIDTH = 14;
     private static final int SHOWN_BROKERS = 3;
 
     private final Assessment assessment;
-    private final PrintWriter out;
 
-    AssessmentPrinter(Assessment assessment, PrintWriter out) {
+    AssessmentPrinter(Assessment assessment) {
         this.assessment = assessment;
-        this.out = out;
     }
 
-    void print() {
-        section("Cluster", List.of(assessment.clusterId()));
-        section("Metadata", metadata());
-        section(
-                "Largest",
-                assessment.largestTopics().stream()
-                        .map(topic -> topic.topic() + ": " + Formats.bytes(topic.bytes()) + " in "
-                                + Formats.count(topic.segments(), "segment"))
-                        .toList());
-        section("Heap", heaps());
-        section("Catalogue", catalogue());
-        section("Findings", findings());
-        section("Migration", migration());
-        section("Verdict", List.of(verdict()));
-    }
-
-    private void section(String title, List<String> lines) {
-        String label = title;
-        for (String line : lines) {
-            Formats.wrap(out, label + " ".repeat(LABEL_WIDTH - label.length()), LABEL_WIDTH + 2, " ", line);
-            label = "";
+    void print(PrintWriter out) {
+        for (Report.Section section : sections()) {
+            String label = section.title();
+            for (String line : section.lines()) {
+                Formats.wrap(out, label + " ".repeat(LABEL_WIDTH - label.length()), LABEL_WIDTH + 2, " ", line);
+                label = "";
+            }
         }
+    }
+
+    List<Report.Section> sections() {
+        return List.of(
+                new Report.Section("Cluster", List.of(assessment.clusterId())),
+                new Report.Section("Metadata", metadata()),
+                new Report.Section("Largest", largestTopics()),
+                new Report.Section("Heap", heaps()),
+                new Report.Section("Catalogue", catalogue()),
+                new Report.Section("Findings", findings()),
+                new Report.Section("Migration", migration()),
+                new Report.Section("Verdict", List.of(verdict())));
+    }
+
+    private List<String> largestTopics() {
+        return assessment.largestTopics().stream()
+                .map(topic -> topic.topic() + ": " + Formats.bytes(topic.bytes()) + " in "
+                        + Formats.count(topic.segments(), "segment"))
+                .toList();
     }
 
     private List<String> metadata() {
@@ -92,8 +97,13 @@ final class AssessmentPrinter {
     private List<String> findings() {
         List<String> lines = new ArrayList<>();
         for (Assessment.FindingCount found : assessment.findings()) {
-            String bytes = found.bytes() == 0 ? "" : " (" + Formats.bytes(found.bytes()) + " in the bucket)";
-            lines.add(Formats.count(found.count()) + " " + found.kind() + bytes + ", such as " + found.example());
+            lines.add(Formats.count(found.count()) + " " + found.kind() + inBucket(found.bytes()) + ", such as "
+                    + found.example());
+        }
+        RecentLeftovers recent = assessment.recent();
+        if (recent.segments() > 0) {
+            lines.add(Formats.count(recent.segments(), "unfinished segment") + inBucket(recent.bytes())
+                    + ", younger than --age: uploads or deletions that are in progress, or have failed");
         }
         assessment.notExamined().forEach(reason -> lines.add("not examined: " + reason));
         if (lines.isEmpty()) {
@@ -105,6 +115,10 @@ final class AssessmentPrinter {
             lines.add("the bucket was not compared; --bucket finds orphaned and missing objects");
         }
         return lines;
+    }
+
+    private static String inBucket(long bytes) {
+        return bytes == 0 ? "" : " (" + Formats.bytes(bytes) + " in the bucket)";
     }
 
     private List<String> migration() {

@@ -19,6 +19,7 @@ import dev.shelfmark.tool.migrate.TrialImport;
 import dev.shelfmark.tool.repair.BucketComparison;
 import dev.shelfmark.tool.repair.CheckOptions;
 import dev.shelfmark.tool.repair.ConsistencyChecker;
+import dev.shelfmark.tool.repair.RecentLeftovers;
 import dev.shelfmark.tool.report.Report;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,7 +81,8 @@ final class Assessor {
         if (obstacles.stream().noneMatch(each -> each.kind() == Obstacle.Kind.PARTITION_WITHOUT_LEADER)) {
             trial.missingOffsets().ifPresent(obstacles::add);
         }
-        FindingTally findings = check(options, bucket);
+        ConsistencyChecker checker = checker(options, bucket);
+        FindingTally findings = FindingTally.of(checker, trial::catchUp);
         trial.unreadableRecords().ifPresent(obstacles::add);
 
         List<PartitionTotals> partitions = new ArrayList<>();
@@ -97,13 +99,14 @@ final class Assessor {
                 Estimates.catalogue(layout, counts.liveSegments(), events.uploadsPerDay()),
                 bucket != null,
                 findings.counts(),
+                RecentLeftovers.of(checker),
                 findings.notExamined(),
                 obstacles,
                 Estimates.defaultSuffices(counts.events(), heaps));
         return new Result(assessment, findings.report());
     }
 
-    private FindingTally check(CheckOptions options, @Nullable BucketComparison bucket) {
+    private ConsistencyChecker checker(CheckOptions options, @Nullable BucketComparison bucket) {
         progress.line("checking the segments");
         ConsistencyChecker.Sources sources = new ConsistencyChecker.Sources(
                 kafka.clusterId(), PartitionFilter.ALL, copy.listing(), copy.administration(), kafka);
@@ -111,7 +114,7 @@ final class Assessor {
         if (bucket != null) {
             bucket.listFor(checker);
         }
-        return FindingTally.of(checker, trial::catchUp);
+        return checker;
     }
 
     private Assessment.Counts counts(List<PartitionTotals> partitions, Duration readTime) {
@@ -145,7 +148,9 @@ final class Assessor {
     }
 
     /** Writes the HTML report about the copy. */
-    void writeReport(Report report, ResultFile file) {
+    void writeReport(Result result, ResultFile file) {
+        Report report = result.report();
+        new AssessmentPrinter(result.assessment()).sections().forEach(report::summarize);
         report.warn(
                 "This is a copy of Kafka's metadata topic, made by 'shelfmark assess'. Commands that the findings name need a"
                         + " migrated cluster.");

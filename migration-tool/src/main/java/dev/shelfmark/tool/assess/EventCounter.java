@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
@@ -21,8 +22,15 @@ final class EventCounter {
     private final Map<Integer, Long> nextOffsets = new HashMap<>();
     private long events;
     private long uploads;
-    private long recentUploads;
-    private long firstUploadMs = Long.MAX_VALUE;
+    private final Map<TopicIdPartition, History> histories = new HashMap<>();
+    private boolean lacksBeginning;
+
+    /** The time of the first upload, and the number of recent ones. */
+    private record History(long firstMs, long recentUploads) {
+        History plus(History other) {
+            return new History(Math.min(firstMs, other.firstMs), recentUploads + other.recentUploads);
+        }
+    }
 
     EventCounter(Instant now) {
         this.now = now;
@@ -32,13 +40,16 @@ final class EventCounter {
         if (record.offset() < nextOffsets.getOrDefault(record.partition(), 0L)) {
             return;
         }
+        lacksBeginning |= record.offset() > 0 && !nextOffsets.containsKey(record.partition());
         nextOffsets.put(record.partition(), record.offset() + 1);
         events++;
         if (event instanceof RemoteLogSegmentMetadata) {
             uploads++;
-            firstUploadMs = Math.min(firstUploadMs, event.eventTimestampMs());
-            if (event.eventTimestampMs() > now.toEpochMilli() - RECENT.toMillis()) {
-                recentUploads++;
+            long timeMs = event.eventTimestampMs();
+            // What a rollback writes to keep a highest offset has no time.
+            if (timeMs > 0) {
+                boolean isRecent = timeMs > now.minus(RECENT).toEpochMilli();
+                histories.merge(event.topicIdPartition(), new History(timeMs, isRecent ? 1 : 0), History::plus);
             }
         }
     }
@@ -52,10 +63,22 @@ final class EventCounter {
         return uploads;
     }
 
-    /** Returns the rate of the last seven days, or of the whole history if that is shorter. */
+    /**
+     * Returns the rate of the last seven days, or of the whole history if that is shorter. A rollback leaves only the live
+     * segments in the topic, so each partition's history is then as long as its own retention.
+     */
     double uploadsPerDay() {
-        long historyMs = now.toEpochMilli()
-                - Math.min(firstUploadMs, now.minus(SHORTEST_HISTORY).toEpochMilli());
-        return (double) recentUploads * Duration.ofDays(1).toMillis() / Math.min(historyMs, RECENT.toMillis());
+        if (lacksBeginning) {
+            return histories.values().stream().mapToDouble(this::rateOf).sum();
+        }
+        return histories.values().stream()
+                .reduce(History::plus)
+                .map(this::rateOf)
+                .orElse(0.0);
+    }
+
+    private double rateOf(History history) {
+        long lengthMs = Math.max(now.toEpochMilli() - history.firstMs(), SHORTEST_HISTORY.toMillis());
+        return (double) history.recentUploads() * Duration.ofDays(1).toMillis() / Math.min(lengthMs, RECENT.toMillis());
     }
 }

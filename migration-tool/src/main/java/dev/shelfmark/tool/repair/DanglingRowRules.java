@@ -62,17 +62,17 @@ final class DanglingRowRules {
         Integer leader = snapshot.topic().leaders().get(snapshot.key().partition());
         String begun = "begun by broker " + row.brokerId();
         if (leader == null) {
-            return snapshot.finding(
+            return snapshot.leftover(
                     kind, row, begun + "; no leader is known, so it may continue (--bootstrap-server asks)");
         }
         if (leader != row.brokerId()) {
-            return snapshot.finding(kind, row, begun + "; broker " + leader + " leads now")
+            return snapshot.leftover(kind, row, begun + "; broker " + leader + " leads now")
                     .withAction(snapshot.retirementOf(row));
         }
         if (lastVersionByBroker.getOrDefault(leader, -1L) > row.version()) {
-            return snapshot.finding(kind, row, begun + ", which has gone on to a later one")
+            return snapshot.leftover(kind, row, begun + ", which has gone on to a later one")
                     .withAction(snapshot.retirementOf(row));
         }
-        return snapshot.finding(kind, row, begun + ", which leads and has begun no later one: see its log");
+        return snapshot.leftover(kind, row, begun + ", which leads and has begun no later one: see its log");
     }
 }

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param since when it began, by a broker's or the storage's clock, or null
  * @param detail the facts, without a full stop
  * @param action what repairs it; null if the facts permit no change
+ * @param deletableBytes the size of the objects that {@code clean} would delete, at once or after their row is retired
  */
 public record Finding(
         FindingType kind,
@@ -34,7 +35,8 @@ public record Finding(
         @Nullable Integer epoch,
         @Nullable Instant since,
         String detail,
-        @Nullable Action action) {
+        @Nullable Action action,
+        long deletableBytes) {
 
     /** Where a finding is. Topic and id are empty for a whole cluster; the partition is null for a whole topic. */
     public record Place(
@@ -79,7 +81,7 @@ public record Finding(
     record MoveConsumers() implements Action {}
 
     static Finding of(FindingType kind, Place place, String detail) {
-        return new Finding(kind, place, null, null, null, null, null, detail, null);
+        return new Finding(kind, place, null, null, null, null, null, detail, null, 0);
     }
 
     static Finding of(FindingType kind, Place place, SegmentRecord row, String detail) {
@@ -98,24 +100,25 @@ public record Finding(
     }
 
     Finding withSegment(@Nullable String id) {
-        return new Finding(kind, place, id, startOffset, endOffset, epoch, since, detail, action);
+        return new Finding(kind, place, id, startOffset, endOffset, epoch, since, detail, action, deletableBytes);
     }
 
     Finding withOffsets(@Nullable Long start, @Nullable Long end, @Nullable Integer ofEpoch) {
-        return new Finding(kind, place, segmentId, start, end, ofEpoch, since, detail, action);
+        return new Finding(kind, place, segmentId, start, end, ofEpoch, since, detail, action, deletableBytes);
     }
 
     Finding withSince(@Nullable Instant began) {
-        return new Finding(kind, place, segmentId, startOffset, endOffset, epoch, began, detail, action);
+        return new Finding(
+                kind, place, segmentId, startOffset, endOffset, epoch, began, detail, action, deletableBytes);
     }
 
     Finding withAction(@Nullable Action newAction) {
-        return new Finding(kind, place, segmentId, startOffset, endOffset, epoch, since, detail, newAction);
+        return new Finding(
+                kind, place, segmentId, startOffset, endOffset, epoch, since, detail, newAction, deletableBytes);
     }
 
-    /** Returns the size of the objects that {@code clean} would delete for this finding; 0 if there are none. */
-    public long deletableBytes() {
-        return action instanceof DeleteObjects deletion ? deletion.objects().size() : 0;
+    Finding withDeletableBytes(long bytes) {
+        return new Finding(kind, place, segmentId, startOffset, endOffset, epoch, since, detail, action, bytes);
     }
 
     /** The objects of a finding that is resolved by deleting them. */

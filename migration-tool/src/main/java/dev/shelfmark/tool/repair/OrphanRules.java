@@ -153,8 +153,7 @@ final class OrphanRules {
         if (isRecent(objects)) {
             return Optional.empty();
         }
-        return Optional.of(
-                finding(FindingType.ORPHAN, objects, why).withAction(new Finding.DeleteObjects(objects.stored())));
+        return Optional.of(deletion(FindingType.ORPHAN, objects, why));
     }
 
     /** Recent objects are never deleted. These are reported all the same, because records are at stake. */
@@ -162,7 +161,13 @@ final class OrphanRules {
         if (isRecent(objects)) {
             return Optional.of(finding(kind, objects, why + "; younger than --age"));
         }
-        return Optional.of(finding(kind, objects, why).withAction(new Finding.DeleteObjects(objects.stored())));
+        return Optional.of(deletion(kind, objects, why));
+    }
+
+    private Finding deletion(FindingType kind, BucketIndex.Segment objects, String why) {
+        return finding(kind, objects, why)
+                .withAction(new Finding.DeleteObjects(objects.stored()))
+                .withDeletableBytes(objects.stored().size());
     }
 
     private boolean isRecent(BucketIndex.Segment objects) {

@@ -107,6 +107,17 @@ record PartitionSnapshot(
         return Finding.of(kind, place(), row, detail);
     }
 
+    /** A finding about a row whose objects {@code clean} deletes once it is retired. */
+    Finding leftover(FindingType kind, SegmentRecord row, String detail) {
+        return finding(kind, row, detail).withDeletableBytes(storedBytes(row));
+    }
+
+    /** The size of a row's objects; 0 if no bucket was named. */
+    long storedBytes(SegmentRecord row) {
+        BucketIndex.Segment found = objectsOf(row);
+        return found == null ? 0 : found.stored().size();
+    }
+
     BucketIndex.@Nullable Segment objectsOf(SegmentRecord row) {
         return objects == null ? null : objects.get(row.segmentId());
     }

@@ -43,7 +43,7 @@ final class SegmentRules {
     private static List<Finding> evaluateDeletedTopic(PartitionSnapshot snapshot) {
         List<Finding> findings = new ArrayList<>();
         for (SegmentRecord row : snapshot.rows().live()) {
-            findings.add(snapshot.finding(FindingType.UNKNOWN_TOPIC, row, "the cluster has no topic of this id")
+            findings.add(snapshot.leftover(FindingType.UNKNOWN_TOPIC, row, "the cluster has no topic of this id")
                     .withAction(snapshot.retirementOf(row)));
         }
         findings.addAll(OrphanRules.evaluate(snapshot, SegmentCoverage.EMPTY, List.of()));
@@ -57,9 +57,9 @@ final class SegmentRules {
             String detail = "remote.storage.enable is false";
             if (!snapshot.isInFlight(row)) {
                 findings.add(
-                        snapshot.finding(FindingType.TIERING_OFF, row, detail).withAction(snapshot.retirementOf(row)));
+                        snapshot.leftover(FindingType.TIERING_OFF, row, detail).withAction(snapshot.retirementOf(row)));
             } else if (row.state() != SegmentState.DELETE_SEGMENT_STARTED || row.eventTimestampMs() < stalledMs) {
-                findings.add(snapshot.finding(
+                findings.add(snapshot.leftover(
                         FindingType.TIERING_OFF, row, detail + "; younger than --age, so --retire leaves it"));
             }
         }

@@ -20,6 +20,15 @@ public final class Report {
 
     private final ReportFindings findings = new ReportFindings();
     private final List<String> warnings = new ArrayList<>();
+    private final List<Section> summary = new ArrayList<>();
+
+    /** Lines of plain text under a title. */
+    public record Section(String title, List<String> lines) {}
+
+    /** Adds a section to the summary at the top of the page. */
+    public void summarize(Section section) {
+        summary.add(section);
+    }
 
     /** Adds a finding. */
     public void add(Finding finding) {
@@ -46,6 +55,6 @@ public final class Report {
         if (reader.unreadableRows() > 0) {
             warn("The figures are incomplete: " + Formats.count(reader.unreadableRows(), "row") + " cannot be read.");
         }
-        return new ReportPage(scope, now, warnings, figures, findings);
+        return new ReportPage(scope, now, warnings, summary, figures, findings);
     }
 }

@@ -33,7 +33,13 @@ import org.jspecify.annotations.Nullable;
  * @param scope the clusters and the filter, in words
  * @param warnings what was not examined, or may be out of date
  */
-record ReportPage(String scope, Instant now, List<String> warnings, ReportFigures figures, ReportFindings findings) {
+record ReportPage(
+        String scope,
+        Instant now,
+        List<String> warnings,
+        List<Report.Section> summary,
+        ReportFigures figures,
+        ReportFindings findings) {
 
     private static final int SHOWN_TOPICS = 100;
     private static final int DAY_WIDTH = 10;
@@ -64,6 +70,8 @@ record ReportPage(String scope, Instant now, List<String> warnings, ReportFigure
         model.put("scope", scope);
         model.put("time", Formats.time(now));
         model.put("warnings", warnings);
+        model.put("hasSummary", !summary.isEmpty());
+        model.put("summary", summary);
         model.put("totals", totals());
         model.put("chart", chart());
         model.put("topics", biggestTopics());

@@ -98,6 +98,9 @@ class AssessCommandTest extends MigratingCluster {
         assertThat(screen).contains("orders: 2.0 KiB in 2 segments", "1 DANGLING_COPY", "Kafka's default will do");
         assertThat(screen.lines()).hasSizeLessThan(25);
         assertThat(report).content().contains("DANGLING_COPY", "shelfmark assess");
+        assertThat(report)
+                .content()
+                .contains("default will do", "broker 1: about", "a month on demand", "stands in the way");
     }
 
     @Test
@@ -164,5 +167,27 @@ class AssessCommandTest extends MigratingCluster {
         assertThat(Pattern.compile("\"(\\w+)\":").matcher(json(1).toString()).results())
                 .isNotEmpty()
                 .allSatisfy(field -> assertThat(page).contains("`" + field.group(1) + "`"));
+    }
+
+    @Test
+    void afterARollbackTheRateIsThatOfTheSegmentsThatAreLeft() throws IOException {
+        shell.brokers = new MemoryBrokers(Shell.CLUSTER, 1);
+        shell.brokers.write(0, new byte[1]);
+        shell.brokers.truncate(0, 1);
+        // One topic keeps its segments for two hours, the other for long.
+        TopicIdPartition archive = new TopicIdPartition(Uuid.randomUuid(), 0, "archive");
+        began(archive, 0, Shell.NOW.minus(Duration.ofDays(30)).toEpochMilli());
+        for (int i = 0; i < 20; i++) {
+            began(ORDERS, 1_000 + i, Shell.NOW.minusSeconds(7_200 - 360 * i).toEpochMilli());
+        }
+        // What a rollback writes to keep a highest offset has no time.
+        began(ORDERS, 999, 0);
+
+        assertThat(json(0).at("/catalogue/segmentsPerDay").asLong()).isEqualTo(240);
+    }
+
+    private void began(TopicIdPartition partition, long offset, long timeMs) {
+        shell.brokers.write(new RemoteLogSegmentMetadata(
+                RemoteLogSegmentId.generateNew(partition), offset, offset, 5, 1, timeMs, 0, Map.of(0, offset)));
     }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.console.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,12 +26,17 @@ class AssessBucketTest extends TieredCluster {
         super(directory);
     }
 
-    private void reportToKafka(SegmentRecord segment) {
+    private RemoteLogSegmentMetadata reportBegin(SegmentRecord segment) {
         TopicIdPartition partition = new TopicIdPartition(
                 KafkaMapping.uuid(orders.key().topicId()), orders.key().partition(), TOPIC);
         RemoteLogSegmentMetadata started =
                 KafkaMapping.segment(partition, in(SegmentState.COPY_SEGMENT_STARTED, segment));
         shell.brokers.write(started);
+        return started;
+    }
+
+    private void reportToKafka(SegmentRecord segment) {
+        RemoteLogSegmentMetadata started = reportBegin(segment);
         shell.brokers.write(new RemoteLogSegmentMetadataUpdate(
                 started.remoteLogSegmentId(),
                 segment.eventTimestampMs(),
@@ -54,5 +60,27 @@ class AssessBucketTest extends TieredCluster {
 
         assertThat(findings.findValuesAsText("kind")).containsExactly("ORPHAN");
         assertThat(findings.get(0).get("bytes").asLong()).isEqualTo(Files.size(object(orders, expired, "log")));
+    }
+
+    @Test
+    void countsTheBytesThatFailedUploadsHaveLeft() throws IOException {
+        reportToKafka(upload(segment(0, 99)));
+        for (int i = 0; i < 9; i++) {
+            reportBegin(upload(at(Shell.NOW.minusSeconds(600 - i), segment(100, 199)), "log", "indexes"));
+        }
+        long bytes = 9L * (4711 + AivenObjects.INDEX_BYTES);
+        String assess = "assess" + BROKERS + " --prefix prod --bucket " + bucket;
+
+        JsonNode old = Json.MAPPER.readTree(
+                shell.run(assess + " --age 1m --output json").out());
+        assertThat(old.at("/findings/0/kind").asText()).isEqualTo("DANGLING_COPY");
+        assertThat(old.at("/findings/0/bytes").asLong()).isEqualTo(bytes);
+        assertThat(old.at("/recent/segments").asLong(-1)).isZero();
+
+        JsonNode young =
+                Json.MAPPER.readTree(shell.run(assess + " --output json").out());
+        assertThat(young.get("findings")).isEmpty();
+        assertThat(young.at("/recent/bytes").asLong()).isEqualTo(bytes);
+        assertThat(shell.run(assess).out()).contains("9 unfinished segments (44.3 KiB in the bucket)");
     }
 }
