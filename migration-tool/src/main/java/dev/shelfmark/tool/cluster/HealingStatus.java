@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -134,9 +135,17 @@ public final class HealingStatus {
 
     /** Names the quarantined partitions and their causes in a sentence without a full stop; empty if there are none. */
     public Optional<String> describeQuarantines(CatalogueListing listing) {
+        return describeQuarantines(listing, (key, topic) -> true);
+    }
+
+    /** The same for the partitions that are selected by their key and their topic's name. */
+    public Optional<String> describeQuarantines(CatalogueListing listing, BiPredicate<PartitionKey, String> selected) {
         List<String> partitions = new ArrayList<>();
         for (PartitionKey key : named.keySet()) {
-            List<Quarantine> quarantines = readQuarantines(listing, key);
+            // Without its name, the topic may be any.
+            boolean isSelected =
+                    topicNameOf(key).map(topic -> selected.test(key, topic)).orElse(true);
+            List<Quarantine> quarantines = isSelected ? readQuarantines(listing, key) : List.of();
             if (!quarantines.isEmpty()) {
                 partitions.add(topicNameOf(key).orElse(TextualId.of(key.topicId())) + "-" + key.partition() + " ("
                         + describe(quarantines) + ")");

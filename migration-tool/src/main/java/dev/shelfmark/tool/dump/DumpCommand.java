@@ -106,6 +106,9 @@ public final class DumpCommand extends InspectCommand {
             out().flush();
         }
         err().println("printed " + Formats.count(printer.printed(), "record"));
+        if (mayLackRows()) {
+            exitWith(ExitCode.REFUSED.code());
+        }
     }
 
     private RecordSelection selection() {

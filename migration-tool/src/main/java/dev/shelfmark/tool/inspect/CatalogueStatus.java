@@ -80,8 +80,9 @@ record CatalogueStatus(
         byCause.forEach((cause, partitions) -> statements.add(new Statement(
                 Situation.QUARANTINED,
                 "QUARANTINED: " + name(partitions) + ", because " + cause
-                        + ". Brokers neither upload, delete nor read its tiered data.",
-                "Run '" + HealingStatus.REPAIR_COMMAND + "'.",
+                        + ". Brokers neither upload, delete nor read its tiered data. Rows may be missing, so the remote"
+                        + " figures below may be too low.",
+                "Run '" + HealingStatus.REPAIR_COMMAND + "', which brings the rows back.",
                 partitions)));
         return statements;
     }
@@ -139,6 +140,12 @@ record CatalogueStatus(
     /** Returns whether this status already explains why the leader of a log uploads nothing. */
     boolean blocksUploads(@Nullable PartitionLog log) {
         return ofCluster.isPresent() || (log != null && (ofLeaders.containsKey(log.leader()) || isQuarantined(log)));
+    }
+
+    /** Returns whether a gap between a partition's rows says nothing about its records. */
+    boolean mayLackRows(PartitionLog log) {
+        return isQuarantined(log)
+                || ofCluster.filter(why -> why.situation() == Situation.HEALING).isPresent();
     }
 
     private boolean isQuarantined(PartitionLog log) {

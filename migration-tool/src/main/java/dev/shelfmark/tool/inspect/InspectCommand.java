@@ -1,9 +1,14 @@
 package dev.shelfmark.tool.inspect;
 
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.tool.cli.PartitionFilter;
 import dev.shelfmark.tool.cli.SelectionOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
+import dev.shelfmark.tool.cluster.HealingStatus;
+import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.SourceOfTruthNotice;
 import dev.shelfmark.tool.console.Formats;
 import dev.shelfmark.tool.failure.CommandException;
@@ -22,18 +27,50 @@ public abstract class InspectCommand extends ToolCommand {
     @Mixin
     private final SelectionOptions selection = new SelectionOptions();
 
+    private boolean mayLackRows;
+
     @Override
     protected final void run() {
         CatalogueListing listing = selection.openListing(target());
         SourceOfTruthNotice.ofAll(
                         listing.clusters(), filter().cluster(), context().now())
                 .forEach(this::printNote);
+        listing.clusters().stream()
+                .map(ClusterRecord::clusterId)
+                .filter(id -> filter().cluster() == null || id.equals(filter().cluster()))
+                .forEach(id -> whyRowsMayBeMissing(id, listing).ifPresent(this::warnOfMissingRows));
         CatalogueReader reader = new CatalogueReader(listing, context(), progress());
         run(reader);
         if (reader.unreadableRows() > 0) {
             throw CommandException.refused("the result is incomplete, because "
                     + Formats.count(reader.unreadableRows(), "row") + " cannot be read; run 'shelfmark check'");
         }
+    }
+
+    private Optional<String> whyRowsMayBeMissing(String clusterId, CatalogueListing listing) {
+        StoreAdministration administration = target().administration();
+        try {
+            if (Refusals.read(administration, clusterId, context().now()).isCatalogueRefused()) {
+                return Optional.of("brokers refuse the catalogue of cluster " + clusterId);
+            }
+            HealingStatus healing = HealingStatus.read(administration, clusterId);
+            return healing.isHealing()
+                    ? Optional.of(HealingStatus.ROUND_UNDER_WAY)
+                    : healing.describeQuarantines(listing, filter()::selects);
+        } catch (StoreException.Corrupt e) {
+            return Optional.of("it is not known what the brokers of cluster " + clusterId + " have quarantined");
+        }
+    }
+
+    private void warnOfMissingRows(String why) {
+        mayLackRows = true;
+        err().println("warning: rows may be missing, because " + why + "; '" + HealingStatus.REPAIR_COMMAND
+                + "' brings them back");
+    }
+
+    /** Whether brokers doubt that the selected partitions have all their rows. The operator has been warned. */
+    protected final boolean mayLackRows() {
+        return mayLackRows;
     }
 
     /** Does the work. If the reader meets unreadable rows, the command fails afterwards. */

@@ -71,7 +71,11 @@ record TopicExplainer(
     private List<Coverage.Gap> gaps(
             PartitionKey key, PartitionFacts partition, Map<TopicPartition, Long> latestTiered) {
         PartitionLog log = partition.log();
-        if (brokers == null || log == null || partition.damaged() || !latestTiered.containsKey(log.partition())) {
+        if (brokers == null
+                || log == null
+                || partition.damaged()
+                || catalogue.mayLackRows(log)
+                || !latestTiered.containsKey(log.partition())) {
             return List.of();
         }
         TopicIdPartition id = new TopicIdPartition(KafkaMapping.uuid(key.topicId()), log.partition());

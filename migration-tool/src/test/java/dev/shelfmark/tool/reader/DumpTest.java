@@ -201,4 +201,17 @@ final class DumpTest {
 
         assertThat(dump("").exits(2).err()).contains("several topics match", "--topic ID");
     }
+
+    @Test
+    void aQuarantinedPartitionMayLackRowsEvenIfItHasNone() throws IOException {
+        orders.write(1).upload();
+        orders.quarantine(1);
+
+        Shell.Result result = dump("").exits(1);
+
+        assertThat(offsets(result)).containsExactly(0, 1);
+        assertThat(result.err()).contains("rows may be missing", "orders-1", "shelfmark repair");
+        assertThat(dump("--partition 0").exits(0).err()).doesNotContain("missing");
+        assertThat(orders.shell.runConfigured("segments").exits(0).err()).contains("rows may be missing");
+    }
 }

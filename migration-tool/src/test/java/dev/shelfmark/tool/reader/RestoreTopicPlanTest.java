@@ -83,4 +83,13 @@ final class RestoreTopicPlanTest {
         assertThat(result.out().lines()).contains("0,5,0,2");
         assertThat(result.err()).contains("no row holds some of the offsets");
     }
+
+    @Test
+    void aQuarantinedPartitionIsNotTakenForComplete() throws IOException {
+        orders.write(1).upload();
+        orders.quarantine(0);
+
+        assertThat(plan("").exits(1).err())
+                .contains("rows may be missing", "orders-0", "shelfmark repair", "--skip-missing copies");
+    }
 }

@@ -2,8 +2,14 @@ package dev.shelfmark.tool.reader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerStatus;
+import dev.shelfmark.store.cluster.Quarantine;
+import dev.shelfmark.store.cluster.QuarantineNotice;
+import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import java.io.File;
@@ -226,5 +232,17 @@ final class TieredPartition {
         return log.subMap(row.startOffset(), offset).values().stream()
                 .mapToInt(MemoryRecords::sizeInBytes)
                 .sum();
+    }
+
+    /** Lets broker 1 report that this partition of the topic has lost changes. */
+    void quarantine(int partition) {
+        PartitionKey key = new PartitionKey(Shell.CLUSTER, rows.key().topicId(), partition);
+        QuarantineNotice notice = new QuarantineNotice(
+                List.of(new QuarantinedPartition(key, "orders", Quarantine.rolledBack(9, 1))), 0, 0);
+        shell.store().initCatalogueId(Shell.CLUSTER, "id");
+        shell.store()
+                .putProgress(
+                        Shell.CLUSTER,
+                        new BrokerProgress(1, 0, BrokerStatus.of("id").withQuarantine(notice)));
     }
 }

@@ -115,6 +115,10 @@ public final class RestoreTopicCommand extends InspectCommand {
         if (filter().topic() == null) {
             throw CommandException.usage("--topic is missing: give the name or the id of the deleted topic");
         }
+        if (mayLackRows() && !skipMissing) {
+            throw CommandException.refused("the copy could lack records whose objects exist; run 'shelfmark repair'"
+                    + " first. Otherwise --skip-missing copies what has a row");
+        }
         output.require(COLUMNS);
         SegmentLayout names = SegmentLayout.named(layout);
         Optional<ResultFile> objects = Optional.ofNullable(objectsFile).map(file -> new ResultFile("--objects", file));
