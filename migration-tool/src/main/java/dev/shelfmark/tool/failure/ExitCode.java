@@ -5,7 +5,7 @@ import dev.shelfmark.store.StoreException;
 /** The exit codes of the command. */
 public enum ExitCode {
     OK(0, "Done, or nothing was to be done."),
-    REFUSED(1, "Refused, as the message says, or a check found something. A refusal changes nothing."),
+    REFUSED(1, "Refused or stopped, or a check found something. The messages say what was changed before that."),
     USAGE(2, "The command line or the configuration is wrong."),
     STORE(3, "The store cannot be reached, denies access, or its schema does not fit this build."),
     KAFKA(4, "The Kafka cluster cannot be reached, denies access, or holds what cannot be read."),

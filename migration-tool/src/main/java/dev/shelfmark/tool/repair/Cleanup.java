@@ -70,19 +70,23 @@ final class Cleanup {
         requireTrustedCatalogue();
         // Everything is checked before anything is deleted: any partition may show that the catalogue is old.
         requireKnownCopies(checker.checkPartitions(Cleanup::requireTrust));
+        CheckSummary summary;
         try (Workers requests = new Workers(
                 parallelRequests, parallelRequests, session.context().stopped())) {
             ObjectDeleter deleter = new ObjectDeleter(checker, bucket, requests);
-            CheckSummary summary = forEachPartition(approved, Outcome.DELETED, deleter::delete);
-            return summary.isComplete() && changedSegments == 0 && quarantinedPartitions == 0
-                    ? ExitCode.OK
-                    : ExitCode.REFUSED;
-        } finally {
-            String left = changedSegments > 0
-                    ? "; " + Formats.count(changedSegments, "segment") + " had changed: plan again"
-                    : "";
-            session.print("deleted " + total() + left);
+            summary = forEachPartition(approved, Outcome.DELETED, deleter::delete);
+        } catch (RuntimeException e) {
+            // Requests that were under way are not counted.
+            session.print("stopped after deleting at least " + total());
+            throw e;
         }
+        String left = changedSegments > 0
+                ? "; " + Formats.count(changedSegments, "segment") + " had changed: plan again"
+                : "";
+        session.print("deleted " + total() + left);
+        return summary.isComplete() && changedSegments == 0 && quarantinedPartitions == 0
+                ? ExitCode.OK
+                : ExitCode.REFUSED;
     }
 
     private CheckSummary forEachPartition(Predicate<Finding> wanted, Outcome outcome, Handler handler) {
@@ -147,7 +151,7 @@ final class Cleanup {
         for (Finding finding : findings) {
             if (finding.needsRecovery() || UNTRUSTED.contains(finding.kind())) {
                 throw finding.toRefusal(
-                        "This catalogue may not know every object that is needed, so nothing is deleted"
+                        "This catalogue may not know every object that is needed, so no object may be deleted"
                                 + " until that is resolved. Is it the one that the brokers use? 'shelfmark check' names the next step");
             }
         }

@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ final class RepairExecutor {
 
     private final CatalogueStore store;
     private final Runnable beforeCommit;
+    private final AtomicLong changes = new AtomicLong();
 
     /**
      * Creates an executor.
@@ -57,6 +59,11 @@ final class RepairExecutor {
     RepairExecutor(CatalogueStore store, Runnable beforeCommit) {
         this.store = store;
         this.beforeCommit = beforeCommit;
+    }
+
+    /** Returns how many actions are known to have applied. Thread-safe. */
+    long changes() {
+        return changes.get();
     }
 
     /** Carries out the actions of one partition's findings, heads first. Returns those that did not apply. */
@@ -75,7 +82,9 @@ final class RepairExecutor {
                 retry(() -> store.administration().discardUnreadable(key));
             } else {
                 rows.add(finding);
+                continue;
             }
+            changes.incrementAndGet();
         }
         Lists.partition(rows, store.maxSegmentsPerCommit()).forEach(batch -> putRows(batch, failed));
         return failed;
@@ -135,6 +144,8 @@ final class RepairExecutor {
     private void putRows(List<Finding> batch, Set<Finding> failed) {
         try {
             retry(() -> commitRows(batch.get(0).place(), batch, failed));
+            changes.addAndGet(
+                    batch.stream().filter(finding -> !failed.contains(finding)).count());
         } catch (StoreException.Unsupported e) {
             // A segment that exceeds the store's limits must not cost the others.
             if (batch.size() == 1) {

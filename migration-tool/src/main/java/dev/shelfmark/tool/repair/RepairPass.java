@@ -183,6 +183,9 @@ final class RepairPass implements AutoCloseable {
         if (isComplete) {
             printHints();
             session.print(totals());
+        } else if (executor != null) {
+            session.print("stopped after " + Formats.count(executor.changes(), "change")
+                    + "; what was changed stays, and the same command continues from there");
         }
     }
 

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,7 +125,7 @@ final class CleanCommandTest extends TieredCluster {
         // Other segments have its records, but a newer catalogue would answer with this one.
         upload(at(MONTH_AGO.plusSeconds(3600), segment(150, 249)));
 
-        assertThat(clean(" --yes").exits(1).err()).contains("MISSING_ROW in orders-7", "nothing is deleted");
+        assertThat(clean(" --yes").exits(1).err()).contains("MISSING_ROW in orders-7", "no object may be deleted");
         assertThat(exists(orphan)).isTrue();
     }
 
@@ -227,7 +228,7 @@ final class CleanCommandTest extends TieredCluster {
         write(object(orders, live, "rsm-manifest"), new byte[0], MONTH_AGO);
         upload(segment(100, 199));
 
-        assertThat(clean("").exits(1).err()).contains("MISSING_ROW", "nothing is deleted");
+        assertThat(clean("").exits(1).err()).contains("MISSING_ROW", "no object may be deleted");
     }
 
     @ParameterizedTest
@@ -239,14 +240,14 @@ final class CleanCommandTest extends TieredCluster {
         shell.brokers.onRegistered =
                 () -> write(object(orders, upload(damaged), "rsm-manifest"), new byte[0], MONTH_AGO);
 
-        assertThat(clean("").exits(1).err()).contains("MISSING_ROW", "nothing is deleted");
+        assertThat(clean("").exits(1).err()).contains("MISSING_ROW", "no object may be deleted");
     }
 
     @Test
     void theOnlyGoodCopyIsNoDuplicateOfAnEmptyLog() {
         write(object(orders, live, "log"), new byte[0], MONTH_AGO);
         SegmentRecord good = upload(segment(100, 199));
-        assertThat(clean("").exits(1).err()).contains("MISSING_ROW", "nothing is deleted");
+        assertThat(clean("").exits(1).err()).contains("MISSING_ROW", "no object may be deleted");
 
         repair(" --yes").exits(0);
 
@@ -278,7 +279,7 @@ final class CleanCommandTest extends TieredCluster {
         shell.store().initCatalogueId(Shell.CLUSTER, "catalogue");
         shell.store().putRegistration(Shell.CLUSTER, 1, Shell.refusing(Shell.NOW, "the database has moved"));
 
-        assertThat(clean(" --yes").exits(1).err()).contains("CLOSED_BROKER", "nothing is deleted");
+        assertThat(clean(" --yes").exits(1).err()).contains("CLOSED_BROKER", "no object may be deleted");
         assertThat(exists(orphan)).isTrue();
     }
 
@@ -339,5 +340,22 @@ final class CleanCommandTest extends TieredCluster {
                         "{\"kind\":\"ORPHAN\",\"cluster\":\"" + Shell.CLUSTER + "\",\"topic\":\"orders\",\"objects\":[")
                 .contains("{\"key\":\"" + bucket.relativize(log) + "\",\"size\":" + Files.size(log)
                         + ",\"lastModified\":\"" + MONTH_AGO.truncatedTo(ChronoUnit.SECONDS) + "\"}");
+    }
+
+    @Test
+    void aRefusalAfterTheFirstDeletionsSaysSo() {
+        AuditFixture later = AuditFixture.of(shell.store(), TOPIC, 8);
+        later.put(upload(later, segment(0, 99)));
+        clean("").exits(0);
+        // Between the pass that looks for an old catalogue and the one that deletes, the later partition is damaged.
+        shell.brokers.onLogRanges = () -> shell.brokers.onLogRanges = () -> shell.brokers.onLogRanges = () -> {
+            shell.brokers.onLogRanges = () -> {};
+            later.headOf(5, 99, Map.of());
+        };
+
+        assertThat(clean(" --yes").exits(1).err())
+                .contains("HEAD_MISMATCH", "stopped after deleting at least 3 objects")
+                .doesNotContain("nothing is deleted");
+        assertThat(exists(orphan)).isFalse();
     }
 }

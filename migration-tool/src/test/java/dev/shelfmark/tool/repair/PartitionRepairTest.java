@@ -4,6 +4,7 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -24,6 +25,8 @@ import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.cluster.HealingStatus;
+import dev.shelfmark.tool.kafka.MemoryBrokers;
+import dev.shelfmark.tool.kafka.PartitionLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,6 +38,8 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -285,7 +290,7 @@ final class PartitionRepairTest extends TieredCluster {
         for (String command : List.of("state", "explain orders", "rollback --check" + BROKERS)) {
             assertThat(shell.runConfigured(command).terminal()).contains(HealingStatus.ROUND_UNDER_WAY);
         }
-        assertThat(clean("").exits(1).err()).contains("HEALING", "nothing is deleted");
+        assertThat(clean("").exits(1).err()).contains("HEALING", "no object may be deleted");
         assertThat(repair(" --yes").exits(1).err()).contains(HealingStatus.ROUND_UNDER_WAY, "Nothing was changed");
         assertThat(rows()).hasSize(1);
     }
@@ -369,5 +374,33 @@ final class PartitionRepairTest extends TieredCluster {
 
         shell.store().putRegistration(Shell.CLUSTER, 3, BrokerRegistration.stopped(""));
         check("").exits(0);
+    }
+
+    @Test
+    void explainDoesNotCallTheRecordsOfAQuarantinedPartitionLost() {
+        upload(segment(100, 199));
+        TopicPartition partition = new TopicPartition(TOPIC, 7);
+        shell.brokers.logs.put(
+                new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), partition),
+                new PartitionLog(partition, MemoryBrokers.tiered(TOPIC), 1, 0, 200, 210, 210, 100, 0));
+        assertThat(shell.runConfigured("explain orders" + BROKERS).out()).contains("UNREADABLE");
+
+        quarantine(orders, UNPROVED);
+
+        assertThat(shell.runConfigured("explain orders --output csv" + BROKERS).out())
+                .contains("Rows may be missing", "shelfmark repair")
+                .doesNotContain("UNREADABLE");
+    }
+
+    @Test
+    void aRunThatEndsHalfWaySaysWhatItHasChanged() {
+        SegmentRecord lost = upload(segment(100, 199));
+        shell.brokers.onLogRanges = () -> {
+            if (state(lost) != null) {
+                beginRound();
+            }
+        };
+
+        assertThat(repair(" --yes").exits(1).err()).contains("failed over", "stopped after 1 change");
     }
 }

@@ -74,7 +74,7 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(kinds()).containsExactly("GAP");
 
         upload(lost);
-        assertThat(clean("").exits(1).err()).contains("its row was retired", "nothing is deleted");
+        assertThat(clean("").exits(1).err()).contains("its row was retired", "no object may be deleted");
         repair(" --yes").exits(0);
         assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
         check("").exits(0);
