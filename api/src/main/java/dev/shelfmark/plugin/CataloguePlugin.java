@@ -6,6 +6,7 @@ import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.cluster.ClusterGate;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
 import dev.shelfmark.plugin.cluster.ClusterWatch.Acknowledgement;

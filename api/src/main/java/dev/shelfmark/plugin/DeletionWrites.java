@@ -1,6 +1,7 @@
 package dev.shelfmark.plugin;
 
 import dev.shelfmark.kafka.KafkaExceptions;
+import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
 import dev.shelfmark.plugin.writes.WriteRequest;
 import dev.shelfmark.plugin.writes.WriteWindow;

@@ -1,8 +1,8 @@
 package dev.shelfmark.plugin.bridge;
 
 import dev.shelfmark.kafka.KafkaExceptions;
-import dev.shelfmark.plugin.BrokerThread;
 import dev.shelfmark.plugin.CataloguePlugin;
+import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
 import dev.shelfmark.plugin.cluster.ClusterWatch.Acknowledgement;
 import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;

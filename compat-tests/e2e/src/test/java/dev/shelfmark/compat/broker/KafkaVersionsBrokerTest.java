@@ -6,7 +6,7 @@ import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.compat.harness.WriteFault;
 import dev.shelfmark.compat.remote.StoragePoint;
-import dev.shelfmark.plugin.BrokerThread;
+import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.servers.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;

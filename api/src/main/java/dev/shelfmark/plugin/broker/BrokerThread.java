@@ -1,4 +1,4 @@
-package dev.shelfmark.plugin;
+package dev.shelfmark.plugin.broker;
 
 import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.retry.Backoff;
@@ -109,7 +109,7 @@ public enum BrokerThread {
     }
 
     /** Returns how long such a thread may wait for the store. */
-    ReadPolicy readPolicy() {
+    public ReadPolicy readPolicy() {
         return switch (this) {
             case TIERING, FOLLOWER -> new ReadPolicy(LONG, Duration.ZERO, true);
             case RETENTION -> new ReadPolicy(LONG, RETRY_SELDOM, false);

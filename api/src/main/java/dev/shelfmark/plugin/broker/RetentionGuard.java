@@ -1,4 +1,4 @@
-package dev.shelfmark.plugin;
+package dev.shelfmark.plugin.broker;
 
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.retry.Ticker;

@@ -1,4 +1,4 @@
-package dev.shelfmark.plugin;
+package dev.shelfmark.plugin.broker;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package dev.shelfmark.plugin;
+package dev.shelfmark.plugin.broker;
 
 import java.util.ArrayList;
 import java.util.Iterator;
