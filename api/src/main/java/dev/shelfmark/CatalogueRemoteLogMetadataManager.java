@@ -159,12 +159,12 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
             throws RemoteStorageException {
         retentionPasses.end();
         try {
-            Iterator<RemoteLogSegmentMetadata> segments = read(
-                    "list", catalogue -> list(catalogue, partition), topic -> topic.listRemoteLogSegments(partition));
-            if (BrokerThread.current().mayRunRetention()) {
-                retentionPasses.begin(partition);
-            }
-            return segments;
+            return retentionPasses.begin(
+                    partition,
+                    read(
+                            "list",
+                            catalogue -> list(catalogue, partition),
+                            topic -> topic.listRemoteLogSegments(partition)));
         } catch (ReplicaNotAvailableException e) {
             if (BrokerThread.current() == BrokerThread.METADATA) {
                 plugin().deletions().logAbandoned(partition, e);
@@ -188,7 +188,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
                 "list-epoch",
                 catalogue -> catalogue.list(key(partition), epoch, toKafka(partition)),
                 topic -> topic.listRemoteLogSegments(partition, epoch));
-        return retentionPasses.visibleSegments(partition, epoch, segments);
+        return retentionPasses.ofEpoch(partition, segments);
     }
 
     @Override
@@ -210,6 +210,9 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
         } catch (ReplicaNotAvailableException e) {
             retentionPasses.onReadFailure();
             throw BrokerThread.delayed(e);
+        } catch (RemoteStorageException | RuntimeException e) {
+            retentionPasses.onReadFailure();
+            throw e;
         }
     }
 
@@ -227,6 +230,8 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
         if (plugin != null) {
             retentionGuard.onBecomeLeader(leaders);
             retentionGuard.onResignation(followers);
+            retentionPasses.onBecomeLeader(leaders);
+            retentionPasses.onResignation(followers);
             plugin.onLeadershipChanges(leaders, followers);
         }
         if (bridge != null) {
@@ -240,7 +245,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
         if (plugin != null) {
             retentionGuard.onStopPartitions(partitions);
             partitions.forEach(partition -> polls.forget(key(partition)));
-            retentionPasses.onStopPartitions(partitions);
+            retentionPasses.onResignation(partitions);
             plugin.onStopPartitions(partitions);
         }
         if (bridge != null) {

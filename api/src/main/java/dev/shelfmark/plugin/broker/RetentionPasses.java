@@ -1,45 +1,74 @@
 package dev.shelfmark.plugin.broker;
 
-import java.util.ArrayList;
+import dev.shelfmark.kafka.KafkaExceptions;
+import java.util.Collection;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes Kafka's retention finish an interrupted batch of deletions before it selects more segments.
+ * Keeps Kafka's retention by size from giving up records twice.
  *
- * <p>A retention pass lists the whole partition, walks the lists of its epochs up to the first segment to keep, moves
- * the log start offset, and then deletes the selected segments one by one. The first failure ends the pass. The next
- * pass counts the remaining segments as part of the log, so retention by size would give up as many records again, with
- * every pass.
+ * <p>A pass of retention lists the partition, adds up the sizes, walks the lists of the epochs up to the first segment to
+ * keep, moves the log start offset, and then deletes one segment after the other. Segments below the log start offset
+ * count towards the size, but their deletion does not lower it. So a pass that meets some gives up as many records again.
+ * It meets some after a deletion has failed, after another leader was interrupted, and when deleted rows come back.
  *
- * <p>So after an interrupted pass, the lists of epochs show the next pass only the segments that the interrupted one
- * had walked past. Kafka still decides what to delete: hiding a segment from retention can only delay its deletion.
- * All other callers see every segment.
+ * <p>Kafka does not tell the log start offset. So <b>a pass may count tiered segments only if it finds those that this
+ * leader's last pass has left</b>, and newer ones. Any other pass sees them {@link Uncounted}, and removes only what lies
+ * below the log start offset or is too old. The segments themselves are compared, so it does not matter what has changed
+ * them, and a change that leaves them alone delays nothing.
  *
  * <p>Thread-safe. A pass belongs to the thread that began it.
  */
 public final class RetentionPasses {
 
-    /** For each partition whose last pass did not finish its deletions, the segments that the next pass may see. */
-    private final Map<TopicIdPartition, Set<Uuid>> unfinishedBatches = new ConcurrentHashMap<>();
+    private final Map<TopicIdPartition, Term> led = new ConcurrentHashMap<>();
 
     @SuppressWarnings("ThreadLocalUsage") // Not static, because a JVM may run several brokers.
     private final ThreadLocal<@Nullable Pass> currentPass = new ThreadLocal<>();
 
-    /** Begins a pass on the calling thread, which has just listed the whole partition. */
-    public void begin(TopicIdPartition partition) {
-        // The pass puts the batch back if it fails. So one that finds nothing to delete ends the restriction.
-        currentPass.set(new Pass(partition, unfinishedBatches.remove(partition)));
+    /** The time for which this broker leads a partition. */
+    private static final class Term {
+
+        /** What the last pass has left; null if there was none, if it has failed, and while it deletes a segment. */
+        private volatile @Nullable SegmentDigest left;
+
+        /** Whether a deletion has failed on a thread with an unknown name, which is then taken for retention. */
+        private volatile boolean hasUnknownThreads;
+
+        boolean runsRetentionOn(BrokerThread thread) {
+            return thread == BrokerThread.RETENTION || (hasUnknownThreads && thread.mayRunRetention());
+        }
+    }
+
+    /** Begins a term for those partitions that this broker did not lead already. */
+    public void onBecomeLeader(Collection<TopicIdPartition> partitions) {
+        partitions.forEach(partition -> led.computeIfAbsent(partition, unused -> new Term()));
+    }
+
+    /** Records that this broker no longer leads these partitions. */
+    public void onResignation(Collection<TopicIdPartition> partitions) {
+        partitions.forEach(led::remove);
+    }
+
+    /** Returns a partition's segments as the calling thread may see them. If it runs retention, its pass begins. */
+    public Iterator<RemoteLogSegmentMetadata> begin(
+            TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> segments) {
+        Term term = led.get(partition);
+        if (term == null || !term.runsRetentionOn(BrokerThread.current())) {
+            return segments;
+        }
+        Pass pass = new Pass(partition, term);
+        currentPass.set(pass);
+        return pass.ofPartition(segments);
     }
 
     /** Ends the calling thread's pass, if it has one, because the thread begins another task. */
@@ -47,62 +76,42 @@ public final class RetentionPasses {
         currentPass.remove();
     }
 
-    /** Records that a read of the calling thread failed, which interrupts its pass. */
+    /** Records that a read of the calling thread has failed, which interrupts its pass. */
     public void onReadFailure() {
         Pass pass = currentPass.get();
-        if (pass != null && pass.visible != null) {
-            unfinishedBatches.put(pass.partition, pass.visible);
+        if (pass != null) {
+            pass.term.left = null;
         }
     }
 
-    /** Returns those segments of an epoch that the calling thread may see. */
-    public Iterator<RemoteLogSegmentMetadata> visibleSegments(
-            TopicIdPartition partition, int epoch, Iterator<RemoteLogSegmentMetadata> segments) {
+    /**
+     * Returns an epoch's segments as the calling thread may see them.
+     *
+     * @throws ReplicaNotAvailableException if its pass has counted segments that it must not; the next pass does not
+     */
+    public Iterator<RemoteLogSegmentMetadata> ofEpoch(
+            TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> segments) {
         Pass pass = passOver(partition);
-        if (pass == null) {
-            return segments;
-        }
-        if (pass.visible == null) {
-            return pass.trackWalk(epoch, segments);
-        }
-        return filter(segments, pass.visible);
-    }
-
-    private static Iterator<RemoteLogSegmentMetadata> filter(
-            Iterator<RemoteLogSegmentMetadata> segments, Set<Uuid> ids) {
-        List<RemoteLogSegmentMetadata> matching = new ArrayList<>();
-        segments.forEachRemaining(segment -> {
-            if (ids.contains(segment.remoteLogSegmentId().id())) {
-                matching.add(segment);
-            }
-        });
-        return matching.iterator();
+        return pass == null ? segments : pass.ofEpoch(segments);
     }
 
     /** Follows an update by the calling thread. The returned future completes after its outcome is recorded. */
     public CompletableFuture<Void> trackUpdate(RemoteLogSegmentMetadataUpdate update, CompletableFuture<Void> write) {
-        Pass pass = passOver(update.topicIdPartition());
-        if (pass == null || update.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
+        Term term = led.get(update.topicIdPartition());
+        if (term == null
+                || update.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED
+                || !BrokerThread.current().mayRunRetention()) {
             return write;
         }
-        Set<Uuid> batch = pass.collectBatch();
-        if (BrokerThread.current() == BrokerThread.RETENTION) {
-            // If the remote storage fails to delete, no further update comes. From an unknown thread that proves
-            // nothing.
-            unfinishedBatches.put(pass.partition, batch);
+        Pass pass = passOver(update.topicIdPartition());
+        if (pass != null) {
+            return pass.trackDeletion(update, write);
         }
         return write.whenComplete((done, failure) -> {
             if (failure != null) {
-                unfinishedBatches.put(pass.partition, batch);
-            } else if (update.state() == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED) {
-                unfinishedBatches.remove(pass.partition);
+                term.hasUnknownThreads = true;
             }
         });
-    }
-
-    /** Forgets partitions that this broker no longer has. */
-    public void onStopPartitions(Set<TopicIdPartition> partitions) {
-        partitions.forEach(unfinishedBatches::remove);
     }
 
     private @Nullable Pass passOver(TopicIdPartition partition) {
@@ -113,55 +122,77 @@ public final class RetentionPasses {
     /** One run of Kafka's retention task for one partition. */
     private static final class Pass {
         private final TopicIdPartition partition;
+        private final Term term;
 
-        /** The batch that this pass must finish, or null if it may see all segments. */
-        private final @Nullable Set<Uuid> visible;
+        /** What this pass must find, because it counts; null if it counts nothing. */
+        private final @Nullable SegmentDigest expected;
 
-        private final Set<Uuid> batch = ConcurrentHashMap.newKeySet();
-        private final List<Uuid> walkedPast = new ArrayList<>();
-        private int lastEpoch = Integer.MIN_VALUE;
+        private final SegmentDigest.Builder found;
 
-        Pass(TopicIdPartition partition, @Nullable Set<Uuid> visible) {
+        /** What it has found, without what it has deleted; null unless it has found what it may. */
+        private volatile @Nullable SegmentDigest remaining;
+
+        Pass(TopicIdPartition partition, Term term) {
             this.partition = partition;
-            this.visible = visible;
+            this.term = term;
+            this.expected = term.left;
+            this.found = new SegmentDigest.Builder(expected);
+            term.left = null;
         }
 
-        /** Adds the last walk to the segments that this pass is deleting, and returns them. */
-        Set<Uuid> collectBatch() {
-            if (visible != null) {
-                return visible;
-            }
-            batch.addAll(walkedPast);
-            walkedPast.clear();
-            return batch;
-        }
-
-        /** Returns the same segments, and records each one after which the caller asks for more. */
-        Iterator<RemoteLogSegmentMetadata> trackWalk(int epoch, Iterator<RemoteLogSegmentMetadata> segments) {
-            if (epoch <= lastEpoch) {
-                // Kafka starts over. Its earlier walk only added up sizes.
-                walkedPast.clear();
-            }
-            lastEpoch = epoch;
-            return new Iterator<>() {
-                private @Nullable Uuid last;
+        Iterator<RemoteLogSegmentMetadata> ofPartition(Iterator<RemoteLogSegmentMetadata> segments) {
+            Iterator<RemoteLogSegmentMetadata> digested = new Iterator<>() {
+                private boolean hasEnded;
 
                 @Override
                 public boolean hasNext() {
-                    if (last != null) {
-                        walkedPast.add(last);
-                        last = null;
+                    if (!hasEnded && !segments.hasNext()) {
+                        hasEnded = true;
+                        onListed();
                     }
-                    return segments.hasNext();
+                    return !hasEnded;
                 }
 
                 @Override
                 public RemoteLogSegmentMetadata next() {
                     RemoteLogSegmentMetadata segment = segments.next();
-                    last = segment.remoteLogSegmentId().id();
+                    found.add(segment);
                     return segment;
                 }
             };
+            return expected == null ? Uncounted.ofPartition(digested) : digested;
+        }
+
+        private void onListed() {
+            if (!found.differs()) {
+                remaining = found.build();
+                term.left = remaining;
+            }
+        }
+
+        /** Kafka asks for these lists before it moves the log start offset. */
+        Iterator<RemoteLogSegmentMetadata> ofEpoch(Iterator<RemoteLogSegmentMetadata> segments) {
+            if (expected == null) {
+                return Uncounted.ofEpoch(segments, Long.MAX_VALUE);
+            }
+            if (found.differs()) {
+                throw KafkaExceptions.notReady("retention of " + partition.topicPartition()
+                        + " begins again, because its segments are not those that the last pass has left");
+            }
+            // Rows may also come back between two lists.
+            return Uncounted.ofEpoch(segments, found.lowestStartOffset());
+        }
+
+        CompletableFuture<Void> trackDeletion(RemoteLogSegmentMetadataUpdate update, CompletableFuture<Void> write) {
+            // If the remote storage fails to delete, no further update comes.
+            term.left = null;
+            return write.thenRun(() -> {
+                SegmentDigest before = remaining;
+                if (before != null && update.state() == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED) {
+                    remaining = before.without(update.remoteLogSegmentId());
+                    term.left = remaining;
+                }
+            });
         }
     }
 }

@@ -118,11 +118,7 @@ final class FleetBroker implements AutoCloseable {
         if (original != layout.live()) {
             throw new AssertionError(partition + " has " + original + " of its " + layout.live() + " segments");
         }
-        layout.check(
-                Optional.of(
-                        plugin.listRemoteLogSegments(partition, Layout.EPOCH).next()),
-                partition,
-                0);
+        layout.checkListed(plugin.listRemoteLogSegments(partition, Layout.EPOCH).next(), partition, 0);
         unanswered.remove(partition);
     }
 

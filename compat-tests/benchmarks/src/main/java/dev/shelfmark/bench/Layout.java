@@ -105,12 +105,18 @@ record Layout(String topic, int partitions, int deleted, int live) {
 
     /** Fails unless an answer is the segment that holds an offset. */
     void check(Optional<RemoteLogSegmentMetadata> answer, TopicIdPartition partition, long offset) {
+        if (answer.isEmpty() || answer.get().state() != RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
+            throw new AssertionError("offset " + offset + " of " + partition + " is answered by " + answer);
+        }
+        checkListed(answer.get(), partition, offset);
+    }
+
+    /** Like {@link #check}, in any state: a leader's first pass of retention is shown another one. */
+    void checkListed(RemoteLogSegmentMetadata answer, TopicIdPartition partition, long offset) {
         long segment = offset / OFFSETS;
-        boolean right = answer.isPresent()
-                && answer.get().startOffset() == startOffset(segment)
-                && answer.get().endOffset() == endOffset(segment)
-                && answer.get().state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED
-                && answer.get().remoteLogSegmentId().id().equals(segmentId(partition.partition(), segment));
+        boolean right = answer.startOffset() == startOffset(segment)
+                && answer.endOffset() == endOffset(segment)
+                && answer.remoteLogSegmentId().id().equals(segmentId(partition.partition(), segment));
         if (!right) {
             throw new AssertionError("offset " + offset + " of " + partition + " is answered by " + answer);
         }

@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
@@ -253,7 +252,7 @@ final class ManagerMeasurement {
             }
             RemoteLogSegmentMetadata first =
                     manager.listRemoteLogSegments(partition, Layout.EPOCH).next();
-            layout.check(Optional.of(first), partition, 0);
+            layout.checkListed(first, partition, 0);
         }
     }
 

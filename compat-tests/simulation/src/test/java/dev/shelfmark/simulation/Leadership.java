@@ -133,11 +133,12 @@ final class Leadership {
         broker.plugin.listRemoteLogSegments(partition.id).forEachRemaining(listed::add);
         List<Uuid> finished = new ArrayList<>();
         for (RemoteLogSegmentMetadata segment : listed) {
-            if (segment.state() == COPY_SEGMENT_FINISHED) {
+            // A pass of retention that must not count finished segments is shown them as being deleted.
+            if (segment.state() == COPY_SEGMENT_FINISHED || segment.state() == DELETE_SEGMENT_STARTED) {
                 finished.add(idOf(segment));
-                if (partition.acknowledgedDeletions.contains(idOf(segment))) {
-                    violate("is shown the deleted segment at offset " + segment.startOffset());
-                }
+            }
+            if (segment.state() == COPY_SEGMENT_FINISHED && partition.acknowledgedDeletions.contains(idOf(segment))) {
+                violate("is shown the deleted segment at offset " + segment.startOffset());
             }
         }
         if (!finished.containsAll(partition.acknowledgedUploads)) {

@@ -49,8 +49,7 @@ final class KafkaVersionsBrokerTest {
                         .brokerConfig(Map.of("rlmm.config.write.timeout.ms", "2000"))
                         .startAfter(catalogue::register)) {
             Broker broker = cluster.broker(1);
-            TopicSpec newest = TopicSpec.named("history", 1);
-            TopicSpec spec = version.matches("3\\..*|4\\.0\\..*") ? newest.before41() : newest;
+            TopicSpec spec = suiting(version, TopicSpec.named("history", 1));
             TieredTopic topic = cluster.create(spec);
             try (Ledger ledger = new Ledger(topic, 0)) {
                 tierMore(topic, ledger);
@@ -112,6 +111,10 @@ final class KafkaVersionsBrokerTest {
                 topic.await(0, "shortened", now -> now.start() > 0);
             }
         }
+    }
+
+    static TopicSpec suiting(String version, TopicSpec spec) {
+        return version.matches("3\\..*|4\\.0\\..*") ? spec.before41() : spec;
     }
 
     /** Downloads the release's jars with Maven, if they are missing. */

@@ -26,6 +26,8 @@ final class DocumentedClassesTest {
     /** Names that belong to Kafka. */
     private static final Set<String> OTHERS = Set.of(
             "RemoteDeleteLagSegments",
+            "RemoteLogSizeBytes",
+            "RetentionSizeInPercent",
             "RemoteLogManager",
             "RemoteLogMetadataManager",
             "RemoteLogMetadataCache",

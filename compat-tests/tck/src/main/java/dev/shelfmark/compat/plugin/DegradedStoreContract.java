@@ -68,6 +68,9 @@ public abstract class DegradedStoreContract extends PluginContract {
         assertThat(leader.highestOffsetForEpoch(orders, 0)).contains(SEGMENTS - 1L);
         RetentionTask retention = new RetentionTask(leader);
 
+        // A leader's first pass expires nothing by size.
+        onThread(thread, () -> retention.run(SEGMENTS));
+
         WriteFault.Injection injection = degradable.faults().apply(fault);
         try (injection) {
             for (int pass = 0; pass < 2; pass++) {
@@ -118,8 +121,11 @@ public abstract class DegradedStoreContract extends PluginContract {
         try (warnings) {
             copy(leader, started(orders, 0, 9));
             RemoteLogSegmentMetadata kept = copy(leader, started(orders, 10, 19));
-            assertThat(onThread("kafka-rlm-expiration-thread-pool-0", () -> retention.run(1)))
-                    .isEqualTo(10);
+            String thread = "kafka-rlm-expiration-thread-pool-0";
+            assertThat(onThread(thread, () -> retention.run(1)))
+                    .as("a leader's first pass")
+                    .isZero();
+            assertThat(onThread(thread, () -> retention.run(1))).isEqualTo(10);
             assertThat(toList(broker(2).listRemoteLogSegments(orders))).containsExactly(kept);
         }
     }

@@ -1,0 +1,296 @@
+package dev.shelfmark.plugin.broker;
+
+import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.COPY_SEGMENT_FINISHED;
+import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.COPY_SEGMENT_STARTED;
+import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.DELETE_SEGMENT_FINISHED;
+import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.DELETE_SEGMENT_STARTED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs a model of Kafka's retention over ten segments of one record each, of which six fit the limit. */
+@ParameterizedClass
+@EnumSource(RetentionPassesTest.Kafka.class)
+final class RetentionPassesTest {
+
+    enum Kafka {
+        /** Adds up the lists of the epochs, with the segments that are being deleted. */
+        V3_9,
+
+        /** Adds up the list of the partition, once that has had the same sum as those of the epochs. */
+        V4_3
+    }
+
+    private static final TopicIdPartition ORDERS = new TopicIdPartition(Uuid.randomUuid(), 0, "orders");
+    private static final int BYTES = 100;
+
+    private final Kafka kafka;
+    private final RetentionPasses passes = new RetentionPasses();
+    private final List<RemoteLogSegmentMetadata> rows = new ArrayList<>();
+    private final List<RemoteLogSegmentMetadata> deleted = new ArrayList<>();
+    private final Set<RemoteLogSegmentId> ofLostLineage = new HashSet<>();
+    private String threadName = "";
+    private long logStart;
+    private long tooOldBelow;
+    private long localBytes;
+    private long limit = 6 * BYTES;
+    private long sizeMetric;
+    private boolean allAreValid;
+    private int deletionsUntilFailure = Integer.MAX_VALUE;
+    private Runnable afterFirstList = () -> {};
+
+    RetentionPassesTest(Kafka kafka) {
+        this.kafka = kafka;
+    }
+
+    @BeforeEach
+    void lead() {
+        threadName = Thread.currentThread().getName();
+        Thread.currentThread().setName("kafka-rlm-expiration-thread-pool-0");
+        passes.onBecomeLeader(Set.of(ORDERS));
+        for (int offset = 0; offset < 10; offset++) {
+            add(offset, COPY_SEGMENT_FINISHED);
+        }
+    }
+
+    @AfterEach
+    void restoreTheName() {
+        Thread.currentThread().setName(threadName);
+    }
+
+    @Test
+    void aFirstPassExpiresOnlyByTimeAndShowsTrueSizes() {
+        tooOldBelow = 1;
+
+        assertThat(run(1)).isEqualTo(1);
+        assertThat(sizeMetric).isEqualTo(10 * BYTES);
+        assertThat(deleted)
+                .extracting(RemoteLogSegmentMetadata::segmentSizeInBytes)
+                .containsExactly(BYTES);
+        assertThat(run(1)).isEqualTo(4);
+    }
+
+    @Test
+    void rowsThatComeBackAreRemovedAndCostNoRecord() {
+        assertThat(run(2)).isEqualTo(4);
+        rows.addAll(deleted);
+
+        assertThat(run(4)).isEqualTo(4);
+        assertThat(rows).hasSize(6);
+    }
+
+    @Test
+    void rowsThatComeBackDuringAPassCostNoRecord() {
+        run(2);
+        add(10, COPY_SEGMENT_FINISHED);
+        afterFirstList = () -> rows.addAll(deleted);
+
+        assertThat(run(1)).isEqualTo(5);
+    }
+
+    @Test
+    void rowsThatComeBackToAnEmptiedPartitionCostNoRecord() {
+        tooOldBelow = 10;
+        run(2);
+        rows.addAll(deleted);
+        add(10, COPY_SEGMENT_FINISHED);
+
+        assertThat(run(4)).isEqualTo(10);
+    }
+
+    @Test
+    void aNewLeaderFinishesTheBatchOfAnother() {
+        limit = 10 * BYTES;
+        run(2);
+        passes.onResignation(Set.of(ORDERS));
+        limit = 6 * BYTES;
+        logStart = 4;
+        passes.onBecomeLeader(Set.of(ORDERS));
+
+        assertThat(run(3)).isEqualTo(4);
+        assertThat(rows).hasSize(6);
+    }
+
+    @Test
+    void failingDeletionsCostNoRecord() {
+        deletionsUntilFailure = 1;
+        assertThat(run(5)).isEqualTo(4);
+
+        deletionsUntilFailure = Integer.MAX_VALUE;
+        assertThat(run(3)).isEqualTo(4);
+        assertThat(rows).hasSize(6);
+    }
+
+    @Test
+    void aFirstPassThatCannotReadIsRepeated() {
+        logStart = 4;
+        passes.begin(ORDERS, rows.iterator()).forEachRemaining(segment -> {});
+        passes.onReadFailure();
+
+        assertThat(run(3)).isEqualTo(4);
+    }
+
+    @Test
+    void uploadsRepeatedAttemptsAndRepeatedElectionsDelayNoPass() {
+        run(2);
+        for (int offset = 10; offset < 15; offset++) {
+            add(offset, COPY_SEGMENT_STARTED);
+            assertThat(run(1)).isEqualTo(offset - 6);
+            rows.remove(rows.size() - 1);
+            add(offset, COPY_SEGMENT_FINISHED);
+            passes.onBecomeLeader(Set.of(ORDERS));
+            assertThat(run(1)).isEqualTo(offset - 5);
+        }
+    }
+
+    @Test
+    void aFirstPassDoesNotMakeKafkaCountALostLineage() {
+        ofLostLineage.add(add(7, COPY_SEGMENT_FINISHED).remoteLogSegmentId());
+        localBytes = limit + 1;
+        run(1);
+        localBytes = 0;
+
+        assertThat(run(1)).isEqualTo(4);
+    }
+
+    private RemoteLogSegmentMetadata add(long offset, RemoteLogSegmentState state) {
+        RemoteLogSegmentMetadata segment = new RemoteLogSegmentMetadata(
+                RemoteLogSegmentId.generateNew(ORDERS),
+                offset,
+                offset,
+                0,
+                1,
+                0,
+                BYTES,
+                Optional.empty(),
+                state,
+                Map.of(0, offset));
+        rows.add(segment);
+        return segment;
+    }
+
+    /** Runs passes, and returns the log start offset. */
+    private long run(int count) {
+        for (int i = 0; i < count; i++) {
+            try {
+                delete(select(excessBytes()));
+            } catch (ReplicaNotAvailableException nextPassTriesAgain) {
+                passes.onReadFailure();
+            }
+            passes.end();
+        }
+        return logStart;
+    }
+
+    private long excessBytes() {
+        // Kafka's own manager lists a partition in any order.
+        List<RemoteLogSegmentMetadata> shuffled = new ArrayList<>(rows);
+        Collections.reverse(shuffled);
+        List<RemoteLogSegmentMetadata> all = toList(passes.begin(ORDERS, shuffled.iterator()));
+        afterFirstList.run();
+        if (kafka == Kafka.V3_9) {
+            sizeMetric = bytes(all.stream(), RemoteLogSegmentState.values());
+            return localBytes + validBytes(COPY_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED) - limit;
+        }
+        sizeMetric = bytes(all.stream(), COPY_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED);
+        long tiered = bytes(all.stream(), COPY_SEGMENT_FINISHED);
+        if (localBytes + tiered > limit && !allAreValid) {
+            long valid = validBytes(COPY_SEGMENT_FINISHED);
+            allAreValid = valid == tiered;
+            tiered = valid;
+        }
+        return localBytes + tiered - limit;
+    }
+
+    private long validBytes(RemoteLogSegmentState... states) {
+        return bytes(ofEpoch().stream().filter(this::isValid), states);
+    }
+
+    private boolean isValid(RemoteLogSegmentMetadata segment) {
+        return !ofLostLineage.contains(segment.remoteLogSegmentId());
+    }
+
+    private List<RemoteLogSegmentMetadata> select(long excessBytes) {
+        List<RemoteLogSegmentMetadata> selected = new ArrayList<>();
+        long excess = excessBytes;
+        for (RemoteLogSegmentMetadata segment :
+                ofEpoch().stream().filter(this::isValid).toList()) {
+            if (segment.endOffset() >= logStart) {
+                excess -= segment.segmentSizeInBytes();
+                if (excess < 0 && segment.endOffset() >= tooOldBelow) {
+                    break;
+                }
+                logStart = segment.endOffset() + 1;
+            }
+            selected.add(segment);
+        }
+        return selected;
+    }
+
+    private void delete(List<RemoteLogSegmentMetadata> segments) {
+        for (RemoteLogSegmentMetadata segment : segments) {
+            report(segment, DELETE_SEGMENT_STARTED);
+            if (deletionsUntilFailure-- <= 0) {
+                return;
+            }
+            RemoteLogSegmentMetadata row = rows.stream()
+                    .filter(each -> each.remoteLogSegmentId().equals(segment.remoteLogSegmentId()))
+                    .findAny()
+                    .orElseThrow();
+            assertThat(segment.segmentSizeInBytes())
+                    .as("what the storage plugin is told")
+                    .isEqualTo(BYTES);
+            rows.remove(row);
+            deleted.add(row);
+            report(segment, DELETE_SEGMENT_FINISHED);
+        }
+    }
+
+    private void report(RemoteLogSegmentMetadata segment, RemoteLogSegmentState state) {
+        RemoteLogSegmentMetadataUpdate update =
+                new RemoteLogSegmentMetadataUpdate(segment.remoteLogSegmentId(), 0, Optional.empty(), state, 1);
+        passes.trackUpdate(update, CompletableFuture.completedFuture(null)).join();
+    }
+
+    private List<RemoteLogSegmentMetadata> ofEpoch() {
+        return toList(passes.ofEpoch(
+                ORDERS,
+                rows.stream()
+                        .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset))
+                        .iterator()));
+    }
+
+    private static long bytes(Stream<RemoteLogSegmentMetadata> segments, RemoteLogSegmentState... states) {
+        return segments.filter(segment -> List.of(states).contains(segment.state()))
+                .mapToLong(RemoteLogSegmentMetadata::segmentSizeInBytes)
+                .sum();
+    }
+
+    private static List<RemoteLogSegmentMetadata> toList(Iterator<RemoteLogSegmentMetadata> segments) {
+        List<RemoteLogSegmentMetadata> all = new ArrayList<>();
+        segments.forEachRemaining(all::add);
+        return all;
+    }
+}

@@ -1,0 +1,131 @@
+package dev.shelfmark.compat.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
+
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
+import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.compat.remote.StoragePoint;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.apache.kafka.common.TopicIdPartition;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** On each supported release of Kafka, segments below the log start offset cost no further records. */
+@Tag("long")
+@Timeout(600)
+final class RetentionBySizeBrokerTest {
+
+    @BeforeAll
+    static void skip() {
+        SkippedBackEnds.abortIfNamed("postgres");
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.shelfmark.compat.broker.KafkaVersionsBrokerTest#versions")
+    void givesUpNoRecordsTwice(String version) {
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
+                TestCluster cluster = TestCluster.builder()
+                        .brokers(2)
+                        .kafka(KafkaVersionsBrokerTest.release(version))
+                        .catalogue(catalogue.brokerProperties())
+                        .startAfter(catalogue::register)) {
+            assertAll(
+                    () -> deletedRowsComeBack(catalogue, tiered(cluster, TopicSpec.named("back", 1), version)),
+                    () -> theLeaderChangesInABatch(
+                            catalogue, tiered(cluster, TopicSpec.named("moved", 1, 2), version)));
+        }
+    }
+
+    private static TieredTopic tiered(TestCluster cluster, TopicSpec spec, String version) {
+        TieredTopic topic = cluster.create(KafkaVersionsBrokerTest.suiting(version, spec));
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            ledger.write(600);
+        }
+        topic.awaitTiered(0);
+        return topic;
+    }
+
+    private static void deletedRowsComeBack(JdbcCatalogue catalogue, TieredTopic topic) {
+        List<SegmentRecord> rows = liveRows(catalogue, topic);
+        long logStart = giveUpAThird(topic);
+        awaitNoRowsBelow(logStart, catalogue, topic);
+
+        List<MetadataEvent> events = new ArrayList<>();
+        for (SegmentRecord row : rows) {
+            if (row.endOffset() < logStart) {
+                UUID id = UUID.randomUUID();
+                events.add(new MetadataEvent.AddSegment(
+                        SegmentRecord.builder(id, row.startOffset(), row.endOffset(), row.leaderEpochs())
+                                .state(SegmentState.COPY_SEGMENT_STARTED)
+                                .maxTimestampMs(row.maxTimestampMs())
+                                .sizeInBytes(row.sizeInBytes())
+                                .build()));
+                events.add(new MetadataEvent.UpdateSegment(id, SegmentState.COPY_SEGMENT_FINISHED, null, 1, 0));
+            }
+        }
+        catalogue.write(topic.cluster().clusterId(), new TopicIdPartition(topic.id(), topic.partition(0)), events);
+
+        awaitNoRowsBelow(logStart, catalogue, topic);
+        assertThat(topic.offsets(0).start())
+                .as("the log start after rows have come back")
+                .isEqualTo(logStart);
+        assertExpiresBySize(topic);
+    }
+
+    private static void theLeaderChangesInABatch(JdbcCatalogue catalogue, TieredTopic topic) {
+        topic.awaitInSync(0, Set.of(1, 2));
+        Broker first = topic.cluster().broker(1);
+        first.storage().failAt(StoragePoint.BEFORE_DELETE);
+        long logStart = giveUpAThird(topic);
+        TwoBrokers.eventually(
+                "the follower to learn the log start",
+                () -> assertThat(
+                                topic.cluster().broker(2).logLines("Incremented log start offset to " + logStart + " "))
+                        .anyMatch(line -> line.contains(topic.partition(0).toString())));
+
+        topic.lead(0, 2, List.of(2, 1));
+
+        awaitNoRowsBelow(logStart, catalogue, topic);
+        // The new leader's own segments may end at other offsets, so its count may differ by one segment.
+        assertThat(topic.offsets(0).start())
+                .as("the log start under the new leader")
+                .isLessThan(logStart * 3 / 2);
+        assertExpiresBySize(topic);
+    }
+
+    /** Returns the new log start offset. */
+    private static long giveUpAThird(TieredTopic topic) {
+        int retainedBytes = topic.remoteSegments(0).size() * TopicSpec.SEGMENT_BYTES * 2 / 3;
+        topic.configure("retention.bytes", Integer.toString(retainedBytes));
+        return topic.await(0, "shortened", now -> now.start() > 0).start();
+    }
+
+    /** The limit is above what is on disk, so only tiered segments can exceed it. */
+    private static void assertExpiresBySize(TieredTopic topic) {
+        long before = topic.offsets(0).start();
+        topic.configure("retention.bytes", Integer.toString(2 * TopicSpec.SEGMENT_BYTES));
+        topic.await(0, "shortened again", now -> now.start() > before);
+    }
+
+    private static void awaitNoRowsBelow(long logStart, JdbcCatalogue catalogue, TieredTopic topic) {
+        TwoBrokers.eventually(
+                "the segments below the log start to be deleted",
+                () -> assertThat(liveRows(catalogue, topic)).noneMatch(row -> row.endOffset() < logStart));
+    }
+
+    private static List<SegmentRecord> liveRows(JdbcCatalogue catalogue, TieredTopic topic) {
+        return catalogue.records(topic.cluster().clusterId(), topic.id(), 0).stream()
+                .filter(row -> row.state().live())
+                .toList();
+    }
+}
