@@ -59,6 +59,8 @@ record DynamoDbAdministration(
 
     @Override
     public List<ClusterRecord> clusters() {
+        // Commands begin with this read. It works on a newer schema too.
+        TableSchema.requireUpgradable(table);
         return clusterTable.list();
     }
 

@@ -52,6 +52,8 @@ record JdbcAdministration(Database database, ClusterDao clusterDao, ProgressDao 
 
     @Override
     public List<ClusterRecord> clusters() {
+        // Commands begin with this read. It works on a newer schema too.
+        new StartupChecks(database).requireUpgradable();
         return clusterDao.all();
     }
 

@@ -76,6 +76,10 @@ public record TableSchema(int version, int oldestBuild) {
     }
 
     /** Throws {@link StoreException.SchemaMismatch} for a layout that only an earlier release can upgrade. */
+    public static void requireUpgradable(DynamoDbTable table) {
+        read(table.reading("schema", "schema version")).ifPresent(found -> requireUpgradable(found.version, table));
+    }
+
     static void requireUpgradable(int version, DynamoDbTable table) {
         if (version == 1) {
             throw table.mismatch("is of schema version 1, which this build no longer supports: upgrade the brokers and"

@@ -89,6 +89,11 @@ public final class StartupChecks {
         database.versioned().assumeVersion(found);
     }
 
+    /** Throws if only an earlier release can upgrade the schema. */
+    public void requireUpgradable() {
+        SchemaVersion.requireUpgradable(database.run(VERIFY, StartupChecks::version), schema);
+    }
+
     /** Throws unless the schema's version fits, and this role sees every row. */
     public void requireReadable() {
         requireVersion();

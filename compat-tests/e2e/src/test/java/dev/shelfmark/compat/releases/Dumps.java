@@ -52,6 +52,17 @@ final class Dumps {
         }
     }
 
+    /** Makes a catalogue say that its schema has version 1. */
+    static void claimVersion1(CatalogueServer catalogue) throws Exception {
+        if (catalogue instanceof JdbcCatalogue postgres) {
+            postgres.server()
+                    .execute(JdbcCatalogue.DATABASE, "delete from shelfmark.schema_history where version::int > 1");
+            return;
+        }
+        call(catalogue.ownerSettings(), "PutItem", """
+                {"Item": {"pk": {"S": "shelfmark"}, "sk": {"S": "schema"}, "schemaVersion": {"N": "1"}, "oldestBuild": {"N": "1"}}}""");
+    }
+
     private static void saveDatabase(JdbcCatalogue catalogue, Path file) throws IOException {
         String program = catalogue.server().programs().resolve("pg_dump").toString();
         String url = catalogue

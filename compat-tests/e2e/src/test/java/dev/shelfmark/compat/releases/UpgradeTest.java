@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.compat.broker.FileTrees;
+import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
@@ -19,6 +20,7 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -109,6 +111,42 @@ class UpgradeTest {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("recordings")
+    void schema_version_1_is_refused_in_one_line(Path recording, @TempDir Path scratch) throws Exception {
+        try (CatalogueServer catalogue = emptyServer(recording, scratch)) {
+            Dumps.load(recording, catalogue);
+            catalogue.migrate(catalogue.ownerSettings());
+            Dumps.claimVersion1(catalogue);
+            ShelfmarkCommand unused = ShelfmarkCommand.in(scratch, catalogue.ownerSettings(), "");
+            String advice = "upgrade the brokers and the schema with Shelfmark 0.2.0 first";
+
+            for (String command : List.of(
+                    "upgrade-schema",
+                    "upgrade-schema --dry-run",
+                    "init --cluster-id new --no-broker-check",
+                    "state",
+                    "state set released restoring --yes --note x",
+                    "topics",
+                    "check",
+                    "repair --yes")) {
+                String line = command + " --config " + scratch.resolve(ShelfmarkCommand.CONFIG);
+                assertThat(ShelfmarkCommand.inProcess(Clock.systemUTC(), line.split(" "))
+                                .exits(3)
+                                .output())
+                        .as(command)
+                        .hasLineCount(1)
+                        .contains(advice);
+            }
+            try (RemoteLogMetadataManager broker = start(catalogue, scratch)) {
+                await().atMost(LIMIT)
+                        .untilAsserted(() -> assertThatThrownBy(() -> broker.highestOffsetForEpoch(ORDERS, 0))
+                                .isInstanceOf(RetriableException.class)
+                                .hasMessageContaining(advice));
+            }
+        }
+    }
+
     private static void assertAnswers(RemoteLogMetadataManager broker) throws Exception {
         assertThat(broker.remoteLogSegmentMetadata(ORDERS, 3, 250)).contains(segment(ORDERS, 2, COPY_SEGMENT_FINISHED));
         assertThat(broker.nextSegmentWithTxnIndex(ORDERS, 3, 250)).contains(segment(ORDERS, 3, COPY_SEGMENT_FINISHED));
@@ -143,12 +181,17 @@ class UpgradeTest {
 
     /** Starts the plugin as a follower, so that the store answers each read. */
     private static RemoteLogMetadataManager broker(CatalogueServer catalogue, Path logDirectory) {
+        RemoteLogMetadataManager broker = start(catalogue, logDirectory);
+        await().atMost(LIMIT).until(() -> broker.isReady(ORDERS));
+        return broker;
+    }
+
+    private static RemoteLogMetadataManager start(CatalogueServer catalogue, Path logDirectory) {
         Map<String, Object> settings = new HashMap<>(catalogue.brokerSettings());
         settings.putAll(Map.of("cluster.id", CLUSTER, "broker.id", 1, "log.dir", logDirectory.toString()));
         RemoteLogMetadataManager broker = new CatalogueRemoteLogMetadataManager();
         broker.configure(settings);
         broker.onPartitionLeadershipChanges(Set.of(), Set.of(ORDERS, LOST));
-        await().atMost(LIMIT).until(() -> broker.isReady(ORDERS));
         return broker;
     }
 
