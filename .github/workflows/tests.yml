@@ -43,7 +43,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          # RollingUpgradeTest builds release 0.1.0 from the history.
+          # RollingUpgradeTest builds the previous release from the history.
           fetch-depth: 0
       - uses: actions/setup-java@v5
         with:

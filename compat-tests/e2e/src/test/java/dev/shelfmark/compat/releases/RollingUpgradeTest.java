@@ -20,10 +20,16 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
@@ -35,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The plugins of release 0.1.0 and of this build share a catalogue during a rolling restart, and then it is upgraded. */
+/** The plugins of the previous release and of this build share a catalogue under load, and then it is upgraded. */
 @Tag("long")
 class RollingUpgradeTest {
 
@@ -46,7 +52,15 @@ class RollingUpgradeTest {
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private final TopicIdPartition orders = partition("orders");
     private final Path scratch;
-    private int uploads;
+
+    /** The brokers that take part in the load. */
+    private final Map<Integer, RemoteLogMetadataManager> working = new TreeMap<>();
+
+    /** Held for each step of the load, so that a broker stops between two. */
+    private final Lock step = new ReentrantLock(true);
+
+    private final AtomicInteger uploads = new AtomicInteger();
+    private CompletableFuture<Void> load = new CompletableFuture<>();
 
     RollingUpgradeTest(@TempDir Path scratch) {
         this.scratch = scratch;
@@ -61,53 +75,111 @@ class RollingUpgradeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"jdbc", "dynamodb"})
-    void both_builds_share_version_1_and_the_upgrade_waits_for_the_last_old_broker(String store) throws Exception {
-        URLClassLoader release = closeLater(FirstRelease.load(store));
-        Callable<RemoteLogMetadataManager> old = () -> FirstRelease.plugin(release);
-        CatalogueServer catalogue = catalogueOfVersion1(store);
+    void both_builds_share_the_catalogue_during_a_rolling_restart(String store) throws Exception {
+        URLClassLoader release = closeLater(PreviousRelease.load(store));
+        Callable<RemoteLogMetadataManager> old = () -> PreviousRelease.plugin(release);
+        CatalogueServer catalogue = releasedCatalogue(store);
         StoreAdministration administration = closeLater(catalogue.administration());
-        RemoteLogMetadataManager first = ready(start(old, catalogue, CLUSTER, 1));
-        RemoteLogMetadataManager second = ready(start(old, catalogue, CLUSTER, 2));
-        upload(first);
-        upload(second);
+        RemoteLogMetadataManager first = restart(1, old, catalogue);
+        restart(2, old, catalogue);
+        startLoad();
+        awaitOldBrokers(administration, 2);
 
-        second.close();
-        second = ready(start(THIS_BUILD, catalogue, CLUSTER, 2));
-        upload(second);
-        upload(first);
+        restart(2, THIS_BUILD, catalogue);
         awaitOldBrokers(administration, 1);
-        assertThat(shelfmark("upgrade-schema").exits(1).output())
-                .contains("broker 1 of cluster rolling")
-                .doesNotContain("broker 2");
-        assertThat(shelfmark("state").exits(0).output()).contains("upgrade the plugin of broker 1 of cluster rolling");
+        // A downgrade, which is allowed until the schema is upgraded.
+        restart(2, old, catalogue);
+        awaitOldBrokers(administration, 2);
+        RemoteLogMetadataManager second = restart(2, THIS_BUILD, catalogue);
+        awaitOldBrokers(administration, 1);
 
         TopicIdPartition foundByOld = loseHead(catalogue, first);
         awaitRefused(second, foundByOld, "rolled back");
         TopicIdPartition foundByNew = loseHead(catalogue, second);
-        awaitRefused(first, foundByNew, "version 1");
-        assertClosureIsFollowed(catalogue, administration, "closed-by-old", old, THIS_BUILD);
-        assertClosureIsFollowed(catalogue, administration, "closed-by-new", THIS_BUILD, old);
+        awaitRefused(first, foundByNew, "rolled back");
 
-        first.close();
-        first = ready(start(THIS_BUILD, catalogue, CLUSTER, 1));
+        restart(1, THIS_BUILD, catalogue);
         awaitOldBrokers(administration, 0);
-        assertThat(shelfmark("upgrade-schema").exits(0).output()).contains("the schema is at version 2");
+        shelfmark("upgrade-schema").exits(0);
+        awaitUploads();
+        assertThat(administration.schema().pending()).isEmpty();
 
-        SOON.alias("both write marks, which only version 2 has")
-                .until(() -> administration.progress(CLUSTER).orElseThrow().statuses().values().stream()
-                        .allMatch(status -> status.mark().number() > 0));
-        upload(first);
-        upload(second);
-        RemoteLogMetadataManager added = ready(start(THIS_BUILD, catalogue, CLUSTER, 3));
-        assertThat(added.listRemoteLogSegments(orders)).toIterable().hasSize(uploads);
+        stopLoad();
+        RemoteLogMetadataManager added = ready(start(THIS_BUILD, catalogue, 3));
+        SOON.ignoreExceptionsInstanceOf(RetriableException.class)
+                .untilAsserted(() -> assertThat(added.listRemoteLogSegments(orders))
+                        .toIterable()
+                        .hasSize(uploads.get())
+                        .allMatch(segment -> segment.state() == COPY_SEGMENT_FINISHED));
         awaitRefused(added, foundByOld, "rolled back");
         awaitRefused(added, foundByNew, "rolled back");
-        assertThat(shelfmark("state").output()).doesNotContain("schema version 2");
-        awaitRefused(start(old, catalogue, CLUSTER, 4), orders, "version 2");
     }
 
-    private CatalogueServer catalogueOfVersion1(String store) throws Exception {
-        Path recording = Releases.DIRECTORY.resolve(FirstRelease.VERSION).resolve(store);
+    /** Stops a broker if it runs, and starts it with a build. The other one works on. */
+    private RemoteLogMetadataManager restart(
+            int id, Callable<RemoteLogMetadataManager> build, CatalogueServer catalogue) throws Exception {
+        RemoteLogMetadataManager before = betweenSteps(() -> working.remove(id));
+        if (before != null) {
+            before.close();
+        }
+        RemoteLogMetadataManager broker = ready(start(build, catalogue, id));
+        betweenSteps(() -> working.put(id, broker));
+        return broker;
+    }
+
+    private <T> T betweenSteps(Callable<T> change) throws Exception {
+        step.lock();
+        try {
+            return change.call();
+        } finally {
+            step.unlock();
+        }
+    }
+
+    private void startLoad() {
+        load = CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        while (betweenSteps(this::uploadAndRead)) {
+                            Thread.sleep(10);
+                        }
+                    } catch (Exception e) {
+                        throw new IllegalStateException("the load has failed", e);
+                    }
+                },
+                task -> new Thread(task, "kafka-rlm-copy-thread-pool-0").start());
+        closeLater(this::stopLoad);
+    }
+
+    /** The brokers take turns to upload a segment, and all must find it at once. Returns false if there are none. */
+    private boolean uploadAndRead() throws Exception {
+        List<RemoteLogMetadataManager> brokers = List.copyOf(working.values());
+        if (brokers.isEmpty()) {
+            return false;
+        }
+        int number = uploads.get();
+        UpgradeTest.upload(brokers.get(number % brokers.size()), orders, number, COPY_SEGMENT_FINISHED);
+        for (RemoteLogMetadataManager broker : brokers) {
+            assertThat(broker.remoteLogSegmentMetadata(orders, number, 100L * number))
+                    .isPresent();
+        }
+        uploads.incrementAndGet();
+        return true;
+    }
+
+    private void awaitUploads() {
+        int before = uploads.get();
+        SOON.until(() -> load.isDone() || uploads.get() >= before + 4);
+        assertThat(load).isNotDone();
+    }
+
+    private void stopLoad() throws Exception {
+        betweenSteps(() -> working.keySet().removeIf(id -> true));
+        load.get(1, TimeUnit.MINUTES);
+    }
+
+    private CatalogueServer releasedCatalogue(String store) throws Exception {
+        Path recording = Releases.DIRECTORY.resolve(PreviousRelease.VERSION).resolve(store);
         CatalogueServer catalogue = closeLater(UpgradeTest.emptyServer(recording, scratch));
         Dumps.load(recording, catalogue);
         if (catalogue instanceof JdbcCatalogue postgres) {
@@ -125,34 +197,6 @@ class RollingUpgradeTest {
         return catalogue;
     }
 
-    /** Lets one build find another catalogue than it knows, and asserts that the other build stays closed too. */
-    private void assertClosureIsFollowed(
-            CatalogueServer catalogue,
-            StoreAdministration administration,
-            String cluster,
-            Callable<RemoteLogMetadataManager> finder,
-            Callable<RemoteLogMetadataManager> follower)
-            throws Exception {
-        catalogue.register(cluster);
-        ready(start(finder, catalogue, cluster, 1)).close();
-        String known = administration.progress(cluster).orElseThrow().catalogueId();
-        administration.replaceCatalogueId(
-                cluster, Optional.of(known), Uuid.randomUuid().toString(), Set.of());
-        try (RemoteLogMetadataManager finding = start(finder, catalogue, cluster, 1)) {
-            awaitRefused(finding, orders, "has worked with");
-            SOON.until(() -> administration
-                    .progress(cluster)
-                    .orElseThrow()
-                    .statusOf(1)
-                    .closedBecause()
-                    .isPresent());
-            try (RemoteLogMetadataManager following = start(follower, catalogue, cluster, 2)) {
-                awaitRefused(following, orders, "has worked with");
-            }
-        }
-        administration.deleteCluster(cluster, partitions -> {});
-    }
-
     /** Returns a partition that this broker has written, and then found rolled back. */
     private static TopicIdPartition loseHead(CatalogueServer catalogue, RemoteLogMetadataManager broker)
             throws Exception {
@@ -164,12 +208,11 @@ class RollingUpgradeTest {
         return lost;
     }
 
-    private RemoteLogMetadataManager start(
-            Callable<RemoteLogMetadataManager> build, CatalogueServer catalogue, String cluster, int id)
+    private RemoteLogMetadataManager start(Callable<RemoteLogMetadataManager> build, CatalogueServer catalogue, int id)
             throws Exception {
-        Path logs = Files.createDirectories(scratch.resolve(cluster + "-" + id));
+        Path logs = Files.createDirectories(scratch.resolve("broker-" + id));
         Map<String, Object> settings = new HashMap<>(catalogue.brokerSettings());
-        settings.putAll(Map.of("cluster.id", cluster, "broker.id", id, "log.dir", logs.toString()));
+        settings.putAll(Map.of("cluster.id", CLUSTER, "broker.id", id, "log.dir", logs.toString()));
         settings.put("cluster.state.poll.ms", "300");
         RemoteLogMetadataManager broker = closeLater(build.call());
         // As Kafka does for a plugin with a class path of its own.
@@ -188,23 +231,20 @@ class RollingUpgradeTest {
         return broker;
     }
 
-    private void upload(RemoteLogMetadataManager broker) throws Exception {
-        UpgradeTest.upload(broker, orders, uploads++, COPY_SEGMENT_FINISHED);
-    }
-
     private static void awaitRefused(RemoteLogMetadataManager broker, TopicIdPartition partition, String inMessage) {
         SOON.untilAsserted(() -> assertThatThrownBy(() -> broker.highestOffsetForEpoch(partition, 0))
                 .isInstanceOf(RetriableException.class)
                 .hasMessageContaining(inMessage));
     }
 
-    /** Waits until both brokers have a heartbeat, and this many are of release 0.1.0. */
-    private static void awaitOldBrokers(StoreAdministration administration, int old) {
+    /** Waits until both brokers have a heartbeat, and this many are of the previous release, and the load goes on. */
+    private void awaitOldBrokers(StoreAdministration administration, int old) {
         SOON.untilAsserted(() -> assertThat(administration.heartbeats(CLUSTER))
                 .hasSize(2)
                 .map(BrokerHeartbeat::version)
-                .filteredOn(FirstRelease.VERSION::equals)
+                .filteredOn(PreviousRelease.VERSION::equals)
                 .hasSize(old));
+        awaitUploads();
     }
 
     private ShelfmarkCommand.Result shelfmark(String command) {

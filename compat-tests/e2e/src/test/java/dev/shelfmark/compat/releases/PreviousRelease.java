@@ -13,16 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 
-/** The plugin of release 0.1.0. It is built from the repository's history once, and kept in {@code target}. */
-final class FirstRelease {
+/** The plugin of release 0.2.0. It is built from the repository's history once, and kept in {@code target}. */
+final class PreviousRelease {
 
-    static final String VERSION = "0.1.0";
+    static final String VERSION = "0.2.0";
 
-    private static final String COMMIT = "965ed5c9";
+    private static final String COMMIT = "26757f48";
     private static final Path SOURCES = Path.of("target/releases", VERSION).toAbsolutePath();
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
 
-    private FirstRelease() {}
+    private PreviousRelease() {}
 
     /** Returns a class loader that has the release's jars for a store, and shares only a broker's classes with the test. */
     static URLClassLoader load(String store) throws IOException {
@@ -68,6 +68,10 @@ final class FirstRelease {
                 "jdbc-store,dynamodb-store",
                 "-am",
                 "-Dmaven.test.skip=true",
+                // The release has passed its static checks.
+                "-Dcompiler.checks=-proc:none",
+                "-Dspotless.check.skip",
+                "-Dcheckstyle.skip",
                 "package");
         Files.writeString(built, COMMIT);
     }
@@ -91,7 +95,7 @@ final class FirstRelease {
         @Override
         protected Class<?> findClass(String name) throws ClassNotFoundException {
             if (name.startsWith("org.apache.kafka.") || name.startsWith("org.slf4j.")) {
-                return FirstRelease.class.getClassLoader().loadClass(name);
+                return PreviousRelease.class.getClassLoader().loadClass(name);
             }
             throw new ClassNotFoundException(name);
         }
