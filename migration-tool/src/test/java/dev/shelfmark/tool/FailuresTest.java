@@ -183,7 +183,7 @@ class FailuresTest {
     void whatOnlyHelpsWithBrokersIsNotPassedOverWithoutThem() throws IOException {
         shell.provider.schemaVersion = 2;
         String client = file("security.protocol=SSL").toString();
-        for (String command : List.of("check", "report", "migrate", "init")) {
+        for (String command : List.of("check", "report", "migrate --yes", "init")) {
             assertOneLine(shell.runConfigured(command, "--command-config", client), 2, "--bootstrap-server");
         }
     }

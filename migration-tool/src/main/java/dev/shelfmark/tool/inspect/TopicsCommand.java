@@ -64,9 +64,7 @@ public final class TopicsCommand extends InspectCommand {
             Column.of("oldest", row -> row.totals.oldest(), Form.DATE),
             Column.of("newest", row -> row.totals.newest(), Form.DATE, Form.WIDE),
             Column.titled("newBytes", "NEW IN 24H", row -> row.totals.newBytes(), Form.BYTES),
-            Column.of("status", Row::status),
-            // The name of newBytes in 0.1.0.
-            Column.titled("grownBytes", "NEW (OLD NAME)", row -> row.totals.newBytes(), Form.BYTES, Form.WIDE));
+            Column.of("status", Row::status));
 
     @Option(names = "--by-partition", description = "Show a row for each partition.")
     private boolean byPartition;

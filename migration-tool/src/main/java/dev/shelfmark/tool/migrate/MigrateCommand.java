@@ -58,6 +58,9 @@ public final class MigrateCommand extends ToolCommand {
             new ResultFile("--skipped-events", skippedEvents);
         }
         options.validate();
+        if (!importOnly) {
+            options.requireAnswer(context());
+        }
         // Kafka's client connects in the background, while the store is opened and its schema is read.
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
             if (options.check) {
@@ -98,7 +101,6 @@ public final class MigrateCommand extends ToolCommand {
         Switchover handover = new Switchover(run, Switchover.Route.TO_THE_CATALOGUE);
         switch (state) {
             case IMPORTING -> {
-                handover.warnIfUnattended();
                 // Restarting the brokers takes long, so what was checked before it is checked again.
                 do {
                     work.prepare();

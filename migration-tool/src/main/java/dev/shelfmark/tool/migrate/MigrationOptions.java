@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.tool.cli.BrokerOptions;
+import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.console.OutputOption;
 import dev.shelfmark.tool.failure.CommandException;
 import java.time.Duration;
@@ -27,8 +28,7 @@ final class MigrationOptions {
             names = "--yes",
             description =
                     "Cut over, or roll back, as soon as every broker is in bridge mode. Without it the command asks"
-                            + " on a terminal. Scripts should give this or --prepare-only; without either they continue, with a"
-                            + " warning.")
+                            + " on a terminal. Without a terminal, give this or --prepare-only.")
     boolean yes;
 
     @Option(
@@ -75,6 +75,14 @@ final class MigrationOptions {
                     + " remote.log.metadata.topic.num.partitions (50 unless you set it).")
     @Nullable
     Integer createTopic;
+
+    /** Fails unless the options say whether to take the last step, or the operator can be asked. */
+    void requireAnswer(ToolContext context) {
+        if (!check && !yes && !prepareOnly && context.keyboard().isEmpty()) {
+            throw CommandException.usage("there is no terminal on which to ask before the last step; give --yes to take"
+                    + " it, or --prepare-only to end before it");
+        }
+    }
 
     void validate() {
         if (yes && prepareOnly) {

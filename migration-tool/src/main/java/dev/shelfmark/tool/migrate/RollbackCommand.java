@@ -31,6 +31,7 @@ public final class RollbackCommand extends ToolCommand {
     @Override
     protected void run() {
         options.validate();
+        options.requireAnswer(context());
         StoreAdministration administration = target().administration();
         CatalogueStore store = target().store();
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
@@ -55,7 +56,6 @@ public final class RollbackCommand extends ToolCommand {
     private void rollBack(Migration run) {
         Preflight.require(run, Goal.ROLLBACK);
         Switchover handover = new Switchover(run, Switchover.Route.TO_THE_TOPIC);
-        handover.warnIfUnattended();
         run.createTopicIfAsked();
         // The new revision ends an earlier rollback that still runs.
         run.move(ClusterState.READY, "shelfmark rollback: preparing");

@@ -109,17 +109,6 @@ final class Switchover {
         }
     }
 
-    /** Warns a script that does not say whether to take the last step. Release 0.1.0 took it unasked. */
-    void warnIfUnattended() {
-        if (!run.options.yes
-                && !run.options.prepareOnly
-                && run.context.keyboard().isEmpty()) {
-            run.progress.line(
-                    "warning  there is no terminal, so the command will " + route.step() + " without asking. Give"
-                            + " --yes for that, or --prepare-only to end before; a later release will require one of them");
-        }
-    }
-
     /** Lets the operator choose the moment, and moves the cluster then. Returns false if the operator only prepares. */
     boolean moveWhenAllowed(Work work) {
         String notYet = "the cluster is still " + StateMeaning.name(route.from()) + "; to " + route.step() + ", run '"

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.shelfmark.tool.cli.ResultFile;
 import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.failure.FileErrors;
@@ -14,11 +13,8 @@ import java.nio.file.Path;
 
 /** Reads and writes a {@link Backup} or a {@link Plan}. */
 final class JsonFile {
-    /** The format that this build writes. */
+    /** The format that this build reads and writes. */
     static final int VERSION = 2;
-
-    /** The format of 0.1.0, whose topics have neither inherited settings nor records. */
-    private static final int FIRST_VERSION = 1;
 
     private static final ObjectMapper MAPPER = new ObjectMapper()
             .enable(
@@ -36,10 +32,7 @@ final class JsonFile {
     static <T> T read(Path file, Class<T> type, String writer) {
         try {
             JsonNode content = MAPPER.readTree(Files.readAllBytes(file));
-            int version = content.path("version").asInt();
-            if (version == FIRST_VERSION) {
-                content.path("topics").forEach(JsonFile::upgradeTopic);
-            } else if (version != VERSION) {
+            if (content.path("version").asInt() != VERSION) {
                 throw CommandException.usage(file + " is not a file of 'shelfmark " + writer + "' in format " + VERSION
                         + "; name another file, or use the version of Shelfmark that wrote it");
             }
@@ -49,13 +42,6 @@ final class JsonFile {
                     file + " is damaged, or 'shelfmark " + writer + "' did not write it; name another file", e);
         } catch (IOException e) {
             throw CommandException.usage("cannot read " + file + ": " + FileErrors.reason(e), e);
-        }
-    }
-
-    private static void upgradeTopic(JsonNode topic) {
-        if (topic instanceof ObjectNode fields) {
-            fields.putIfAbsent("inherited", MAPPER.createArrayNode());
-            fields.putIfAbsent("records", MAPPER.createArrayNode());
         }
     }
 

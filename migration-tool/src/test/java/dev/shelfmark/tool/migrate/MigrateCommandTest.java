@@ -416,7 +416,7 @@ class MigrateCommandTest extends MigratingCluster {
         assertUntouched();
 
         shell.typed = "yes\n";
-        assertThat(migrate().exits(0).err()).doesNotContain("no terminal");
+        migrate().exits(0);
         assertThat(now().state()).isEqualTo(ClusterState.READY);
 
         shell.typed = "no\n";
@@ -434,9 +434,14 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void aScriptOfTheFirstReleaseStillCutsOverAndIsWarned() {
-        assertThat(migrate().exits(0).err()).contains("warning  there is no terminal", "--yes");
-        assertThat(now().state()).isEqualTo(ClusterState.READY);
+    void aScriptMustSayWhetherToTakeTheLastStep() {
+        for (String command : List.of("migrate", "rollback")) {
+            assertThat(shell.runConfigured(command, "--bootstrap-server", "broker:9092")
+                            .exits(2)
+                            .err())
+                    .contains("no terminal", "--yes", "--prepare-only");
+        }
+        assertUntouched();
     }
 
     @Test

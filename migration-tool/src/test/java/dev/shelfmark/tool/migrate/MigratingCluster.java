@@ -11,6 +11,7 @@ import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.Tampering;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -56,9 +57,13 @@ abstract class MigratingCluster {
         return run("rollback", more);
     }
 
+    /** Says yes, as a script must, unless the test has a terminal or decides otherwise. */
     private Result run(String command, String... more) {
+        boolean isDecided =
+                shell.typed != null || !Collections.disjoint(List.of(more), List.of("--yes", "--prepare-only"));
         return shell.runConfigured(
-                List.of(command + " --bootstrap-server broker:9092 --deadline " + deadline + " --wait " + minutes),
+                List.of(command + (isDecided ? "" : " --yes") + " --bootstrap-server broker:9092 --deadline " + deadline
+                        + " --wait " + minutes),
                 more);
     }
 

@@ -200,11 +200,12 @@ class RestoreClusterCommandTest {
         assertThat(run(backup, "--partitions=paymnets=4").exits(2).err()).contains("paymnets");
     }
 
-    /** Two partitions, in the format of 0.1.0, saved after the last upload. */
+    /** Two partitions, in the format of 0.2.0, saved after the last upload. */
     private String releasedBackupOfPayments() throws IOException {
         String json = """
-                {"version": 1, "clusterId": "%s", "bootstrapServers": "", "takenAtMs": 1000, "acls": [], "quotas": [],
+                {"version": 2, "clusterId": "%s", "bootstrapServers": "", "takenAtMs": 1000, "acls": [], "quotas": [],
                  "groups": {}, "topics": [{"name": "payments", "id": "%s", "replicationFactor": 1, "config": {},
+                                           "inherited": [], "records": [],
                                            "partitions": [{"start": 0, "end": 0}, {"start": 0, "end": 0}]}]}
                 """.formatted(Shell.CLUSTER, TextualId.of(new UUID(1, "payments".hashCode())));
         return "--backup=" + Files.writeString(directory.resolve("backup.json"), json);
@@ -213,7 +214,7 @@ class RestoreClusterCommandTest {
     @Test
     void aBackupThatIsDamagedOrNewerOrOfAnotherCluster() throws IOException {
         Path file = directory.resolve("backup.json");
-        for (String content : List.of("", "{\"version\":1", "{\"version\":1}", "{\"version\":99}")) {
+        for (String content : List.of("", "{\"version\":1", "{\"version\":1}", "{\"version\":2}", "{\"version\":99}")) {
             Files.writeString(file, content);
             assertThat(run("--yes", "--backup=" + file).exits(2).err())
                     .hasLineCount(1)
@@ -226,7 +227,7 @@ class RestoreClusterCommandTest {
         Path file = directory.resolve("backup.json");
         JsonFile.write(
                 new ResultFile("--file", file),
-                new Backup(1, cluster, "old:9092", 0, List.of(), List.of(), List.of(), Map.of()));
+                new Backup(JsonFile.VERSION, cluster, "old:9092", 0, List.of(), List.of(), List.of(), Map.of()));
         return "--backup=" + file;
     }
 
@@ -310,7 +311,7 @@ class RestoreClusterCommandTest {
         Path file = directory.resolve("backup.json");
         JsonFile.write(
                 new ResultFile("--file", file),
-                new Backup(1, Shell.CLUSTER, "", 0, List.of(topic), List.of(), List.of(), Map.of()));
+                new Backup(JsonFile.VERSION, Shell.CLUSTER, "", 0, List.of(topic), List.of(), List.of(), Map.of()));
         return "--backup=" + file;
     }
 
@@ -353,7 +354,7 @@ class RestoreClusterCommandTest {
         var topics = Stream.of(topicIds)
                 .map(id -> new Backup.Topic("orders", id, 1, Map.of(), Set.of(), List.of(), List.of()))
                 .toList();
-        return new Backup(1, Shell.CLUSTER, address, 0, topics, List.of(), List.of(), Map.of());
+        return new Backup(JsonFile.VERSION, Shell.CLUSTER, address, 0, topics, List.of(), List.of(), Map.of());
     }
 
     /** A run that is killed while it copies the rows leaves its plan and complete directories behind. */
@@ -374,7 +375,15 @@ class RestoreClusterCommandTest {
                 List.of());
         JsonFile.write(
                 new ResultFile("--to", to.resolve(Plan.FILE)),
-                new Plan(1, Shell.CLUSTER, "successor", 0, List.of(topic), List.of(), List.of(), Map.of()));
+                new Plan(
+                        JsonFile.VERSION,
+                        Shell.CLUSTER,
+                        "successor",
+                        0,
+                        List.of(topic),
+                        List.of(),
+                        List.of(),
+                        Map.of()));
 
         Shell.Result result =
                 shell.runConfigured(List.of("restore finish --bootstrap-server new.invalid:9092"), "--from=" + to);

@@ -109,7 +109,7 @@ class DamagedTopicBrokerTest {
         }
 
         void replaceTheTopic() {
-            assertThat(withBrokers("migrate").exits(1).output()).contains("#replace-the-topic");
+            assertThat(withBrokers("migrate", "--yes").exits(1).output()).contains("#replace-the-topic");
             Kafka.answer(cluster().admin().deleteTopics(List.of(METADATA)).all(), "deleting " + METADATA);
             TwoBrokers.eventually(
                     "the topic to be gone",
@@ -120,7 +120,9 @@ class DamagedTopicBrokerTest {
             cluster().broker(1).configure("remote.log.metadata.manager.listener.name", "LOGIN");
             cluster().restart(cluster().broker(1));
 
-            assertThat(withBrokers("migrate", "--create-topic", "3").exits(0).output())
+            assertThat(withBrokers("migrate", "--yes", "--create-topic", "3")
+                            .exits(0)
+                            .output())
                     .contains("marked as out of date");
         }
 

@@ -143,13 +143,15 @@ class LoginBrokerTest {
 
             cluster.broker(1).useCatalogue(MigrationBrokerTest.bridge(catalogue, TestCluster.KAFKAS_CATALOGUE));
             cluster.restart(cluster.broker(1));
-            assertPrinted(tool.run("migrate", "--command-config", login), 4, "lacks Write", "Nothing was changed");
+            assertPrinted(
+                    tool.run("migrate", "--yes", "--command-config", login), 4, "lacks Write", "Nothing was changed");
             grant(cluster, "__remote_log_metadata", AclOperation.WRITE);
-            assertPrinted(tool.run("migrate", "--command-config", login), 0, "marked as out of date");
+            assertPrinted(tool.run("migrate", "--yes", "--command-config", login), 0, "marked as out of date");
 
-            assertPrinted(tool.run("rollback", "--command-config", login), 4, "lacks Delete", "Nothing was changed");
+            assertPrinted(
+                    tool.run("rollback", "--yes", "--command-config", login), 4, "lacks Delete", "Nothing was changed");
             grant(cluster, "__remote_log_metadata", AclOperation.DELETE);
-            assertPrinted(tool.run("rollback", "--command-config", login), 0, "is bridged");
+            assertPrinted(tool.run("rollback", "--yes", "--command-config", login), 0, "is bridged");
         }
     }
 

@@ -119,7 +119,7 @@ class MigrationBrokerTest {
             TwoBrokers.eventually(
                     "the broker to meet the fence",
                     () -> assertThat(broker.logLines(refusal)).hasSizeGreaterThan(before));
-            assertThat(shelfmark.run("migrate").exits(1).output())
+            assertThat(shelfmark.run("migrate", "--yes").exits(1).output())
                     .contains("not every broker uses the catalogue: broker 1");
             assertThat(ledger.attempt(0, Duration.ofSeconds(2))).isZero();
             assertThat(topic.offsets(0).start()).isZero();
@@ -131,7 +131,7 @@ class MigrationBrokerTest {
             forgotten.keySet().removeAll(old.keySet());
             restart(1, forgotten);
 
-            assertThat(shelfmark.run("rollback").exits(1).output())
+            assertThat(shelfmark.run("rollback", "--yes").exits(1).output())
                     .contains(
                             "broker 1 cannot start Kafka's own manager", "topic.num.partitions", "Nothing was changed");
             tierMore(ledger);

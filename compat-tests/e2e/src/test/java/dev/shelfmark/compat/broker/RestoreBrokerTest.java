@@ -217,7 +217,7 @@ class RestoreBrokerTest {
             // As if the week had passed: by the saved retention, every record of orders has expired.
             Path backup = lost.restored().resolveSibling("backup.json");
             Files.writeString(backup, Files.readString(backup).replace(WEEK_MS, "1000"));
-            // As 0.1.0 saved a topic whose brokers had a longer local retention than its own total one.
+            // A topic with a longer local retention than its total one.
             Files.writeString(backup, Files.readString(backup).replace(MONTH_MS, SIX_HOURS_MS));
         }
 
