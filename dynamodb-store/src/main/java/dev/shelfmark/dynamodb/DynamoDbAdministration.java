@@ -130,6 +130,12 @@ record DynamoDbAdministration(
     }
 
     @Override
+    public void discardUnreadableProgress(String clusterId) {
+        TableSchema.require(table);
+        progressTable.discardUnreadable(clusterId);
+    }
+
+    @Override
     public Optional<CatalogueProgress> progress(String clusterId) {
         return progressTable.find(clusterId);
     }

@@ -93,6 +93,12 @@ record JdbcAdministration(Database database, ClusterDao clusterDao, ProgressDao 
     }
 
     @Override
+    public void discardUnreadableProgress(String clusterId) {
+        ensureSupported();
+        progressDao.discardUnreadable(clusterId);
+    }
+
+    @Override
     public Optional<CatalogueProgress> progress(String clusterId) {
         return progressDao.find(clusterId);
     }

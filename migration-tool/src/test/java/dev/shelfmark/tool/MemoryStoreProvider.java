@@ -1,5 +1,7 @@
 package dev.shelfmark.tool;
 
+import java.util.concurrent.CopyOnWriteArrayList;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
@@ -51,6 +53,10 @@ public final class MemoryStoreProvider implements StoreProvider {
     /** Of the question for heartbeats alone. */
     public volatile @Nullable StoreException failureOfHeartbeats;
 
+    /** Whether a broker's progress cannot be read, until it is discarded. */
+    public volatile boolean hasUnreadableProgress;
+    /** The states that clusters had whenever unreadable progress was discarded. */
+    public final List<ClusterState> discardedIn = new CopyOnWriteArrayList<>();
     /** The next change of a cluster's record is made, and its answer lost. */
     public volatile boolean losesNextAnswer;
 
@@ -182,7 +188,16 @@ public final class MemoryStoreProvider implements StoreProvider {
         @Override
         public Optional<CatalogueProgress> progress(String clusterId) {
             onProgress.run();
+            if (hasUnreadableProgress) {
+                throw new StoreException.Corrupt("the row of broker 2 cannot be read", null);
+            }
             return super.progress(clusterId);
+        }
+
+        @Override
+        public void discardUnreadableProgress(String clusterId) {
+            discardedIn.add(cluster(clusterId).orElseThrow().state());
+            hasUnreadableProgress = false;
         }
 
         @Override

@@ -85,6 +85,14 @@ public interface StoreAdministration extends AutoCloseable {
      */
     void discardUnreadable(PartitionKey key);
 
+    /**
+     * Makes a cluster's {@link #progress} readable: empties each status, registration and fence that cannot be understood,
+     * and keeps all else. Not atomic, but idempotent. They may have held closures and quarantines, so the caller first sets
+     * a state in which no broker answers, and ends it only with a new id for a catalogue that is proved complete. The
+     * default is for a store that can read all that it holds.
+     */
+    default void discardUnreadableProgress(String clusterId) {}
+
     /** Same as {@link CatalogueStore#progress}. */
     Optional<CatalogueProgress> progress(String clusterId);
 

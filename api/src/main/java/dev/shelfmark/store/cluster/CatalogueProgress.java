@@ -1,5 +1,6 @@
 package dev.shelfmark.store.cluster;
 
+import dev.shelfmark.store.StoreException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,6 +30,18 @@ public record CatalogueProgress(
         }
         replaces = Set.copyOf(replaces);
         brokers = List.copyOf(brokers);
+    }
+
+    /**
+     * Returns the failure for a part of a cluster's progress that a store cannot understand.
+     *
+     * @param part names it in the store's terms, such as a table and a row
+     */
+    public static StoreException.Corrupt unreadable(String part, RuntimeException cause) {
+        return new StoreException.Corrupt(
+                part + " cannot be read (" + cause.getMessage() + "). Unless a newer build wrote it, run"
+                        + " 'shelfmark repair --bootstrap-server ... --bucket ...'",
+                cause);
     }
 
     /** Returns a broker's progress. If it has no record, its counter is 0, and it has no status or registration. */

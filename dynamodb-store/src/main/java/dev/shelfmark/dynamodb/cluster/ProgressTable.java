@@ -7,6 +7,7 @@ import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.Query;
 import dev.shelfmark.dynamodb.items.Write;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerRegistration;
@@ -56,7 +57,7 @@ public final class ProgressTable {
             if (item.sortKey().equals(CATALOGUE)) {
                 catalogue = item;
             } else {
-                BrokerProgress broker = item.parse(() -> broker(clusterId, item, brokers));
+                BrokerProgress broker = broker(clusterId, item, brokers);
                 brokers.put(broker.brokerId(), broker);
             }
         }
@@ -65,27 +66,77 @@ public final class ProgressTable {
                         item.text(ID),
                         TextualId.split(item.text(REPLACES)),
                         List.copyOf(brokers.values()),
-                        item.parse(() -> fence(clusterId, item)),
+                        fence(clusterId, item),
                         DatabaseServer.UNKNOWN));
     }
 
     /** A registration completes a progress that was read before it, because it sorts after them all. */
     private static BrokerProgress broker(String clusterId, Item item, Map<Integer, BrokerProgress> before) {
-        int brokerId = Integer.parseInt(item.sortKey().replace(PRESENCE_PREFIX, ""));
-        if (item.sortKey().startsWith(PRESENCE_PREFIX)) {
-            BrokerProgress known = before.getOrDefault(brokerId, new BrokerProgress(brokerId, 0, BrokerStatus.NONE));
-            return known.withRegistration(ProgressItems.readRegistration(item));
+        int brokerId = brokerId(item);
+        try {
+            if (item.sortKey().startsWith(PRESENCE_PREFIX)) {
+                BrokerProgress known =
+                        before.getOrDefault(brokerId, new BrokerProgress(brokerId, 0, BrokerStatus.NONE));
+                return known.withRegistration(item.parse(() -> ProgressItems.readRegistration(item)));
+            }
+            return item.parse(() ->
+                    new BrokerProgress(brokerId, item.number(COUNTER), ProgressItems.readStatus(clusterId, item)));
+        } catch (StoreException.Corrupt e) {
+            throw CatalogueProgress.unreadable("an item of broker " + brokerId + " of cluster " + clusterId, e);
         }
-        return new BrokerProgress(brokerId, item.number(COUNTER), ProgressItems.readStatus(clusterId, item));
+    }
+
+    private static int brokerId(Item item) {
+        return item.parse(() -> Integer.parseInt(item.sortKey().replace(PRESENCE_PREFIX, "")));
     }
 
     private static RepairFence fence(String clusterId, Item item) {
         if (!item.has(ItemKeys.FENCE_REVISION)) {
             return RepairFence.NONE;
         }
-        return new RepairFence(
-                item.number(ItemKeys.FENCE_REVISION),
-                ProgressItems.readPartitions(clusterId, item.items(ItemKeys.FENCE_PARTITIONS)));
+        long revision = item.number(ItemKeys.FENCE_REVISION);
+        try {
+            return item.parse(() -> new RepairFence(
+                    revision, ProgressItems.readPartitions(clusterId, item.items(ItemKeys.FENCE_PARTITIONS))));
+        } catch (StoreException.Corrupt e) {
+            throw CatalogueProgress.unreadable("the fence of cluster " + clusterId, e);
+        }
+    }
+
+    /** Empties the statuses, the registrations and the fence that cannot be read. Readable counters stay. */
+    public void discardUnreadable(String clusterId) {
+        Call call = table.reading("progress", "progress of cluster " + clusterId);
+        for (Item item : call.list(new Query(ItemKeys.progress(clusterId)))) {
+            if (!item.sortKey().equals(CATALOGUE)) {
+                if (!isReadable(() -> broker(clusterId, item, Map.of()))) {
+                    resetBroker(clusterId, item);
+                }
+            } else if (!isReadable(() -> fence(clusterId, item))) {
+                putId(clusterId, item.text(ID), item.text(ID), TextualId.split(item.text(REPLACES)));
+            }
+        }
+    }
+
+    private void resetBroker(String clusterId, Item item) {
+        int brokerId = brokerId(item);
+        if (item.sortKey().startsWith(PRESENCE_PREFIX)) {
+            put(clusterId, brokerId, BrokerRegistration.NONE);
+            return;
+        }
+        long counter = isReadable(() -> item.number(COUNTER)) ? Math.max(0, item.number(COUNTER)) : 0;
+        Item counted = Item.of(ItemKeys.progress(clusterId), item.sortKey()).with(COUNTER, counter);
+        // Without a condition on the counter, which may be what cannot be read.
+        table.changing("progress.discard", "progress of broker " + brokerId + " of cluster " + clusterId)
+                .transaction(Write.put(ProgressItems.withStatus(counted, BrokerStatus.NONE)));
+    }
+
+    private static boolean isReadable(Runnable read) {
+        try {
+            read.run();
+            return true;
+        } catch (StoreException.Corrupt e) {
+            return false;
+        }
     }
 
     /**

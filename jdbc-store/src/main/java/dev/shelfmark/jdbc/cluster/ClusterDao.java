@@ -1,5 +1,6 @@
 package dev.shelfmark.jdbc.cluster;
 
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.partition.Rows;
@@ -204,6 +205,18 @@ public final class ClusterDao {
     }
 
     private static BrokerHeartbeat heartbeat(ResultSet row) throws SQLException {
+        try {
+            return parseHeartbeat(row);
+        } catch (StoreException.Corrupt e) {
+            throw new StoreException.Corrupt(
+                    "the row of broker " + row.getInt("broker_id") + " of cluster " + row.getString("cluster_id")
+                            + " in table broker_heartbeat cannot be read (" + e.getMessage()
+                            + "). The broker's next heartbeat replaces it; if the broker is gone, delete the row",
+                    e);
+        }
+    }
+
+    private static BrokerHeartbeat parseHeartbeat(ResultSet row) throws SQLException {
         String acknowledged = row.getString("acknowledged");
         return new BrokerHeartbeat(
                 row.getString("cluster_id"),

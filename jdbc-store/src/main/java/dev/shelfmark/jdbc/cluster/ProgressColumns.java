@@ -200,9 +200,7 @@ final class ProgressColumns {
         List<Long> found = readList(row, prefix + "found_versions", Long.class);
         if (Stream.of(numbers, names, causes, required, seen, found).anyMatch(list -> list.size() != topicIds.size())) {
             throw new StoreException.Corrupt(
-                    "the arrays " + prefix + "* of cluster " + clusterId + " differ in length; inspect them before you"
-                            + " change anything",
-                    null);
+                    "the arrays " + prefix + "* of cluster " + clusterId + " differ in length", null);
         }
         List<QuarantinedPartition> partitions = new ArrayList<>();
         for (int i = 0; i < topicIds.size(); i++) {

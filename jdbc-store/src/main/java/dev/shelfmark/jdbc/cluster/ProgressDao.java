@@ -3,8 +3,10 @@ package dev.shelfmark.jdbc.cluster;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Replication;
 import dev.shelfmark.jdbc.connection.Request;
+import dev.shelfmark.jdbc.connection.RowReader;
 import dev.shelfmark.jdbc.connection.ServerWatch;
 import dev.shelfmark.jdbc.connection.Session;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerRegistration;
@@ -127,20 +129,87 @@ public final class ProgressDao {
     private CatalogueProgress readProgress(String clusterId, ResultSet row) throws SQLException {
         String id = row.getString("id");
         Set<String> replaces = TextualId.split(row.getString("replaces"));
-        RepairFence fence = ProgressColumns.readFence(clusterId, row);
+        RepairFence fence = readFence(clusterId, row);
         DatabaseServer server = database.servers().read(row);
         List<BrokerProgress> brokers = new ArrayList<>();
         do {
             int broker = row.getInt("broker_id");
             if (!row.wasNull()) {
-                brokers.add(new BrokerProgress(
-                        broker,
-                        row.getLong("counter"),
-                        ProgressColumns.readStatus(clusterId, row),
-                        ProgressColumns.readRegistration(row)));
+                brokers.add(
+                        readStatus(clusterId, broker, row).withRegistration(readRegistration(clusterId, broker, row)));
             }
         } while (row.next());
         return new CatalogueProgress(id, replaces, brokers, fence, server);
+    }
+
+    private static RepairFence readFence(String clusterId, ResultSet row) throws SQLException {
+        try {
+            return ProgressColumns.readFence(clusterId, row);
+        } catch (RuntimeException e) {
+            throw CatalogueProgress.unreadable("the row of cluster " + clusterId + " in table catalogue_id", e);
+        }
+    }
+
+    private static BrokerProgress readStatus(String clusterId, int broker, ResultSet row) throws SQLException {
+        try {
+            return new BrokerProgress(broker, row.getLong("counter"), ProgressColumns.readStatus(clusterId, row));
+        } catch (RuntimeException e) {
+            throw unreadable(clusterId, broker, e);
+        }
+    }
+
+    private static BrokerRegistration readRegistration(String clusterId, int broker, ResultSet row)
+            throws SQLException {
+        try {
+            return ProgressColumns.readRegistration(row);
+        } catch (RuntimeException e) {
+            throw unreadable(clusterId, broker, e);
+        }
+    }
+
+    private static StoreException unreadable(String clusterId, int broker, RuntimeException cause) {
+        return CatalogueProgress.unreadable(
+                "the row of broker " + broker + " of cluster " + clusterId + " in table broker_progress", cause);
+    }
+
+    /** Empties the statuses, the registrations and the fence that cannot be read. Counters stay. */
+    public void discardUnreadable(String clusterId) {
+        List<List<Runnable>> resets = database.run(
+                Request.read("progress", clusterId),
+                session -> session.query(FIND_WITHOUT_SERVER)
+                        .bind("clusterId", clusterId)
+                        .map(session.counting(row -> resetsOf(clusterId, row)))
+                        .list());
+        resets.forEach(ofRow -> ofRow.forEach(Runnable::run));
+    }
+
+    /** Returns a write for each part of a row that cannot be read. */
+    private List<Runnable> resetsOf(String clusterId, ResultSet row) throws SQLException {
+        Request request = Request.ownersChange("progress.discard", clusterId);
+        List<Runnable> resets = new ArrayList<>();
+        if (!isReadable(row, each -> readFence(clusterId, each))) {
+            String id = row.getString("id");
+            Set<String> replaces = TextualId.split(row.getString("replaces"));
+            resets.add(() -> putId(request, clusterId, id, id, replaces));
+        }
+        Integer broker = row.getObject("broker_id", Integer.class);
+        if (broker != null && !isReadable(row, each -> readStatus(clusterId, broker, each))) {
+            long counter = Math.max(0, row.getLong("counter"));
+            resets.add(() -> put(clusterId, new BrokerProgress(broker, counter, BrokerStatus.NONE)));
+        }
+        if (broker != null && !isReadable(row, each -> readRegistration(clusterId, broker, each))) {
+            resets.add(() -> put(request, clusterId, broker, BrokerRegistration.NONE));
+        }
+        return resets;
+    }
+
+    private static boolean isReadable(ResultSet row, RowReader<?> part) throws SQLException {
+        try {
+            part.read(row);
+            return true;
+        } catch (StoreException.Corrupt e) {
+            return false;
+        }
     }
 
     /**

@@ -51,9 +51,10 @@ public final class HealingStatus {
         }
     }
 
-    /** Reads the status of a cluster. */
+    /** Reads the status of a cluster. It says nothing while brokers refuse the catalogue: ask {@link Refusals} too. */
     public static HealingStatus read(StoreAdministration administration, String clusterId) {
-        return new HealingStatus(administration.progress(clusterId).orElse(null));
+        return new HealingStatus(
+                Refusals.readableProgress(administration, clusterId).orElse(null));
     }
 
     private void add(QuarantineNotice notice, BrokerRegistration registration) {

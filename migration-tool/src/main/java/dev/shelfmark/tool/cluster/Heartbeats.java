@@ -33,7 +33,7 @@ public final class Heartbeats {
      */
     public static List<Integer> foreignBrokers(StoreAdministration administration, Brokers brokers, Instant now) {
         Set<Integer> registered = brokers.registeredBrokers().keySet();
-        Set<Integer> stopped = administration.progress(brokers.clusterId()).stream()
+        Set<Integer> stopped = Refusals.readableProgress(administration, brokers.clusterId()).stream()
                 .flatMap(progress -> progress.brokers().stream())
                 .filter(broker -> broker.registration().state() == BrokerRegistration.State.STOPPED)
                 .map(BrokerProgress::brokerId)

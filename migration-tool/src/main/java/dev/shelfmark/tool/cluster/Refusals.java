@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.cluster;
 
+import java.util.Optional;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerProgress;
@@ -47,16 +48,32 @@ public final class Refusals {
     public static Refusals read(
             StoreAdministration administration, String clusterId, Instant now, @Nullable Brokers brokers) {
         Refusals refusals = new Refusals();
-        administration.progress(clusterId).ifPresent(progress -> {
-            for (BrokerProgress broker : progress.brokers()) {
-                refusals.addClosure(progress, broker);
-                broker.registration()
-                        .refusedBecause()
-                        .filter(notice -> notice.isCurrent(now))
-                        .ifPresent(notice -> refusals.addNotice(progress, broker, notice, now, brokers));
-            }
-        });
+        try {
+            administration.progress(clusterId).ifPresent(progress -> refusals.addAll(progress, now, brokers));
+        } catch (StoreException.Corrupt e) {
+            // Brokers close for it, and it may have held a closure or a quarantine.
+            refusals.ofCatalogue.add("no broker uses the catalogue, because " + e.getMessage());
+        }
         return refusals;
+    }
+
+    /** Reads a cluster's progress; empty also if it cannot be understood, which {@link #read} takes for a refusal. */
+    static Optional<CatalogueProgress> readableProgress(StoreAdministration administration, String clusterId) {
+        try {
+            return administration.progress(clusterId);
+        } catch (StoreException.Corrupt e) {
+            return Optional.empty();
+        }
+    }
+
+    private void addAll(CatalogueProgress progress, Instant now, @Nullable Brokers brokers) {
+        for (BrokerProgress broker : progress.brokers()) {
+            addClosure(progress, broker);
+            broker.registration()
+                    .refusedBecause()
+                    .filter(notice -> notice.isCurrent(now))
+                    .ifPresent(notice -> addNotice(progress, broker, notice, now, brokers));
+        }
     }
 
     private void addClosure(CatalogueProgress progress, BrokerProgress broker) {

@@ -38,7 +38,7 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
         List<BrokerHeartbeat> running = new ArrayList<>();
         List<BrokerHeartbeat> stopped = new ArrayList<>();
         for (ClusterRecord cluster : clusters) {
-            Optional<CatalogueProgress> progress = administration.progress(cluster.clusterId());
+            Optional<CatalogueProgress> progress = Refusals.readableProgress(administration, cluster.clusterId());
             for (BrokerHeartbeat beat : administration.heartbeats(cluster.clusterId())) {
                 if (beat.version().startsWith(PREVIOUS_RELEASE + ".")) {
                     (hasStopped(beat, progress, now) ? stopped : running).add(beat);

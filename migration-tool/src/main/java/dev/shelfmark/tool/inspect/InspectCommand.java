@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.inspect;
 
-import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -49,17 +48,13 @@ public abstract class InspectCommand extends ToolCommand {
 
     private Optional<String> whyRowsMayBeMissing(String clusterId, CatalogueListing listing) {
         StoreAdministration administration = target().administration();
-        try {
-            if (Refusals.read(administration, clusterId, context().now()).isCatalogueRefused()) {
-                return Optional.of("brokers refuse the catalogue of cluster " + clusterId);
-            }
-            HealingStatus healing = HealingStatus.read(administration, clusterId);
-            return healing.isHealing()
-                    ? Optional.of(HealingStatus.ROUND_UNDER_WAY)
-                    : healing.describeQuarantines(listing, filter()::selects);
-        } catch (StoreException.Corrupt e) {
-            return Optional.of("it is not known what the brokers of cluster " + clusterId + " have quarantined");
+        if (Refusals.read(administration, clusterId, context().now()).isCatalogueRefused()) {
+            return Optional.of("brokers refuse the catalogue of cluster " + clusterId);
         }
+        HealingStatus healing = HealingStatus.read(administration, clusterId);
+        return healing.isHealing()
+                ? Optional.of(HealingStatus.ROUND_UNDER_WAY)
+                : healing.describeQuarantines(listing, filter()::selects);
     }
 
     private void warnOfMissingRows(String why) {

@@ -8,7 +8,7 @@ public enum FindingType {
     REFUSED_BY_BROKER(
             Severity.ERROR,
             Remedy.RECOVER,
-            "A broker refuses the catalogue, because it has seen more than the catalogue has now.",
+            "A broker refuses the catalogue, because it has seen more than the catalogue has now, or cannot read what another broker reports.",
             "Do not restart brokers: follow docs/restore.md."),
     CLOSED(
             Severity.ERROR,

@@ -49,6 +49,8 @@ final class Recovery implements AutoCloseable {
         try {
             cluster = records.move(
                     cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
+            // Not before: only this recovery's proof can stand in for the closures and quarantines that go.
+            administration.discardUnreadableProgress(clusterId);
         } catch (RuntimeException e) {
             close();
             throw e;

@@ -14,6 +14,7 @@ import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.ZeroPadded;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import java.net.URI;
@@ -129,6 +130,16 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
         @Override
         public void corruptClusterState(String clusterId) {
             server.corruptState(table, "clusters", clusterId, "state");
+        }
+
+        @Override
+        public void corruptStatus(String clusterId, int brokerId) {
+            server.corruptState(table, "progress#" + clusterId, ZeroPadded.of(brokerId, 10), "quarantine");
+        }
+
+        @Override
+        public void corruptRegistration(String clusterId, int brokerId) {
+            server.corruptState(table, "progress#" + clusterId, "PRESENCE#" + ZeroPadded.of(brokerId, 10), "state");
         }
 
         @Override

@@ -159,6 +159,21 @@ public final class PostgresBackEnd implements StoreBackEnd {
         }
 
         @Override
+        public void corruptStatus(String clusterId, int brokerId) {
+            changeProgress(clusterId, brokerId, "quarantine_causes = '{levitating}'");
+        }
+
+        @Override
+        public void corruptRegistration(String clusterId, int brokerId) {
+            changeProgress(clusterId, brokerId, "registration_state = 'levitating'");
+        }
+
+        private void changeProgress(String clusterId, int brokerId, String assignment) {
+            database.execute("update shelfmark.broker_progress set " + assignment + " where cluster_id = '" + clusterId
+                    + "' and broker_id = " + brokerId);
+        }
+
+        @Override
         public void loseSegment(PartitionKey key, UUID segmentId) {
             database.execute("delete from shelfmark.segment where segment_id = '" + segmentId + "'");
         }

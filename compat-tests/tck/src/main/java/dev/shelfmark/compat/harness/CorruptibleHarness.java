@@ -20,6 +20,12 @@ public interface CorruptibleHarness extends StoreHarness {
     /** Gives a cluster's record a state that no version knows. */
     void corruptClusterState(String clusterId);
 
+    /** Makes a broker's status unreadable, and leaves its counter. */
+    void corruptStatus(String clusterId, int brokerId);
+
+    /** Gives a broker's registration a state that no version knows. */
+    void corruptRegistration(String clusterId, int brokerId);
+
     /** Gives a segment's record a state that no version knows. */
     void corruptSegmentState(PartitionKey key, UUID segmentId);
 

@@ -9,10 +9,15 @@ import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.compat.harness.DegradableStore;
 import dev.shelfmark.compat.harness.WriteFault;
 import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerStatus;
+import dev.shelfmark.store.cluster.ClusterState;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -184,5 +189,29 @@ public abstract class DegradedStoreContract extends PluginContract {
                 .contains(9L);
         replica.onPartitionLeadershipChanges(Set.of(orders), Set.of());
         assertThat(replica.highestOffsetForEpoch(orders, 0)).contains(9L);
+    }
+
+    @Test
+    @DisplayName("Another broker's unreadable status closes a broker until a recovery has ended")
+    void unreadableStatus() throws Exception {
+        CatalogueRemoteLogMetadataManager leader = broker(1);
+        copy(leader, started(orders, 0, 9));
+        String id = store().progress(cluster).orElseThrow().catalogueId();
+        long revision = store().cluster(cluster).orElseThrow().revision();
+        store().putProgress(cluster, new BrokerProgress(2, 0, BrokerStatus.of(id)));
+
+        ((CorruptibleHarness) harness()).corruptStatus(cluster, 2);
+        Awaitility.await().atMost(SLACK).until(() -> !leader.isReady(orders));
+        assertReadsRetriable(leader, orders, "broker 2");
+
+        StoreAdministration administration = administration();
+        setState(harness(), cluster, ClusterState.RESTORING, revision + 1);
+        administration.discardUnreadableProgress(cluster);
+        Awaitility.await().atMost(SLACK).untilAsserted(() -> assertReadsRetriable(leader, orders, "being restored"));
+
+        administration.replaceCatalogueId(cluster, Optional.of(id), "recovered", Set.of(id));
+        setState(harness(), cluster, ClusterState.READY, revision + 2);
+        Awaitility.await().atMost(SLACK).until(() -> leader.isReady(orders));
+        assertThat(leader.highestOffsetForEpoch(orders, 0)).contains(9L);
     }
 }

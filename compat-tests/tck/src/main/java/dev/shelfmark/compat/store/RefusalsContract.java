@@ -11,6 +11,10 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.store.cluster.BrokerStatus;
+import dev.shelfmark.store.cluster.Refusal;
 import java.util.Set;
 import java.util.UUID;
 import org.apache.kafka.common.utils.Utils;
@@ -99,5 +103,35 @@ public abstract class RefusalsContract extends StoreContract {
                 .containsExactly(sound);
         assertThat(partition.head().topicName()).isEqualTo(head.topicName());
         assertThat(partition.head().highestOffsets()).isEqualTo(head.highestOffsets());
+    }
+
+    @Test
+    @DisplayName("A broker's unreadable status or registration is Corrupt and named; discarding it keeps all else")
+    void unreadableProgress() {
+        BrokerStatus closed = BrokerStatus.of("id")
+                .withClosure(new Refusal(Refusal.Kind.OLDER_CATALOGUE, "id", Set.of(), "it is older"));
+        BrokerRegistration running = BrokerRegistration.running("process", "directory");
+        store().initCatalogueId(cluster, "id");
+        for (int broker = 1; broker <= 3; broker++) {
+            store().putProgress(cluster, new BrokerProgress(broker, 7, closed));
+            store().putRegistration(cluster, broker, running);
+        }
+
+        corruptible().corruptRegistration(cluster, 3);
+        assertThatThrownBy(() -> store().progress(cluster))
+                .isInstanceOf(StoreException.Corrupt.class)
+                .hasMessageContainingAll("broker 3", cluster, "shelfmark repair");
+        corruptible().corruptStatus(cluster, 2);
+        assertThatThrownBy(() -> store().progress(cluster))
+                .isInstanceOf(StoreException.Corrupt.class)
+                .hasMessageContainingAll("broker 2", cluster, "shelfmark repair");
+
+        administration().discardUnreadableProgress(cluster);
+
+        assertThat(store().progress(cluster).orElseThrow().brokers())
+                .containsExactly(
+                        new BrokerProgress(1, 7, closed, running),
+                        new BrokerProgress(2, 7, BrokerStatus.NONE, running),
+                        new BrokerProgress(3, 7, closed, BrokerRegistration.NONE));
     }
 }

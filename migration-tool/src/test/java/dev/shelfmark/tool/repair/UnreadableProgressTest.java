@@ -1,0 +1,52 @@
+package dev.shelfmark.tool.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.Shell;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A broker's row that cannot be read may have held a closure or a quarantine, so it counts as a closure. */
+final class UnreadableProgressTest extends TieredCluster {
+
+    UnreadableProgressTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        shell.registered();
+        shell.store().initCatalogueId(Shell.CLUSTER, "id");
+        whole(segment(0, 99));
+        localStart(200);
+        shell.provider.hasUnreadableProgress = true;
+    }
+
+    @Test
+    void commandsNameItAndOneRepairCuresIt() {
+        SegmentRecord lost = upload(segment(100, 199));
+        assertThat(shell.runConfigured("state").exits(0).err()).contains("the row of broker 2");
+        assertThat(check("").exits(1).out()).contains("REFUSED_BY_BROKER", "the row of broker 2");
+        assertThat(clean("").exits(1).err()).contains("no object may be deleted");
+        repair("").exits(0);
+        assertThat(shell.provider.discardedIn).isEmpty();
+
+        repair(" --yes").exits(0);
+
+        assertThat(shell.provider.discardedIn).containsExactly(ClusterState.RESTORING);
+        assertThat(state(lost)).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
+        assertThat(shell.store().progress(Shell.CLUSTER).orElseThrow().replaces())
+                .containsExactly("id");
+        check("").exits(0);
+    }
+
+    @Test
+    void theCatalogueStaysClosedUnlessItIsProvedComplete() {
+        assertThat(repair(" --yes").exits(1).err()).contains("stays closed");
+
+        shell.runConfigured("state set " + Shell.CLUSTER + " ready --note x --yes --no-broker-check")
+                .exits(1);
+        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+    }
+}
