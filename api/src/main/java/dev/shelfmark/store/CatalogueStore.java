@@ -8,6 +8,7 @@ import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.DatabaseServer;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -144,6 +145,15 @@ public interface CatalogueStore extends AutoCloseable {
      */
     default long serverChanges() {
         return 0;
+    }
+
+    /**
+     * Returns how far the store's clock was ahead of this machine's when a cluster's record was last read; negative if it
+     * was behind. Heartbeats and refusals are dated and aged by the store's clock, so that no machine's own matters. Makes
+     * no request, and may err by seconds. Zero before the first read, and for a store without a clock of its own.
+     */
+    default Duration clockOffset() {
+        return Duration.ZERO;
     }
 
     /**

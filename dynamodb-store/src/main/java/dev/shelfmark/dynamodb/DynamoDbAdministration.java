@@ -136,6 +136,11 @@ record DynamoDbAdministration(
     }
 
     @Override
+    public Duration clockOffset() {
+        return table.clockOffset();
+    }
+
+    @Override
     public Optional<CatalogueProgress> progress(String clusterId) {
         return progressTable.find(clusterId);
     }

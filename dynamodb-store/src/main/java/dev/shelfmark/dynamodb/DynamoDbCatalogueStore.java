@@ -27,6 +27,7 @@ import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -116,6 +117,11 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
     @Override
     public void putRegistration(String clusterId, int brokerId, BrokerRegistration registration) {
         progress.put(clusterId, brokerId, registration);
+    }
+
+    @Override
+    public Duration clockOffset() {
+        return table.clockOffset();
     }
 
     @Override

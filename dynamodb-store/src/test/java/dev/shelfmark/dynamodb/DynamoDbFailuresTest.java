@@ -21,6 +21,10 @@ import dev.shelfmark.store.StoreListener;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +42,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
@@ -357,7 +365,7 @@ final class DynamoDbFailuresTest {
                 .hasMessageContaining("COPY_SEGMENT_PAUSED");
     }
 
-    private CatalogueStore store(software.amazon.awssdk.core.interceptor.ExecutionInterceptor... interceptors) {
+    private CatalogueStore store(ExecutionInterceptor... interceptors) {
         retries.clear();
         return dynamoDb.store(
                 new StoreListener() {
@@ -440,5 +448,24 @@ final class DynamoDbFailuresTest {
             assertThat(flag).as("interrupt flag").isTrue();
             return thrown.get();
         }
+    }
+
+    @Test
+    void theDateOfAnAnswerTellsHowWrongThisMachinesClockIs() {
+        store = store(new ExecutionInterceptor() {
+            @Override
+            public SdkHttpResponse modifyHttpResponse(Context.ModifyHttpResponse context, ExecutionAttributes unused) {
+                String date = DateTimeFormatter.RFC_1123_DATE_TIME.format(
+                        Instant.now().plusSeconds(3600).atOffset(ZoneOffset.UTC));
+                return context.httpResponse().toBuilder()
+                        .putHeader("Date", date)
+                        .build();
+            }
+        });
+
+        assertThat(store.cluster("any")).isEmpty();
+
+        assertThat(List.of(store.clockOffset(), store.administration().clockOffset()))
+                .allSatisfy(offset -> assertThat(offset).isBetween(Duration.ofMinutes(55), Duration.ofMinutes(65)));
     }
 }

@@ -99,6 +99,11 @@ record JdbcAdministration(Database database, ClusterDao clusterDao, ProgressDao 
     }
 
     @Override
+    public Duration clockOffset() {
+        return clusterDao.clockOffset();
+    }
+
+    @Override
     public Optional<CatalogueProgress> progress(String clusterId) {
         return progressDao.find(clusterId);
     }

@@ -138,6 +138,11 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
     }
 
     @Override
+    public Duration clockOffset() {
+        return clusters.clockOffset();
+    }
+
+    @Override
     public String address() {
         return database.config().address();
     }

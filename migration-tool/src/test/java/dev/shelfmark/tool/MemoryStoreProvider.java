@@ -1,7 +1,5 @@
 package dev.shelfmark.tool;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
@@ -12,6 +10,7 @@ import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
@@ -26,6 +25,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
@@ -57,6 +57,8 @@ public final class MemoryStoreProvider implements StoreProvider {
     public volatile boolean hasUnreadableProgress;
     /** The states that clusters had whenever unreadable progress was discarded. */
     public final List<ClusterState> discardedIn = new CopyOnWriteArrayList<>();
+    /** How far the store says that its clock is ahead of the command's. */
+    public volatile Duration clockOffset = Duration.ZERO;
     /** The next change of a cluster's record is made, and its answer lost. */
     public volatile boolean losesNextAnswer;
 
@@ -198,6 +200,11 @@ public final class MemoryStoreProvider implements StoreProvider {
         public void discardUnreadableProgress(String clusterId) {
             discardedIn.add(cluster(clusterId).orElseThrow().state());
             hasUnreadableProgress = false;
+        }
+
+        @Override
+        public Duration clockOffset() {
+            return clockOffset;
         }
 
         @Override

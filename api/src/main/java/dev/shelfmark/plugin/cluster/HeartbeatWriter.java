@@ -73,7 +73,7 @@ final class HeartbeatWriter {
                 acknowledgement.state(),
                 acknowledgement.revision(),
                 config.lease(),
-                environment.clock().instant(),
+                environment.clock().instant().plus(store.clockOffset()),
                 acknowledgement.waitingFor(),
                 acknowledgement.topicManager());
     }

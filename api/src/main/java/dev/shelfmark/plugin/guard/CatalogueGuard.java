@@ -188,7 +188,12 @@ public final class CatalogueGuard {
             throw new StoreException.Unavailable(
                     "the database has changed while cluster " + clusterId + " was read", null);
         }
-        return new Observation(cluster, progress.get(), store.address(), serverChanges, clock.instant());
+        return new Observation(
+                cluster,
+                progress.get(),
+                store.address(),
+                serverChanges,
+                clock.instant().plus(store.clockOffset()));
     }
 
     private Verdict refuse(Admission admission, Observation now) {

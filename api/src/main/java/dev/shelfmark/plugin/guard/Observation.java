@@ -9,6 +9,6 @@ import java.time.Instant;
  *
  * @param address where this broker's settings say that the catalogue is
  * @param serverChanges the store's count of server changes during the read
- * @param at when, by this broker's clock
+ * @param at when, by the store's clock
  */
 record Observation(ClusterRecord cluster, CatalogueProgress progress, String address, long serverChanges, Instant at) {}

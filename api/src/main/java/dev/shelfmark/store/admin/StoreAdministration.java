@@ -93,6 +93,11 @@ public interface StoreAdministration extends AutoCloseable {
      */
     default void discardUnreadableProgress(String clusterId) {}
 
+    /** Same as {@link CatalogueStore#clockOffset}. */
+    default Duration clockOffset() {
+        return Duration.ZERO;
+    }
+
     /** Same as {@link CatalogueStore#progress}. */
     Optional<CatalogueProgress> progress(String clusterId);
 

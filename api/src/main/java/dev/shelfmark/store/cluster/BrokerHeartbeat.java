@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     null before the first acknowledgement
  * @param acknowledgedRevision the revision of the cluster's record that belongs to {@code acknowledged}, or 0
  * @param lease how long the broker may act on the cluster's record after it last read it
- * @param at when the heartbeat was written, by the broker's clock; for display only
+ * @param at when the heartbeat was written, by the store's clock
  * @param waitingFor what keeps the broker from acknowledging a later revision, for display; may be empty
  * @param topicManager whether Kafka's own metadata manager runs on the broker, or could start
  */

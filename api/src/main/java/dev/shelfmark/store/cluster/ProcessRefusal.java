@@ -7,7 +7,7 @@ import java.time.Instant;
  * The notice of a process that stays closed. Unlike a {@link BrokerStatus#closure}, it stops no working broker.
  *
  * @param process the process, with its host; empty if the schema does not keep it
- * @param at when it last renewed the notice, by its own clock
+ * @param at when it last renewed the notice, by the store's clock
  * @param refusal why it stays closed
  */
 public record ProcessRefusal(String process, Instant at, Refusal refusal) {
@@ -15,10 +15,10 @@ public record ProcessRefusal(String process, Instant at, Refusal refusal) {
     /** How often a process renews its notice. */
     public static final Duration RENEWAL = Duration.ofMinutes(1);
 
-    /** After this time without a renewal the process is gone, even if clocks differ. */
+    /** After this time without a renewal the process is gone. */
     public static final Duration EXPIRY = Duration.ofMinutes(5);
 
-    /** Whether the process may still be running. */
+    /** Whether the process may still be running at this time of the store's clock. */
     public boolean isCurrent(Instant now) {
         return at.plus(EXPIRY).isAfter(now);
     }

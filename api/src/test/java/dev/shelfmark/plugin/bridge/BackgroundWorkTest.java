@@ -1,5 +1,9 @@
 package dev.shelfmark.plugin.bridge;
 
+import dev.shelfmark.store.memory.InMemoryAdministration;
+import dev.shelfmark.store.admin.StoreAdministration;
+import java.util.Optional;
+import dev.shelfmark.store.cluster.ProcessRefusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -290,5 +294,25 @@ class BackgroundWorkTest {
         Object value = ManagementFactory.getPlatformMBeanServer()
                 .getAttribute(new ObjectName("dev.shelfmark:type=catalogue,broker=1,operation=" + call), name);
         return ((Number) value).doubleValue();
+    }
+
+    @Test
+    void aBrokerWhoseClockIsBehindDatesItsHeartbeatAndItsRefusalByTheStore() {
+        server.clockOffset = Duration.ofHours(1);
+        Instant storeTime = Instant.now().plus(server.clockOffset);
+        start();
+        StoreAdministration administration = new InMemoryAdministration(server.database);
+        Awaitility.await().atMost(SOON).until(() -> !administration.heartbeats(cluster).isEmpty());
+        assertThat(administration.heartbeats(cluster).get(0).at()).isAfter(storeTime);
+
+        String known = administration.progress(cluster).orElseThrow().catalogueId();
+        administration.replaceCatalogueId(cluster, Optional.of(known), "another", Set.of());
+
+        Optional<ProcessRefusal> notice = Awaitility.await()
+                .atMost(SOON)
+                .until(
+                        () -> administration.progress(cluster).orElseThrow().broker(1).registration().refusedBecause(),
+                        Optional::isPresent);
+        assertThat(notice.orElseThrow().at()).isAfter(storeTime);
     }
 }

@@ -21,6 +21,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,7 @@ public final class SwitchableProvider implements StoreProvider {
     public static final class Server {
         public final Database database = new Database(Clock.systemUTC());
         volatile boolean down;
+        volatile Duration clockOffset = Duration.ZERO;
         /** Answered in the place of the cluster's record, as by a database that was restored from a backup. */
         volatile Optional<ClusterRecord> restored = Optional.empty();
 
@@ -181,6 +183,11 @@ public final class SwitchableProvider implements StoreProvider {
         @Override
         public StoreAdministration administration() {
             return store.administration();
+        }
+
+        @Override
+        public Duration clockOffset() {
+            return server.clockOffset;
         }
 
         @Override

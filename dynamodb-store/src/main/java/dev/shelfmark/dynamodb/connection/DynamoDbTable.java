@@ -6,12 +6,16 @@ import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 import software.amazon.awssdk.awscore.AwsRequest;
+import software.amazon.awssdk.core.SdkResponse;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -37,6 +41,7 @@ public final class DynamoDbTable implements AutoCloseable {
     private final boolean ofBroker;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile int schemaVersion;
+    private volatile Duration clockOffset = Duration.ZERO;
 
     /** Creates the client without connecting. */
     public DynamoDbTable(StoreContext context, ExecutionInterceptor... interceptors) {
@@ -101,6 +106,9 @@ public final class DynamoDbTable implements AutoCloseable {
             try {
                 R response = sendOnce(call, request, api);
                 listener.requested(call.operation(), rows.applyAsLong(response), System.nanoTime() - start);
+                if (response instanceof SdkResponse answer) {
+                    answer.sdkHttpResponse().firstMatchingHeader("Date").ifPresent(this::compareClocks);
+                }
                 return response;
             } catch (SdkException | IllegalStateException | RejectedExecutionException e) {
                 // The SDK throws the latter two if it is closed during a call.
@@ -122,6 +130,21 @@ public final class DynamoDbTable implements AutoCloseable {
                 listener.retried(call.operation(), failure.code());
             }
         }
+    }
+
+    private void compareClocks(String date) {
+        try {
+            clockOffset =
+                    Duration.between(Instant.now(), DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from));
+        } catch (DateTimeParseException e) {
+            // A proxy's odd header must not fail a request that has succeeded. This machine's clock counts then.
+            clockOffset = Duration.ZERO;
+        }
+    }
+
+    /** Returns how far DynamoDB's clock was ahead of this machine's at its last answer. */
+    public Duration clockOffset() {
+        return clockOffset;
     }
 
     private boolean mayRepeat(Call call, Failure failure, int attempts) {

@@ -1,10 +1,10 @@
 package dev.shelfmark.jdbc.cluster;
 
-import dev.shelfmark.store.StoreException;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.partition.Rows;
 import dev.shelfmark.jdbc.partition.StateCodes;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -12,6 +12,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.UpgradedRows;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -23,7 +24,8 @@ import org.jdbi.v3.core.statement.Update;
 public final class ClusterDao {
 
     private static final String SELECT =
-            "select cluster_id, state, revision, changed_at, changed_by, note, condition from <schema>.cluster";
+            "select cluster_id, state, revision, changed_at, changed_by, note, condition, clock_timestamp() as read_at"
+                    + " from <schema>.cluster";
 
     public static final String FIND = SELECT + " where cluster_id = :clusterId";
     private static final String ALL = SELECT + " order by cluster_id";
@@ -88,9 +90,21 @@ public final class ClusterDao {
             """;
 
     private final Database database;
+    private final Clock clock;
+    private volatile Duration clockOffset = Duration.ZERO;
 
     public ClusterDao(Database database) {
+        this(database, Clock.systemUTC());
+    }
+
+    ClusterDao(Database database, Clock clock) {
         this.database = database;
+        this.clock = clock;
+    }
+
+    /** Returns how far the server's clock was ahead of this machine's when a cluster's record was last read. */
+    public Duration clockOffset() {
+        return clockOffset;
     }
 
     /** Reads a cluster's record; empty if the cluster is not registered. */
@@ -99,7 +113,7 @@ public final class ClusterDao {
                 Request.read("cluster", clusterId),
                 session -> session.query(FIND)
                         .bind("clusterId", clusterId)
-                        .map(session.counting(ClusterDao::cluster))
+                        .map(session.counting(this::cluster))
                         .findFirst());
     }
 
@@ -107,9 +121,8 @@ public final class ClusterDao {
     public List<ClusterRecord> all() {
         return database.run(
                 Request.read("clusters", ""),
-                session -> session.query(ALL)
-                        .map(session.counting(ClusterDao::cluster))
-                        .list());
+                session ->
+                        session.query(ALL).map(session.counting(this::cluster)).list());
     }
 
     /** Writes a record if the stored one has the previous revision, and returns whether it did. */
@@ -187,7 +200,8 @@ public final class ClusterDao {
         });
     }
 
-    private static ClusterRecord cluster(ResultSet row) throws SQLException {
+    private ClusterRecord cluster(ResultSet row) throws SQLException {
+        clockOffset = Duration.between(clock.instant(), Rows.instant(row, "read_at"));
         ClusterState state = StateCodes.clusterState(row.getString("state"));
         long revision = row.getLong("revision");
         String note = row.getString("note");

@@ -3,13 +3,19 @@ package dev.shelfmark.jdbc.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.jdbc.connection.Database;
+import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -88,6 +94,20 @@ final class ClusterRecordTest {
             assertThat(administration.clusters())
                     .extracting(ClusterRecord::clusterId)
                     .containsExactly("B", "Z", "_", "a", "b", "ä");
+        }
+    }
+
+    @Test
+    void aReadTellsHowWrongThisMachinesClockIs() {
+        database.execute("insert into shelfmark.cluster values ('c', 'ready', 1, now(), 'me', '')");
+        StoreContext context =
+                TestDatabase.context(database.settings("broker"), Duration.ofDays(1), StoreListener.NONE);
+        try (Database connections = new Database(JdbcStoreConfig.of(context.config()), context)) {
+            ClusterDao clusters = new ClusterDao(connections, Clock.offset(Clock.systemUTC(), Duration.ofHours(-1)));
+
+            assertThat(clusters.find("c")).isPresent();
+
+            assertThat(clusters.clockOffset()).isBetween(Duration.ofMinutes(55), Duration.ofMinutes(65));
         }
     }
 }

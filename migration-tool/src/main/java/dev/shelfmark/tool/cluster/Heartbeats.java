@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** What the age of a heartbeat says. Brokers write one every minute; the rest of each limit is for clocks that differ. */
+/** What the age of a heartbeat says. Brokers write one every minute. Methods take the time by the command's clock. */
 public final class Heartbeats {
 
     /** After this long a broker no longer uses the catalogue. */
@@ -25,6 +25,11 @@ public final class Heartbeats {
     private static final Duration RECENT = Duration.ofHours(1);
 
     private Heartbeats() {}
+
+    /** Converts the command's time to the store's, by which brokers date what they write. Needs a cluster to be read. */
+    public static Instant storeTime(StoreAdministration administration, Instant now) {
+        return now.plus(administration.clockOffset());
+    }
 
     /**
      * Returns the brokers that have used a cluster's catalogue within an hour, but are not registered with Kafka. They
@@ -38,9 +43,10 @@ public final class Heartbeats {
                 .filter(broker -> broker.registration().state() == BrokerRegistration.State.STOPPED)
                 .map(BrokerProgress::brokerId)
                 .collect(Collectors.toSet());
+        Instant since = storeTime(administration, now).minus(RECENT);
         return administration.heartbeats(brokers.clusterId()).stream()
                 .filter(beat -> !stopped.contains(beat.brokerId()))
-                .filter(beat -> beat.at().isAfter(now.minus(RECENT)) && !registered.contains(beat.brokerId()))
+                .filter(beat -> beat.at().isAfter(since) && !registered.contains(beat.brokerId()))
                 .map(BrokerHeartbeat::brokerId)
                 .toList();
     }
@@ -55,9 +61,10 @@ public final class Heartbeats {
     }
 
     /** Fails unless a broker's last heartbeat is at least this old. */
-    public static void requireSilence(BrokerHeartbeat last, Duration silence, Instant now) {
+    public static void requireSilence(
+            StoreAdministration administration, BrokerHeartbeat last, Duration silence, Instant now) {
         Instant end = last.at().plus(silence);
-        if (end.isAfter(now)) {
+        if (end.isAfter(storeTime(administration, now))) {
             throw CommandException.refused("broker " + last.brokerId() + " of cluster " + last.clusterId()
                     + " may still run: it wrote a heartbeat at " + Formats.time(last.at())
                     + ". If it has stopped permanently, try again after " + Formats.time(end)

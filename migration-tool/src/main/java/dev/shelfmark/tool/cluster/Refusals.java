@@ -49,7 +49,7 @@ public final class Refusals {
             StoreAdministration administration, String clusterId, Instant now, @Nullable Brokers brokers) {
         Refusals refusals = new Refusals();
         try {
-            administration.progress(clusterId).ifPresent(progress -> refusals.addAll(progress, now, brokers));
+            administration.progress(clusterId).ifPresent(progress -> refusals.addAll(progress, Heartbeats.storeTime(administration, now), brokers));
         } catch (StoreException.Corrupt e) {
             // Brokers close for it, and it may have held a closure or a quarantine.
             refusals.ofCatalogue.add("no broker uses the catalogue, because " + e.getMessage());

@@ -41,7 +41,8 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
             Optional<CatalogueProgress> progress = Refusals.readableProgress(administration, cluster.clusterId());
             for (BrokerHeartbeat beat : administration.heartbeats(cluster.clusterId())) {
                 if (beat.version().startsWith(PREVIOUS_RELEASE + ".")) {
-                    (hasStopped(beat, progress, now) ? stopped : running).add(beat);
+                    (hasStopped(beat, progress, Heartbeats.storeTime(administration, now)) ? stopped : running)
+                            .add(beat);
                 }
             }
         }

@@ -49,7 +49,7 @@ record CatalogueStatus(
         Map<Integer, Statement> ofLeaders = new TreeMap<>();
         for (PartitionLog log : topic.logs().values()) {
             if (log.leader() >= 0 && log.topic().tiered()) {
-                explainLeader(log.leader(), heartbeats.get(log.leader()), revision, now)
+                explainLeader(log.leader(), heartbeats.get(log.leader()), revision, Heartbeats.storeTime(administration, now))
                         .ifPresent(why -> ofLeaders.put(log.leader(), why));
             }
         }

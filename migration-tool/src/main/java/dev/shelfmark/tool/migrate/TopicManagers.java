@@ -79,7 +79,8 @@ final class TopicManagers {
 
     /** Returns the brokers that have lately written a heartbeat in bridge mode. */
     List<Integer> inBridgeMode() {
-        Instant since = run.context.now().minus(Heartbeats.SILENT);
+        Instant since =
+                Heartbeats.storeTime(run.administration, run.context.now()).minus(Heartbeats.SILENT);
         return reporting(status -> true).stream()
                 .filter(beat -> beat.at().isAfter(since))
                 .map(BrokerHeartbeat::brokerId)

@@ -62,7 +62,7 @@ final class ClusterRules {
             }
         }
         if (brokers != null && inUse && migrated) {
-            Instant since = now.minus(Heartbeats.SILENT);
+            Instant since = Heartbeats.storeTime(store, now).minus(Heartbeats.SILENT);
             Predicate<BrokerHeartbeat> recent = beat -> beat.at().isAfter(since);
             for (int broker : Heartbeats.brokersWithout(brokers.registeredBrokers(), store.heartbeats(id), recent)) {
                 String silence = store.heartbeats(id).stream()

@@ -71,7 +71,8 @@ public final class DeleteClusterCommand extends ToolCommand {
         administration.heartbeats(clusterId).stream()
                 .max(Comparator.comparing(BrokerHeartbeat::at))
                 .ifPresent(last -> {
-                    Heartbeats.requireSilence(last, silence, context().now());
+                    Heartbeats.requireSilence(
+                            administration, last, silence, context().now());
                     out().println("its last heartbeat was at " + Formats.time(last.at()));
                 });
     }

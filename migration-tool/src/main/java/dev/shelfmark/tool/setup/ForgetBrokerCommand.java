@@ -51,8 +51,8 @@ public final class ForgetBrokerCommand extends ToolCommand {
         if (last.isEmpty() && !hasProgress(administration)) {
             throw CommandException.refused("the catalogue knows no " + broker + "; see 'shelfmark state --brokers'");
         }
-        last.ifPresent(beat ->
-                Heartbeats.requireSilence(beat, Heartbeats.SILENT, context().now()));
+        last.ifPresent(beat -> Heartbeats.requireSilence(
+                administration, beat, Heartbeats.SILENT, context().now()));
         if (yes) {
             administration.forgetBroker(clusterId, brokerId);
         }

@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.repair;
 
+import java.time.Instant;
+import java.time.Duration;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
@@ -420,5 +422,21 @@ final class RepairCommandTest extends TieredCluster {
                     return method.invoke(shell.store().listing(), arguments);
                 });
         return PartitionRows.read(PartitionScan.Partition.of(listing, orders.key()), 1, () -> {});
+    }
+
+    @Test
+    void aCommandWhoseClockIsAheadAgesRefusalsAndHeartbeatsByTheStore() {
+        shell.provider.clockOffset = Duration.ofHours(-2);
+        Instant storeTime = Shell.NOW.plus(shell.provider.clockOffset);
+        shell.store().initCatalogueId(Shell.CLUSTER, "id");
+        shell.store().putRegistration(Shell.CLUSTER, 1, Shell.refusing(storeTime, "it is a copy"));
+        heartbeat(9, 1, storeTime);
+
+        assertThat(kinds()).contains("CLOSED_BROKER", "FOREIGN_BROKER");
+        assertThat(shell.runConfigured("state").err()).contains("it is a copy");
+        assertThat(shell.runConfigured("state forget-broker " + Shell.CLUSTER + " 9" + BROKERS)
+                        .exits(1)
+                        .err())
+                .contains("may still run");
     }
 }

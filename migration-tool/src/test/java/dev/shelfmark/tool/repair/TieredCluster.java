@@ -193,6 +193,10 @@ abstract class TieredCluster {
     }
 
     void heartbeat(int broker, long revision) {
+        heartbeat(broker, revision, Shell.NOW);
+    }
+
+    void heartbeat(int broker, long revision, Instant at) {
         shell.store()
                 .heartbeat(new BrokerHeartbeat(
                         Shell.CLUSTER,
@@ -204,7 +208,7 @@ abstract class TieredCluster {
                         state(),
                         revision,
                         Duration.ofSeconds(30),
-                        Shell.NOW,
+                        at,
                         ""));
     }
 }
