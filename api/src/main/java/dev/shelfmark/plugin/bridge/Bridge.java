@@ -123,7 +123,12 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
 
     @Override
     public Acknowledgement acknowledgement() {
-        boolean needsTopic = permits.snapshot().writable() == SourceOfTruth.TOPIC;
+        ClusterSnapshot snapshot = permits.snapshot();
+        if (snapshot.state() == null) {
+            // Heartbeats go on while the guard is closed, and must not look like those of a broker that works.
+            return new Acknowledgement(null, 0, "the catalogue to open: " + snapshot.reason(), topicManagerStatus());
+        }
+        boolean needsTopic = snapshot.writable() == SourceOfTruth.TOPIC;
         Acknowledgement acknowledged = permits.acknowledgement(
                 needsTopic && topic.current().isEmpty() ? "Kafka's own metadata manager to be started" : "");
         return new Acknowledgement(

@@ -7,6 +7,7 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,8 +45,7 @@ final class HeartbeatWriter {
      * @param previousRevision the revision of the cluster's record at the poll before this one
      */
     void beatIfDue(Acknowledgement acknowledgement, long previousRevision) {
-        if (!config.bridge() && (acknowledgement.revision() == 0 || acknowledgement.revision() != previousRevision)) {
-            // Nobody waits for this broker, so it reports a revision only after it has acted on it for one poll.
+        if (!config.bridge() && !isReportable(acknowledgement, previousRevision)) {
             return;
         }
         if (beats > 0 && !nextBeat.passed() && acknowledgement.equals(lastAcknowledged)) {
@@ -60,6 +60,15 @@ final class HeartbeatWriter {
             warn(e);
         }
         nextBeat = Deadline.in(interval, environment.ticker());
+    }
+
+    /**
+     * Without the bridge nobody counts the writes under way, so a broker reports that it has closed only after a whole
+     * poll. It reports at once that it is open, or it would look silent. While its guard is closed it reports nothing.
+     */
+    private static boolean isReportable(Acknowledgement acknowledgement, long previousRevision) {
+        return acknowledgement.state() == ClusterState.READY
+                || (acknowledgement.state() != null && acknowledgement.revision() == previousRevision);
     }
 
     private BrokerHeartbeat heartbeat(Acknowledgement acknowledgement) {

@@ -1,17 +1,16 @@
 package dev.shelfmark.plugin.bridge;
 
-import dev.shelfmark.store.memory.InMemoryAdministration;
-import dev.shelfmark.store.admin.StoreAdministration;
-import java.util.Optional;
-import dev.shelfmark.store.cluster.ProcessRefusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.Plugins;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.ProcessRefusal;
+import dev.shelfmark.store.memory.InMemoryAdministration;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
@@ -21,6 +20,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
@@ -302,7 +302,9 @@ class BackgroundWorkTest {
         Instant storeTime = Instant.now().plus(server.clockOffset);
         start();
         StoreAdministration administration = new InMemoryAdministration(server.database);
-        Awaitility.await().atMost(SOON).until(() -> !administration.heartbeats(cluster).isEmpty());
+        Awaitility.await()
+                .atMost(SOON)
+                .until(() -> !administration.heartbeats(cluster).isEmpty());
         assertThat(administration.heartbeats(cluster).get(0).at()).isAfter(storeTime);
 
         String known = administration.progress(cluster).orElseThrow().catalogueId();
@@ -311,8 +313,43 @@ class BackgroundWorkTest {
         Optional<ProcessRefusal> notice = Awaitility.await()
                 .atMost(SOON)
                 .until(
-                        () -> administration.progress(cluster).orElseThrow().broker(1).registration().refusedBecause(),
+                        () -> administration
+                                .progress(cluster)
+                                .orElseThrow()
+                                .broker(1)
+                                .registration()
+                                .refusedBecause(),
                         Optional::isPresent);
         assertThat(notice.orElseThrow().at()).isAfter(storeTime);
+    }
+
+    /** Without the bridge a closed broker writes no heartbeat, and so counts as silent. */
+    @Test
+    void theHeartbeatOfAClosedBrokerInBridgeModeSaysWhy() {
+        start("migration.mode", "bridge", BOOTSTRAP, "localhost:1");
+        Awaitility.await()
+                .atMost(SOON)
+                .until(() -> server.database.heartbeats(cluster).stream()
+                        .anyMatch(beat -> beat.acknowledgedRevision() == 2));
+
+        server.restored = Optional.of(new ClusterRecord(cluster, ClusterState.READY, 1, Instant.EPOCH, "test", ""));
+
+        Awaitility.await()
+                .atMost(SOON)
+                .untilAsserted(() -> assertThat(server.database.heartbeats(cluster))
+                        .singleElement()
+                        .satisfies(beat -> {
+                            assertThat(beat.acknowledgedRevision()).isZero();
+                            assertThat(beat.waitingFor()).contains("the database was rolled back");
+                        }));
+    }
+
+    @Test
+    void aBrokerThatHasOpenedDoesNotLookSilentUntilItsNextPoll() {
+        start("cluster.state.poll.ms", "30000");
+
+        Awaitility.await()
+                .atMost(SOON)
+                .until(() -> !server.database.heartbeats(cluster).isEmpty());
     }
 }

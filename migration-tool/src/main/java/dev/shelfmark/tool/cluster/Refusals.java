@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.cluster;
 
-import java.util.Optional;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerProgress;
@@ -14,8 +13,12 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +32,7 @@ public final class Refusals {
     private static final Duration UNMASKING = Duration.ofSeconds(15);
 
     private final List<String> ofCatalogue = new ArrayList<>();
-    private final List<String> ofProcesses = new ArrayList<>();
+    private final Map<Integer, String> ofProcesses = new TreeMap<>();
     private final Set<String> seenIds = new TreeSet<>();
     private boolean mayBeFromStranger;
 
@@ -49,7 +52,10 @@ public final class Refusals {
             StoreAdministration administration, String clusterId, Instant now, @Nullable Brokers brokers) {
         Refusals refusals = new Refusals();
         try {
-            administration.progress(clusterId).ifPresent(progress -> refusals.addAll(progress, Heartbeats.storeTime(administration, now), brokers));
+            administration
+                    .progress(clusterId)
+                    .ifPresent(
+                            progress -> refusals.addAll(progress, Heartbeats.storeTime(administration, now), brokers));
         } catch (StoreException.Corrupt e) {
             // Brokers close for it, and it may have held a closure or a quarantine.
             refusals.ofCatalogue.add("no broker uses the catalogue, because " + e.getMessage());
@@ -99,14 +105,16 @@ public final class Refusals {
             return;
         }
         if (refusal.kind() == Refusal.Kind.STRANGER || (blamesCatalogue && !isActive(id, brokers))) {
-            ofProcesses.add("the process " + notice.process() + " is not this cluster's broker " + id
-                    + ", and stays closed alone. Give it its own database. It reports: " + refusal.reason());
+            ofProcesses.put(
+                    id,
+                    "the process " + notice.process() + " is not this cluster's broker " + id
+                            + ", and stays closed alone. Give it its own database. It reports: " + refusal.reason());
         } else if (blamesCatalogue) {
             ofCatalogue.add("broker " + id + " (" + notice.process() + ") refuses the catalogue: " + refusal.reason());
             seenIds.addAll(refusal.seenIds());
             mayBeFromStranger |= awaitsOtherProcess(broker.registration(), notice, now);
         } else {
-            ofProcesses.add("a process of broker " + id + " stays closed: " + refusal.reason());
+            ofProcesses.put(id, "a process of broker " + id + " stays closed: " + refusal.reason());
         }
     }
 
@@ -131,9 +139,9 @@ public final class Refusals {
         return !ofCatalogue.isEmpty();
     }
 
-    /** Returns a sentence for each process that stays closed through no fault of the catalogue. */
-    public List<String> ofProcesses() {
-        return List.copyOf(ofProcesses);
+    /** Returns a sentence for each process that stays closed through no fault of the catalogue, by broker id. */
+    Map<Integer, String> ofProcesses() {
+        return Collections.unmodifiableMap(ofProcesses);
     }
 
     /** Returns the catalogues that the refusing brokers have worked with, and that a recovered one must replace. */

@@ -51,4 +51,11 @@ public final class StateMeaning {
             case READY -> Optional.empty();
         };
     }
+
+    /** Says that a cutover or a rollback holds up all uploads, and what ends that; empty in other states. */
+    public static Optional<String> pause(ClusterState state) {
+        return nextStep(state)
+                .filter(step -> state.draining())
+                .map(step -> "the cluster is " + name(state) + ": " + step);
+    }
 }

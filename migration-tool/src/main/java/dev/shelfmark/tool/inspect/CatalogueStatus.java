@@ -3,67 +3,72 @@ package dev.shelfmark.tool.inspect;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Quarantine;
+import dev.shelfmark.tool.cluster.BrokerProblems;
 import dev.shelfmark.tool.cluster.HealingStatus;
-import dev.shelfmark.tool.cluster.Heartbeats;
+import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.SourceOfTruthNotice;
-import dev.shelfmark.tool.console.Formats;
+import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.inspect.Statement.Situation;
+import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.PartitionLog;
+import dev.shelfmark.tool.repair.FindingType;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Whether the leaders of a topic work with the catalogue.
  *
- * @param ofCluster why no broker writes to it; empty if the cluster is ready
+ * @param ofCluster why no broker writes to it; empty if the cluster is ready and in use
  * @param ofLeaders why single leaders do not, by broker id
  * @param ofQuarantines the quarantined partitions, by cause
  */
-record CatalogueStatus(
-        Optional<Statement> ofCluster, Map<Integer, Statement> ofLeaders, List<Statement> ofQuarantines) {
+record CatalogueStatus(List<Statement> ofCluster, Map<Integer, Statement> ofLeaders, List<Statement> ofQuarantines) {
 
     static CatalogueStatus read(
-            StoreAdministration administration, CatalogueListing listing, TopicLookup.Topic topic, Instant now) {
+            StoreAdministration administration,
+            CatalogueListing listing,
+            TopicLookup.Topic topic,
+            @Nullable Brokers brokers,
+            Instant now) {
         Optional<ClusterRecord> cluster = administration.cluster(topic.clusterId());
-        HealingStatus healing = HealingStatus.read(administration, topic.clusterId());
-        Optional<Statement> ofCluster =
-                explainCluster(topic.clusterId(), cluster, now).or(() -> explainRound(healing));
-        if (ofCluster.isPresent()) {
-            return new CatalogueStatus(ofCluster, Map.of(), List.of());
-        }
-        Map<Integer, BrokerHeartbeat> heartbeats = new HashMap<>();
-        administration.heartbeats(topic.clusterId()).forEach(beat -> heartbeats.put(beat.brokerId(), beat));
-        long revision = cluster.map(ClusterRecord::revision).orElse(0L);
+        Refusals refusals = Refusals.read(administration, topic.clusterId(), now, brokers);
+        List<Statement> ofCluster = explainCluster(topic.clusterId(), cluster, refusals, now);
+        Set<Integer> leaders = brokers == null ? null : leadersOf(topic);
         Map<Integer, Statement> ofLeaders = new TreeMap<>();
-        for (PartitionLog log : topic.logs().values()) {
-            if (log.leader() >= 0 && log.topic().tiered()) {
-                explainLeader(log.leader(), heartbeats.get(log.leader()), revision, Heartbeats.storeTime(administration, now))
-                        .ifPresent(why -> ofLeaders.put(log.leader(), why));
-            }
+        cluster.stream()
+                .flatMap(record -> BrokerProblems.read(administration, record, refusals, leaders, now).stream())
+                .filter(problem -> leaders == null || leaders.contains(problem.brokerId()))
+                .forEach(problem -> ofLeaders.putIfAbsent(problem.brokerId(), explainBroker(problem)));
+        if (!ofCluster.isEmpty()) {
+            return new CatalogueStatus(ofCluster, ofLeaders, List.of());
         }
-        return new CatalogueStatus(ofCluster, ofLeaders, explainQuarantines(healing, listing, topic));
+        HealingStatus healing = HealingStatus.read(administration, topic.clusterId());
+        if (healing.isHealing()) {
+            String next = ofLeaders.isEmpty() ? "It takes seconds. If it does not end, run 'shelfmark check'." : "";
+            Statement pause =
+                    Statement.of(Situation.HEALING, "Tiering pauses: " + HealingStatus.ROUND_UNDER_WAY + ".", next);
+            return new CatalogueStatus(List.of(pause), ofLeaders, List.of());
+        }
+        return new CatalogueStatus(List.of(), ofLeaders, explainQuarantines(healing, listing, topic));
     }
 
-    private static Optional<Statement> explainRound(HealingStatus healing) {
-        if (!healing.isHealing()) {
-            return Optional.empty();
-        }
-        return Optional.of(Statement.of(
-                Situation.HEALING,
-                "Tiering pauses: " + HealingStatus.ROUND_UNDER_WAY + ".",
-                "It takes seconds. If it does not end, run 'shelfmark check'."));
+    private static Set<Integer> leadersOf(TopicLookup.Topic topic) {
+        return topic.logs().values().stream()
+                .filter(log -> log.leader() >= 0 && log.topic().tiered())
+                .map(PartitionLog::leader)
+                .collect(Collectors.toSet());
     }
 
     private static List<Statement> explainQuarantines(
@@ -84,6 +89,12 @@ record CatalogueStatus(
                         + " figures below may be too low.",
                 "Run '" + HealingStatus.REPAIR_COMMAND + "', which brings the rows back.",
                 partitions)));
+        if (healing.omitted() > 0) {
+            statements.add(Statement.of(
+                    Situation.QUARANTINED,
+                    "Brokers have quarantined more partitions than they can name, so any of this topic may be one.",
+                    "Run '" + HealingStatus.REPAIR_COMMAND + "'."));
+        }
         return statements;
     }
 
@@ -92,60 +103,65 @@ record CatalogueStatus(
                 + (partitions.size() == 1 ? "" : " (and " + (partitions.size() - 1) + " more)");
     }
 
-    private static Optional<Statement> explainCluster(String clusterId, Optional<ClusterRecord> record, Instant now) {
+    private static List<Statement> explainCluster(
+            String clusterId, Optional<ClusterRecord> record, Refusals refusals, Instant now) {
+        List<Statement> statements = new ArrayList<>();
+        refusals.ofCatalogue().stream()
+                .findFirst()
+                .ifPresent(why -> statements.add(Statement.of(
+                        Situation.REFUSED,
+                        "CLOSED: " + why + ". Rows may be missing.",
+                        FindingType.REFUSED_BY_BROKER.advice())));
         String next = "Run 'shelfmark state'.";
-        if (record.isPresent() && record.get().state() == ClusterState.DRAINING_TO_BRIDGED) {
-            return Optional.of(Statement.of(
-                    Situation.ROLLING_BACK, "A rollback is under way. Uploads and deletions wait for its end.", next));
-        }
-        return SourceOfTruthNotice.of(clusterId, record, now)
-                .map(notice -> Statement.of(
+        record.map(ClusterRecord::state)
+                .ifPresent(state -> StateMeaning.pause(state)
+                        .ifPresent(why -> statements.add(Statement.of(
+                                state == ClusterState.DRAINING_TO_READY
+                                        ? Situation.CUTTING_OVER
+                                        : Situation.ROLLING_BACK,
+                                "PAUSED: " + why + ".",
+                                next))));
+        SourceOfTruthNotice.of(clusterId, record, now)
+                .ifPresent(notice -> statements.add(Statement.of(
                         Situation.NOT_SOURCE_OF_TRUTH,
                         notice
                                 + " The remote figures below are the catalogue's; uploads and retention are not examined.",
-                        next));
+                        next)));
+        return statements;
     }
 
-    private static Optional<Statement> explainLeader(
-            int broker, @Nullable BrokerHeartbeat heartbeat, long revision, Instant now) {
-        String leader = "Broker " + broker + " leads partitions of this topic and ";
-        String ifSilent = "If it runs Kafka's own manager (remote.log.metadata.manager.class.name), restart it with the"
-                + " plugin. Otherwise search its log for 'catalogue' before you restart it.";
-        if (heartbeat == null) {
-            return unavailable(leader + "has never sent a heartbeat to the catalogue.", ifSilent);
-        }
-        if (heartbeat.at().isBefore(now.minus(Heartbeats.SILENT))) {
-            return unavailable(leader + "has sent no heartbeat since " + Formats.time(heartbeat.at()) + ".", ifSilent);
-        }
-        if (heartbeat.acknowledgedRevision() != revision
-                && !heartbeat.waitingFor().isEmpty()) {
-            return unavailable(
-                    leader + "waits for " + heartbeat.waitingFor() + ".",
-                    "Run 'shelfmark check', and search the broker's log for 'catalogue'. Do not restart it before you know why.");
-        }
-        return Optional.empty();
-    }
-
-    private static Optional<Statement> unavailable(String text, String next) {
-        return Optional.of(Statement.of(Situation.LEADER_UNAVAILABLE, text, next));
+    private static Statement explainBroker(BrokerProblems.Problem problem) {
+        return switch (problem.kind()) {
+            case CLOSED ->
+                Statement.of(
+                        Situation.LEADER_UNAVAILABLE,
+                        "CLOSED: " + problem.text() + ".",
+                        "Run 'shelfmark check', and search the broker's log for 'catalogue'. Do not restart it before you know why.");
+            case SILENT ->
+                Statement.of(
+                        Situation.LEADER_UNAVAILABLE,
+                        "SILENT: " + problem.text() + ", so the partitions that it leads are not tiered.",
+                        FindingType.SILENT_BROKER.advice());
+        };
     }
 
     /** Returns whether the catalogue's rows are current, so that conclusions may be drawn from them. */
     boolean isSourceOfTruth() {
-        return ofCluster
-                .filter(why -> why.situation() == Situation.NOT_SOURCE_OF_TRUTH)
-                .isEmpty();
+        return !has(Situation.NOT_SOURCE_OF_TRUTH);
     }
 
     /** Returns whether this status already explains why the leader of a log uploads nothing. */
     boolean blocksUploads(@Nullable PartitionLog log) {
-        return ofCluster.isPresent() || (log != null && (ofLeaders.containsKey(log.leader()) || isQuarantined(log)));
+        return !ofCluster.isEmpty() || (log != null && (ofLeaders.containsKey(log.leader()) || isQuarantined(log)));
     }
 
     /** Returns whether a gap between a partition's rows says nothing about its records. */
     boolean mayLackRows(PartitionLog log) {
-        return isQuarantined(log)
-                || ofCluster.filter(why -> why.situation() == Situation.HEALING).isPresent();
+        return isQuarantined(log) || has(Situation.HEALING) || has(Situation.REFUSED);
+    }
+
+    private boolean has(Situation situation) {
+        return ofCluster.stream().anyMatch(why -> why.situation() == situation);
     }
 
     private boolean isQuarantined(PartitionLog log) {
@@ -153,8 +169,9 @@ record CatalogueStatus(
                 .anyMatch(why -> why.warnsAbout(log.partition().partition()));
     }
 
+    /** Returns all statements. A leader's come first, because healing does not end for a broker that is silent. */
     List<Statement> statements() {
-        return Stream.of(ofCluster.stream(), ofLeaders.values().stream(), ofQuarantines.stream())
+        return Stream.of(ofLeaders.values().stream(), ofCluster.stream(), ofQuarantines.stream())
                 .flatMap(Function.identity())
                 .toList();
     }

@@ -105,7 +105,7 @@ public final class ExplainCommand extends ToolCommand {
             TopicLookup.Topic found = new TopicLookup(listing, brokers, cluster)
                     .find(topic, context().now());
             Instant now = context().now();
-            CatalogueStatus catalogue = CatalogueStatus.read(target().administration(), listing, found, now);
+            CatalogueStatus catalogue = CatalogueStatus.read(target().administration(), listing, found, brokers, now);
             return new TopicExplainer(found, catalogue, brokers, now, stalledAfter).explain(listing, overrides, key -> {
                 context().requireRunning();
                 progress()

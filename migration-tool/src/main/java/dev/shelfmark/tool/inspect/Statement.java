@@ -30,9 +30,9 @@ record Statement(Situation situation, String text, String next, List<Integer> pa
 
     /** What a statement is about, in the order of the output. */
     enum Subject {
+        CATALOGUE,
         SOURCE,
         TOPIC,
-        CATALOGUE,
         TIERING,
         REMOTE,
         LOCAL,
@@ -51,6 +51,8 @@ record Statement(Situation situation, String text, String next, List<Integer> pa
         NOT_SOURCE_OF_TRUTH(Subject.SOURCE),
         IDENTITY(Subject.TOPIC),
         DELETED(Subject.TOPIC),
+        REFUSED(Subject.CATALOGUE),
+        CUTTING_OVER(Subject.CATALOGUE),
         ROLLING_BACK(Subject.CATALOGUE),
         LEADER_UNAVAILABLE(Subject.CATALOGUE),
         HEALING(Subject.CATALOGUE),

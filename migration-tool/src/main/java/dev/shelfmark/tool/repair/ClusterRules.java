@@ -1,24 +1,24 @@
 package dev.shelfmark.tool.repair;
 
+import com.google.common.collect.Maps;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.cluster.BrokerProblems;
 import dev.shelfmark.tool.cluster.HealingStatus;
 import dev.shelfmark.tool.cluster.Heartbeats;
 import dev.shelfmark.tool.cluster.Refusals;
-import dev.shelfmark.tool.console.Formats;
+import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.kafka.Brokers;
-import dev.shelfmark.tool.kafka.MetadataTopic;
 import dev.shelfmark.tool.kafka.TopicInfo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what is wrong with a cluster as a whole: its state, its brokers, and the settings of its topics. */
@@ -33,48 +33,50 @@ final class ClusterRules {
         List<Finding> findings = new ArrayList<>();
         BiConsumer<FindingType, String> found = (kind, detail) -> findings.add(Finding.of(kind, place, detail));
 
-        Refusals refusals = Refusals.read(store, id, now, sources.brokers());
+        Brokers brokers = sources.brokers();
         ClusterRecord cluster = store.cluster(id).orElse(null);
         if (cluster == null) {
             found.accept(FindingType.CLOSED, "the cluster is not registered");
         } else {
+            Refusals refusals = Refusals.read(store, id, now, brokers);
             refusals.ofCatalogue().forEach(why -> found.accept(FindingType.REFUSED_BY_BROKER, why));
-            if (cluster.state() == ClusterState.READY && findings.isEmpty()) {
-                if (topics.healing().isHealing()) {
-                    found.accept(FindingType.HEALING, HealingStatus.ROUND_UNDER_WAY);
-                }
+            if (cluster.state() == ClusterState.READY
+                    && !refusals.isCatalogueRefused()
+                    && topics.healing().isHealing()) {
+                found.accept(FindingType.HEALING, HealingStatus.ROUND_UNDER_WAY);
             }
             if (cluster.state() == ClusterState.RESTORING) {
                 String detail = "set to restoring by " + cluster.changedBy() + ": " + cluster.note();
                 findings.add(Finding.of(FindingType.CLOSED, place, detail).withSince(cluster.changedAt()));
             }
+            StateMeaning.pause(cluster.state())
+                    .ifPresent(why -> findings.add(
+                            Finding.of(FindingType.CLOSED_BROKER, place, why).withSince(cluster.changedAt())));
+            BrokerProblems.read(store, cluster, refusals, running(brokers), now)
+                    .forEach(problem -> found.accept(findingOf(problem), problem.text()));
         }
-        boolean inUse = cluster != null && cluster.state() == ClusterState.READY && findings.isEmpty();
-        boolean migrated =
-                topics.all().values().stream().map(Topics.Topic::name).anyMatch(MetadataTopic.NAME::equals);
-
-        refusals.ofProcesses().forEach(why -> found.accept(FindingType.CLOSED_BROKER, why));
-        Brokers brokers = sources.brokers();
         if (brokers != null) {
             for (int broker : Heartbeats.foreignBrokers(store, brokers, now)) {
                 found.accept(
                         FindingType.FOREIGN_BROKER, "broker " + broker + " is not registered with this Kafka cluster");
             }
         }
-        if (brokers != null && inUse && migrated) {
-            Instant since = Heartbeats.storeTime(store, now).minus(Heartbeats.SILENT);
-            Predicate<BrokerHeartbeat> recent = beat -> beat.at().isAfter(since);
-            for (int broker : Heartbeats.brokersWithout(brokers.registeredBrokers(), store.heartbeats(id), recent)) {
-                String silence = store.heartbeats(id).stream()
-                        .filter(beat -> beat.brokerId() == broker)
-                        .map(beat -> " has no heartbeat since " + Formats.time(beat.at()))
-                        .findAny()
-                        .orElse(" has never written a heartbeat");
-                found.accept(FindingType.SILENT_BROKER, "broker " + broker + silence);
-            }
-        }
         topics.all().forEach((topicId, topic) -> checkCleanupPolicy(sources, topicId, topic.info(), findings));
         return findings;
+    }
+
+    private static @Nullable Set<Integer> running(@Nullable Brokers brokers) {
+        return brokers == null
+                ? null
+                : Maps.filterValues(brokers.registeredBrokers(), Boolean.TRUE::equals)
+                        .keySet();
+    }
+
+    private static FindingType findingOf(BrokerProblems.Problem problem) {
+        return switch (problem.kind()) {
+            case CLOSED -> FindingType.CLOSED_BROKER;
+            case SILENT -> FindingType.SILENT_BROKER;
+        };
     }
 
     private static void checkCleanupPolicy(

@@ -29,13 +29,14 @@ public enum FindingType {
     CLOSED_BROKER(
             Severity.ERROR,
             Remedy.BY_HAND,
-            "A process stays closed because it, its disks or this database may be a copy, or it belongs to another cluster.",
-            "Do what it says. The finding ends at most five minutes after that process has stopped."),
+            "A broker, or another process with its id, stays closed or waits, and tiers nothing.",
+            "Do what it says. If a process is refused, the finding ends at most five minutes after it has stopped."),
     SILENT_BROKER(
             Severity.ERROR,
             Remedy.BY_HAND,
-            "A running broker of a migrated cluster does not use the catalogue, so it tiers nothing.",
-            "It may run Kafka's own manager: restart it with the plugin (docs/migration.md)."),
+            "A broker has not shut down, but does not use the catalogue, so it tiers nothing.",
+            "Search its log for 'catalogue' and 'store': it may be closed, or may not reach the database."
+                    + " If it runs Kafka's own manager, restart it with the plugin. If it is down, start it."),
     QUARANTINED(
             Severity.ERROR,
             Remedy.RECOVER,

@@ -5,6 +5,7 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.ToolCommand;
+import dev.shelfmark.tool.cluster.BrokerProblems;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.HealingStatus;
 import dev.shelfmark.tool.cluster.Refusals;
@@ -77,21 +78,26 @@ public final class StateCommand extends ToolCommand {
             String state = id + " is " + StateMeaning.name(cluster.state());
             StateMeaning.nextStep(cluster.state()).ifPresent(step -> err().println("next     " + state + ": " + step));
             Refusals refusals = Refusals.read(administration, id, context().now());
-            refusals.ofProcesses().forEach(why -> err().println("warning  " + id + ": " + why));
+            List<BrokerProblems.Problem> problems = BrokerProblems.read(
+                    administration, cluster, refusals, null, context().now());
+            problems.forEach(problem -> err().println("warning  " + id + ": " + problem.text()));
+            beats.stream()
+                    .filter(beat ->
+                            beat.clusterId().equals(id) && !beat.waitingFor().isEmpty())
+                    .filter(beat -> problems.stream().noneMatch(problem -> problem.brokerId() == beat.brokerId()))
+                    .forEach(beat -> err().println("warning  " + id + ": broker " + beat.brokerId() + " waits for "
+                            + beat.waitingFor()));
             if (cluster.state() == ClusterState.READY && !refusals.isCatalogueRefused()) {
                 printHealing(id, HealingStatus.read(administration, id));
             }
         }
-        beats.stream()
-                .filter(beat -> !beat.waitingFor().isEmpty())
-                .forEach(beat -> err().println("warning  " + beat.clusterId() + ": broker " + beat.brokerId()
-                        + " waits for " + beat.waitingFor()));
         print(CLUSTERS, clusters, ClusterRecords.NO_CLUSTER);
     }
 
     private void printHealing(String clusterId, HealingStatus healing) {
         if (healing.isHealing()) {
-            err().println("warning  " + clusterId + ": " + HealingStatus.ROUND_UNDER_WAY + "; this takes seconds");
+            err().println("warning  " + clusterId + ": " + HealingStatus.ROUND_UNDER_WAY
+                    + "; if that takes more than seconds, run 'shelfmark check'");
         }
         healing.describeQuarantines(target().listing()).ifPresent(which -> {
             err().println("warning  " + clusterId + ": " + which);

@@ -81,7 +81,7 @@ final class ExplainCommandTest {
         heartbeat(Shell.NOW.minusSeconds(600));
         assertThat(explain(""))
                 .contains(
-                        "Broker 1 leads partitions of this topic and has sent no heartbeat since",
+                        "SILENT: broker 1 has sent no heartbeat since",
                         "restart it with the plugin",
                         "are due for deletion")
                 .doesNotContain("active segment");

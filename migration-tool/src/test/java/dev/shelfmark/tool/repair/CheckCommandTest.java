@@ -290,7 +290,10 @@ final class CheckCommandTest {
         Result result = check("--bootstrap-server", "here:1").exits(1);
 
         assertThat(result.err().lines().findFirst().orElseThrow()).contains("metadata topic is the source of truth");
-        assertThat(result.out().lines().skip(1)).singleElement().asString().startsWith("NOT_EXAMINED");
+        assertThat(result.out().lines().skip(1).filter(row -> !row.contains("uploads pause")))
+                .singleElement()
+                .asString()
+                .startsWith("NOT_EXAMINED");
     }
 
     @Test

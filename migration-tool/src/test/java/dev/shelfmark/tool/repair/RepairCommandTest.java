@@ -1,7 +1,5 @@
 package dev.shelfmark.tool.repair;
 
-import java.time.Instant;
-import java.time.Duration;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
@@ -15,6 +13,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PartitionScan;
+import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
@@ -24,6 +23,8 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -293,6 +294,7 @@ final class RepairCommandTest extends TieredCluster {
     @Test
     void aBrokerOfAMigratedClusterWithoutHeartbeatsIsNamed() {
         shell.topic(UUID.randomUUID(), MetadataTopic.NAME, -1);
+        shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.READY, 2, MONTH_AGO, "bob", ""));
         assertThat(kinds()).containsExactly("SILENT_BROKER");
         assertThat(check("").exits(1).terminal()).contains("has never written a heartbeat");
 
