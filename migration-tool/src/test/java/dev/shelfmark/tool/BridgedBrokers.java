@@ -30,6 +30,9 @@ public final class BridgedBrokers implements AutoCloseable {
     /** What a broker reports about Kafka's own manager in each state, unless all is well. */
     public final Map<Integer, Map<ClusterState, TopicManagerStatus>> topicManagers = new ConcurrentHashMap<>();
 
+    /** The state that a broker gives to every revision, as after a poll of a database that has failed over since. */
+    public final Map<Integer, ClusterState> claimedStates = new ConcurrentHashMap<>();
+
     private final InMemoryCatalogueStore.Database database;
     private final Map<Integer, ClusterRecord> acknowledged = new TreeMap<>();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
@@ -99,7 +102,7 @@ public final class BridgedBrokers implements AutoCloseable {
                             ++beats,
                             mode,
                             "1.0",
-                            seen.state(),
+                            claimedStates.getOrDefault(id, seen.state()),
                             seen.revision(),
                             LEASE,
                             Instant.EPOCH,

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.types.Password;
@@ -42,6 +43,9 @@ public final class MemoryStoreProvider implements StoreProvider {
 
     /** Runs before the command reads what brokers have written. */
     public volatile Runnable onProgress = () -> {};
+
+    /** Runs before the command writes a cluster's record. */
+    public volatile Consumer<ClusterRecord> beforeRecord = next -> {};
 
     public final Database database = new Database(new DatabaseClock());
     public volatile int schemaVersion;
@@ -238,6 +242,7 @@ public final class MemoryStoreProvider implements StoreProvider {
 
         @Override
         public boolean putCluster(ClusterRecord next) {
+            beforeRecord.accept(next);
             connect();
             if (readOnly) {
                 throw new StoreException.AccessDenied("this login may not change a cluster's state", null);

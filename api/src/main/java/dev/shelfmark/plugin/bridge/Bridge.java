@@ -48,8 +48,8 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     /** The last poll that timed out. */
     private volatile @Nullable CompletableFuture<ClusterSnapshot> silent;
 
-    /** The last revision that named the topic as the source of truth. Used by the watch's thread only. */
-    private long topicRevision;
+    /** The last poll that named the topic as the source of truth. Used by the watch's thread only. */
+    private ClusterSnapshot lastOnTopic = ClusterSnapshot.beforeFirstPoll();
 
     /**
      * Creates the bridge and its {@link #catalogue}, which the caller must start.
@@ -101,7 +101,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         }
         permits.onPoll(next);
         if (next.source() == SourceOfTruth.TOPIC) {
-            topicRevision = next.revision();
+            lastOnTopic = next;
             topic.open();
         } else if (next.source() == SourceOfTruth.CATALOGUE) {
             readiness.refresh(next.revision());
@@ -113,12 +113,13 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
      * Whether the current instance of Kafka's manager, if there is one, has read everything that counts. An instance
      * from before a rollback may not have read what the rollback exported; a new one answers only after it has. This
      * process may have missed both a cutover and a rollback, for example while it was suspended. Then the revision has
-     * risen by more than one.
+     * risen by more than one. If it has fallen, a failover may have lost a cutover that had fenced the topic. An old
+     * instance would go on answering from its cache; a new one answers only if there is no fence.
      */
     private boolean isManagerCurrent(ClusterSnapshot next) {
         return next.source() != SourceOfTruth.TOPIC
-                || next.revision() == topicRevision
-                || (next.revision() == topicRevision + 1 && next.state() != ClusterState.BRIDGED);
+                || next.hasSameRecordAs(lastOnTopic)
+                || (next.revision() == lastOnTopic.revision() + 1 && next.state() != ClusterState.BRIDGED);
     }
 
     @Override

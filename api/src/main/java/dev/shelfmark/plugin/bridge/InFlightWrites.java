@@ -20,6 +20,12 @@ final class InFlightWrites {
     private ClusterSnapshot snapshot = ClusterSnapshot.beforeFirstPoll();
     private Acknowledgement acknowledged = Acknowledgement.NOTHING;
 
+    /** The last poll that has read the cluster's record. */
+    private ClusterSnapshot lastRead = snapshot;
+
+    /** Counts the changes of that record. Its revision does not order them, because a failover can set it back. */
+    private long changes;
+
     InFlightWrites(Duration lease) {
         this.lease = lease;
     }
@@ -28,13 +34,22 @@ final class InFlightWrites {
      * Permission for one write.
      *
      * @param source where to write
-     * @param revision the revision of the cluster's record that permits it
+     * @param changes how many changes of the cluster's record this broker had seen
      */
-    record Permit(SourceOfTruth source, long revision) {}
+    record Permit(SourceOfTruth source, long changes) {}
 
     /** Records the result of a poll. */
     synchronized void onPoll(ClusterSnapshot next) {
         snapshot = next;
+        if (next.state() == null || next.hasSameRecordAs(lastRead)) {
+            return;
+        }
+        if (next.revision() <= lastRead.revision()) {
+            // The acknowledged revision may be lost, and its number will be used again.
+            acknowledged = Acknowledgement.NOTHING;
+        }
+        lastRead = next;
+        changes++;
     }
 
     synchronized ClusterSnapshot snapshot() {
@@ -49,14 +64,14 @@ final class InFlightWrites {
         if (snapshot.writable() == SourceOfTruth.NOWHERE || snapshot.ageNanos() > lease.toNanos()) {
             return Optional.empty();
         }
-        Permit permit = new Permit(snapshot.writable(), snapshot.revision());
-        underWay.merge(permit.revision(), 1, Integer::sum);
+        Permit permit = new Permit(snapshot.writable(), changes);
+        underWay.merge(permit.changes(), 1, Integer::sum);
         return Optional.of(permit);
     }
 
     /** Returns the permit of a write that has ended, successfully or not. */
     synchronized void end(Permit permit) {
-        underWay.computeIfPresent(permit.revision(), (revision, count) -> count == 1 ? null : count - 1);
+        underWay.computeIfPresent(permit.changes(), (unused, count) -> count == 1 ? null : count - 1);
     }
 
     synchronized int underWay() {
@@ -64,13 +79,13 @@ final class InFlightWrites {
     }
 
     /**
-     * Returns the newest revision on which this broker acts, with no write of an earlier revision under way.
+     * Returns the last revision on which this broker acts, with no write under way that an earlier one has permitted.
      *
      * @param obstacle what else keeps the broker from acting on the last poll; may be empty
      */
     synchronized Acknowledgement acknowledgement(String obstacle) {
         long earlier = underWay.entrySet().stream()
-                .filter(entry -> entry.getKey() < snapshot.revision())
+                .filter(entry -> entry.getKey() < changes)
                 .mapToLong(Map.Entry::getValue)
                 .sum();
         String waitingFor = earlier > 0 ? earlier + " writes that are under way" : obstacle;

@@ -103,6 +103,11 @@ public final class ClusterWatch implements AutoCloseable {
             return new ClusterSnapshot(null, "the store has not been reached yet", 0, System.nanoTime());
         }
 
+        /** Whether both polls have found the same state and revision. After a failover, a revision may be used again. */
+        public boolean hasSameRecordAs(ClusterSnapshot other) {
+            return state == other.state && revision == other.revision;
+        }
+
         /** Returns the nanoseconds since the poll began. */
         public long ageNanos() {
             return System.nanoTime() - seenAtNanos;

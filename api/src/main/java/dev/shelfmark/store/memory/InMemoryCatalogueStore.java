@@ -95,6 +95,13 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
             of(clusterId).brokers.remove(brokerId);
         }
 
+        /** Puts an earlier record of a cluster back, as a failover does that loses the later ones. */
+        public void setBack(ClusterRecord earlier) {
+            synchronized (of(earlier.clusterId())) {
+                of(earlier.clusterId()).record = Optional.of(earlier);
+            }
+        }
+
         /** Removes a partition's head and leaves its segments, as a restore that ended half way does. */
         public void loseHead(PartitionKey key) {
             synchronized (of(key.clusterId())) {

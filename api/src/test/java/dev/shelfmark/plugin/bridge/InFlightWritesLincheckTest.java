@@ -44,12 +44,12 @@ public class InFlightWritesLincheckTest {
         return writes.acknowledgement("").toString();
     }
 
-    /** The revision that allowed it, or 0. */
+    /** The number of the change that allowed it, or 0. */
     @Operation(nonParallelGroup = "writer")
     public long begin() {
         Optional<InFlightWrites.Permit> permit = writes.begin();
         permit.ifPresent(permits::push);
-        return permit.map(InFlightWrites.Permit::revision).orElse(0L);
+        return permit.map(InFlightWrites.Permit::changes).orElse(0L);
     }
 
     @Operation(nonParallelGroup = "writer")

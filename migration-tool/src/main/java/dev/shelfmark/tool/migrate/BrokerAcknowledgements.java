@@ -50,7 +50,7 @@ final class BrokerAcknowledgements {
         this.route = route;
     }
 
-    /** Remembers the current heartbeats. {@link #objections} and {@link #awaitFreshHeartbeats} require newer ones. */
+    /** Remembers the current heartbeats. {@link #objections} and {@link #awaitServing} require newer ones. */
     void poll() {
         run.administration.heartbeats(run.clusterId).forEach(beat -> seenBefore.put(beat.brokerId(), pulse(beat)));
     }
@@ -144,7 +144,7 @@ final class BrokerAcknowledgements {
             return silent
                     ? "broker " + id + " was in bridge mode, but" + describeSilence(beat)
                     : TopicManagers.explain(beat);
-        } else if (beat.acknowledgedRevision() != record.revision()) {
+        } else if (!acknowledges(beat, record)) {
             ClusterState acknowledged = beat.acknowledged();
             return "broker " + id + " has not acknowledged " + StateMeaning.name(record.state()) + " (revision "
                     + record.revision()
@@ -191,24 +191,19 @@ final class BrokerAcknowledgements {
      * Waits until every active broker has acknowledged the record, and until the leases of all others must be over, so
      * that none of them can act on an earlier revision.
      *
+     * <p>Only heartbeats that are written during this call count. An earlier one may have been left behind by a broker
+     * that was restarted without bridge mode, or may be about a revision of the same number that a failover has lost.
+     *
      * @throws CommandException if the deadline passes; the message names the missing brokers and the reasons
      */
     void await(ClusterRecord record, Deadline deadline) {
+        poll();
         await(record, deadline, Question.ACKNOWLEDGED);
-    }
-
-    /**
-     * Waits as {@link #await} does, and also for a heartbeat of each broker since {@link #poll}. A broker that was
-     * restarted without bridge mode leaves its last acknowledgement behind, but writes no new heartbeats.
-     */
-    void awaitFreshHeartbeats(ClusterRecord record, Deadline deadline) {
-        await(record, deadline, Question.STILL_THERE);
     }
 
     /** What is required of the brokers. */
     private enum Question {
         ACKNOWLEDGED,
-        STILL_THERE,
         OF_THOSE_THAT_SERVE;
 
         /**
@@ -216,8 +211,7 @@ final class BrokerAcknowledgements {
          * bridge mode. After a cutover, a broker that left it may use the topic, and must be reported.
          */
         boolean needsFreshHeartbeat(ClusterRecord record) {
-            return this == STILL_THERE
-                    || (this == OF_THOSE_THAT_SERVE && record.state().sourceOfTruth() == SourceOfTruth.CATALOGUE);
+            return this == ACKNOWLEDGED || record.state().sourceOfTruth() == SourceOfTruth.CATALOGUE;
         }
     }
 
@@ -267,7 +261,11 @@ final class BrokerAcknowledgements {
         return beat != null
                 && beat.mode() == Mode.CATALOGUE
                 && record.state().sourceOfTruth() == SourceOfTruth.CATALOGUE
-                && beat.acknowledgedRevision() == record.revision();
+                && acknowledges(beat, record);
+    }
+
+    private static boolean acknowledges(BrokerHeartbeat beat, ClusterRecord record) {
+        return beat.acknowledgedRevision() == record.revision() && beat.acknowledged() == record.state();
     }
 
     private boolean hasUnchangedHeartbeat(int id, @Nullable BrokerHeartbeat beat) {
@@ -320,7 +318,9 @@ final class BrokerAcknowledgements {
                     missing.add(stoodStill(id, beat, record, question));
                 }
             });
-            if (question != Question.OF_THOSE_THAT_SERVE) {
+            if (question == Question.ACKNOWLEDGED) {
+                // No broker acknowledges a revision that the database has lost.
+                run.requireUnchangedRecord();
                 missing.addAll(unexpiredLeases(beats, registered, record, waitedNanos));
             }
             return missing;
@@ -344,10 +344,8 @@ final class BrokerAcknowledgements {
         for (BrokerHeartbeat beat : beats.values()) {
             boolean serves = registered.getOrDefault(beat.brokerId(), false);
             long left = beat.lease().plus(MARGIN).toNanos() - waitedNanos;
-            if (!serves
-                    && !run.options.absent.contains(beat.brokerId())
-                    && beat.acknowledgedRevision() != record.revision()
-                    && left > 0) {
+            boolean hasAcknowledged = acknowledges(beat, record) && !hasUnchangedHeartbeat(beat.brokerId(), beat);
+            if (!serves && !run.options.absent.contains(beat.brokerId()) && !hasAcknowledged && left > 0) {
                 String line = "broker " + beat.brokerId() + " is down or frozen; it may still write for another "
                         + (Duration.ofNanos(left).toSeconds() + 1) + " s";
                 missing.add(new Missing(line, true));

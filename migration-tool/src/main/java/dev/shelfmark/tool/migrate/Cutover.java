@@ -8,6 +8,7 @@ import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.kafka.MetadataRecord;
 import dev.shelfmark.tool.kafka.MetadataTopic;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -101,7 +102,26 @@ final class Cutover implements Switchover.Work {
         run.progress.line(Fence.IN_PLACE);
         // Kafka's manager acknowledges only what it has read back. So this finds all that anybody has acknowledged,
         // even a broker that the controller did not list.
-        catchUp();
+        MetadataTopic imported;
+        try (BulkLoader loader = run.claim()) {
+            imported = catchUp(loader);
+        }
+        requireDurable(imported);
+    }
+
+    /**
+     * Makes sure that the cluster cannot become ready without this import. A failover loses the last changes, so one
+     * that loses a part of the import from here on loses this revision too, on which the last move depends.
+     */
+    private void requireDurable(MetadataTopic imported) {
+        run.move(ClusterState.DRAINING_TO_READY, "shelfmark migrate: the topic is marked and imported");
+        Map<Integer, Long> reached = new HashMap<>();
+        run.administration
+                .checkpoints(run.clusterId)
+                .forEach((partition, checkpoint) -> reached.put(partition, checkpoint.nextOffset()));
+        if (imported.from(reached).records() > 0) {
+            throw CommandException.refused("the database has lost a part of the import, as in a failover");
+        }
     }
 
     @Override

@@ -134,20 +134,28 @@ final class Migration {
 
     /** Writes the record's next revision, unless someone else has. */
     void move(ClusterState to, String note) {
+        requireUnchangedRecord();
         record = records.put(clusterId, to, record().condition().afterOtherChange(), record().revision() + 1, note)
-                .orElseThrow(this::movedMeanwhile);
+                .orElseThrow(() -> changedMeanwhile(records.get(clusterId)));
     }
 
-    /** Fails if someone else has changed the record. Call it before each write to the topic. */
+    /**
+     * Fails if the record has changed. Call it before each write to the topic. The revision alone does not tell: after a
+     * failover has lost it, another run can write the same one.
+     */
     void requireUnchangedRecord() {
-        if (records.get(clusterId).revision() != record().revision()) {
-            throw movedMeanwhile();
+        ClusterRecord own = record();
+        ClusterRecord stored = records.get(clusterId);
+        if (!stored.equals(own)) {
+            throw changedMeanwhile(stored);
         }
     }
 
-    private CommandException movedMeanwhile() {
-        return CommandException.refused("someone else changed the cluster's record meanwhile: "
-                + describe(records.get(clusterId)) + "; 'shelfmark state' shows the next step");
+    private CommandException changedMeanwhile(ClusterRecord stored) {
+        String what = stored.revision() > record().revision()
+                ? "someone else changed the cluster's record meanwhile: "
+                : "the database has lost a change of the cluster's record, as in a failover: ";
+        return CommandException.refused(what + describe(stored) + "; 'shelfmark state' shows the next step");
     }
 
     /** The failure for a state from which this command cannot begin. */

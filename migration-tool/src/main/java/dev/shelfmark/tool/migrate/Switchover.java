@@ -11,6 +11,7 @@ import dev.shelfmark.tool.failure.ExitCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Moves the brokers from one source of truth to the other. The cluster drains, the new side is completed while writes
@@ -153,8 +154,7 @@ final class Switchover {
             work.finish();
             // A broker may have joined meanwhile, or may have restarted without bridge mode. So each must write another
             // heartbeat.
-            brokers.poll();
-            brokers.awaitFreshHeartbeats(drained, deadline);
+            brokers.await(drained, deadline);
             run.checkCancelled();
             // Giving up from here on would pause uploads even longer.
             run.endIn(run.options.deadline());
@@ -201,7 +201,10 @@ final class Switchover {
             if (!work.reversible()) {
                 return CommandException.as(failure, reason + nextStep);
             }
-            run.move(route.from(), "given up: " + reason);
+            // A failover may have taken the cluster back already.
+            if (!run.storedState().equals(Optional.of(route.from()))) {
+                run.move(route.from(), "given up: " + reason);
+            }
         } catch (RuntimeException e) {
             return CommandException.as(
                     e,

@@ -62,7 +62,7 @@ class MigrateCommandTest extends MigratingCluster {
         long records = shell.brokers.size();
         migrate().exits(0);
         assertThat(shell.brokers.size()).isEqualTo(records);
-        assertThat(now().revision()).isEqualTo(3);
+        assertThat(now().revision()).isEqualTo(4);
     }
 
     @Test

@@ -105,7 +105,7 @@ class PreflightTest extends MigratingCluster {
 
         assertThat(kinds(rollback(CHECK).exits(1), "ERROR"))
                 .containsExactly("STORE_UNUSABLE", "NO_DELETE_ACL", "MISSING_OFFSETS", "MANAGER_CANNOT_START");
-        assertThat(now().revision()).isEqualTo(3);
+        assertThat(now().revision()).isEqualTo(4);
         assertThat(shell.brokers.size()).isEqualTo(records);
     }
 }

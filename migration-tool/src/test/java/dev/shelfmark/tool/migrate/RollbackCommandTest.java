@@ -126,7 +126,7 @@ class RollbackCommandTest extends MigratingCluster {
 
         assertThat(rollback().exits(1).err())
                 .contains("broker 2 cannot start Kafka's own manager: its SASL login", "broker 3 does not report");
-        assertThat(now().revision()).isEqualTo(3);
+        assertThat(now().revision()).isEqualTo(4);
         assertThat(shell.brokers.size()).isEqualTo(records);
     }
 
@@ -156,7 +156,7 @@ class RollbackCommandTest extends MigratingCluster {
         shell.localStart(UUID.randomUUID(), "orders", 0, 208);
 
         assertThat(rollback().exits(1).err()).contains("208 tiered offsets", "shelfmark repair --bucket");
-        assertThat(now().revision()).isEqualTo(3);
+        assertThat(now().revision()).isEqualTo(4);
     }
 
     @Test
@@ -237,6 +237,6 @@ class RollbackCommandTest extends MigratingCluster {
 
         assertThat(rollback().exits(1).err()).contains("was rolled back", "shelfmark repair --bucket");
         assertThat(migrate().exits(1).err()).contains("was rolled back", "shelfmark repair --bucket");
-        assertThat(now().revision()).isEqualTo(3);
+        assertThat(now().revision()).isEqualTo(4);
     }
 }

@@ -1,0 +1,45 @@
+package dev.shelfmark.plugin.bridge;
+
+import static dev.shelfmark.store.cluster.ClusterState.DRAINING_TO_READY;
+import static dev.shelfmark.store.cluster.ClusterState.IMPORTING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.plugin.bridge.InFlightWrites.Permit;
+import dev.shelfmark.plugin.cluster.ClusterWatch.Acknowledgement;
+import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
+import dev.shelfmark.store.cluster.ClusterState;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** What a broker acknowledges after a failover has set the cluster's revision back. */
+final class InFlightWritesTest {
+
+    private final InFlightWrites writes = new InFlightWrites(Duration.ofDays(1));
+
+    private Acknowledgement poll(ClusterState state, long revision, String obstacle) {
+        writes.onPoll(new ClusterSnapshot(state, "", revision, System.nanoTime()));
+        return writes.acknowledgement(obstacle);
+    }
+
+    @Test
+    void theAcknowledgementOfALostRevisionDoesNotPassForThatOfItsSuccessor() {
+        poll(DRAINING_TO_READY, 2, "");
+        poll(IMPORTING, 1, "Kafka's manager");
+        Permit permit = writes.begin().orElseThrow();
+
+        assertThat(poll(DRAINING_TO_READY, 2, "").state()).isNull();
+        writes.end(permit);
+        assertThat(poll(DRAINING_TO_READY, 2, "")).isEqualTo(new Acknowledgement(DRAINING_TO_READY, 2, ""));
+    }
+
+    @Test
+    void aWriteThatALostRevisionHasPermittedHoldsUpALowerOne() {
+        poll(IMPORTING, 3, "");
+        Permit permit = writes.begin().orElseThrow();
+
+        assertThat(poll(DRAINING_TO_READY, 2, "").waitingFor()).isEqualTo("1 writes that are under way");
+        assertThat(poll(DRAINING_TO_READY, 3, "").state()).isNull();
+        writes.end(permit);
+        assertThat(poll(DRAINING_TO_READY, 3, "").state()).isEqualTo(DRAINING_TO_READY);
+    }
+}
