@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -51,14 +52,19 @@ public final class Coverage {
 
     /** Finds what the catalogue lacks, up to each leader's latest tiered offset. A partition whose rows are damaged lacks everything. */
     public static List<Gap> gaps(Brokers brokers, CatalogueStore store) {
+        return gaps(brokers, store, all -> true);
+    }
+
+    /** Finds the same for some partitions. Each of them must have a leader. */
+    public static List<Gap> gaps(Brokers brokers, CatalogueStore store, Predicate<TopicIdPartition> wanted) {
         SegmentCatalogue catalogue =
                 new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, unused -> {});
-        return gaps(brokers, key -> catalogue.list(key, Function.identity()));
+        return find(brokers, wanted, key -> catalogue.list(key, Function.identity()));
     }
 
     /** Finds everything that brokers count as tiered. */
     public static List<Gap> allTiered(Brokers brokers) {
-        return gaps(brokers, key -> Collections.emptyIterator());
+        return find(brokers, all -> true, key -> Collections.emptyIterator());
     }
 
     /** Describes gaps in a few words, such as "orders-0 (offsets 0 to 99) and 3 more". */
@@ -83,10 +89,13 @@ public final class Coverage {
      * Brokers upload and delete meanwhile. So what they count as tiered is older than what is read of the catalogue, and
      * the log starts are newer.
      */
-    private static List<Gap> gaps(Brokers brokers, Function<PartitionKey, Iterator<SegmentRecord>> segments) {
+    private static List<Gap> find(
+            Brokers brokers,
+            Predicate<TopicIdPartition> wanted,
+            Function<PartitionKey, Iterator<SegmentRecord>> segments) {
         String clusterId = brokers.clusterId();
         List<Gap> gaps = new ArrayList<>();
-        brokers.tieredOffsets(all -> true).forEach((partition, tiered) -> {
+        brokers.tieredOffsets(wanted).forEach((partition, tiered) -> {
             try {
                 gaps.addAll(fromZero(partition, tiered, segments.apply(KafkaMapping.key(clusterId, partition))));
             } catch (StoreException.Corrupt e) {

@@ -5,6 +5,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.cluster.Coverage;
+import dev.shelfmark.tool.cluster.Expiry;
 import dev.shelfmark.tool.inspect.Statement.Situation;
 import dev.shelfmark.tool.inspect.TopicExplanation.Preview;
 import dev.shelfmark.tool.kafka.Brokers;
@@ -47,7 +48,7 @@ record TopicExplainer(
             PartitionFacts partition =
                     PartitionFacts.read(listing, key, topic.logs().get(key));
             sizes.add(partition);
-            notes.addAll(explainPartition(partition, gaps(key, partition, latestTiered)));
+            notes.addAll(explainPartition(partition, gaps(listing, key, partition, latestTiered)));
             passes.add(RetentionPass.of(partition, overrides, now));
         }
         List<Statement> statements = explainTopic(sizes);
@@ -69,7 +70,10 @@ record TopicExplainer(
     }
 
     private List<Coverage.Gap> gaps(
-            PartitionKey key, PartitionFacts partition, Map<TopicPartition, Long> latestTiered) {
+            CatalogueListing listing,
+            PartitionKey key,
+            PartitionFacts partition,
+            Map<TopicPartition, Long> latestTiered) {
         PartitionLog log = partition.log();
         if (brokers == null
                 || log == null
@@ -87,7 +91,7 @@ record TopicExplainer(
         }
         // Retention may have deleted the segments since the log start was asked for.
         LogRange current = brokers.logRanges(Set.of(log.partition())).get(log.partition());
-        return current == null ? List.of() : gapsIn.apply(current);
+        return current == null ? List.of() : Expiry.leaveOut(gapsIn.apply(current), brokers, listing, now);
     }
 
     private List<PartitionNote> explainPartition(PartitionFacts partition, List<Coverage.Gap> gaps) {

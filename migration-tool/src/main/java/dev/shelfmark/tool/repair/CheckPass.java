@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class CheckPass {
 
+    /** Why a partition without a leader cannot be proved complete, and the next step. */
+    static final String NO_LEADER = "it has no leader, so nobody knows what was tiered. Start one of its replicas, or"
+            + " delete the topic, and run this again";
+
     private static final Set<FindingType> OF_MISSING_OBJECTS =
             Set.of(FindingType.ROW_WITHOUT_OBJECT, FindingType.DAMAGED_OBJECT);
     private static final int MAX_READS = 5;
@@ -244,10 +248,7 @@ final class CheckPass {
         }
         if (snapshot.isLeaderless() && !topics.wasDeletedSince(snapshot.key().topicId())) {
             omit(Unexamined.PARTITIONS, noLeader(topic));
-            return Set.of(new CheckSummary.Omission(
-                    Unexamined.PARTITIONS,
-                    "it has no leader, so nobody knows what was tiered. Start one of its replicas, or delete the topic,"
-                            + " and run this again"));
+            return Set.of(new CheckSummary.Omission(Unexamined.PARTITIONS, NO_LEADER));
         }
         if (whyOffsetsAreUnknown != null) {
             return Set.of(new CheckSummary.Omission(Unexamined.COVERAGE, whyOffsetsAreUnknown));

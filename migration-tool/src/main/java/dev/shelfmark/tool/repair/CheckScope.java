@@ -19,6 +19,11 @@ record CheckScope(CatalogueMode mode, Predicate<PartitionKey> partitions, Set<Pa
         return new CheckScope(mode, key -> true, Set.of());
     }
 
+    /** Returns the scope of the selected partitions of a closed catalogue, without some. */
+    static CheckScope closedExcept(Set<PartitionKey> keys) {
+        return new CheckScope(CatalogueMode.CLOSED, key -> !keys.contains(key), Set.of());
+    }
+
     /** Returns the scope of some partitions that brokers keep away from. */
     static CheckScope fenced(Collection<PartitionKey> keys) {
         Set<PartitionKey> copy = Set.copyOf(keys);

@@ -1,5 +1,8 @@
 package dev.shelfmark.tool.repair;
 
+import dev.shelfmark.store.Generations;
+import dev.shelfmark.store.cluster.Quarantine;
+import dev.shelfmark.store.cluster.QuarantinedPartition;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,6 +15,12 @@ import java.util.Set;
  */
 record CheckedPartition(
         Finding.Place place, List<Finding> findings, Set<CheckSummary.Omission> omissions, long newestVersion) {
+
+    /** Returns the entry that keeps brokers away from the partition. A recounted head does not end it. */
+    QuarantinedPartition toFenceEntry() {
+        return new QuarantinedPartition(
+                place.key(), place.topic(), Quarantine.underRepair(Generations.firstVersionAfter(newestVersion)));
+    }
 
     /** Says why the partition could not be opened once its findings are repaired; empty if it could. */
     Optional<String> obstacleAfterRepair(RepairPolicy policy) {

@@ -1,42 +1,53 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.QuarantineNotice;
+import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.tool.cli.PartitionFilter;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Coverage;
+import dev.shelfmark.tool.cluster.Expiry;
+import dev.shelfmark.tool.console.Formats;
 import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.failure.ExitCode;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * Recovers a catalogue that has lost something: closes it, repairs it, proves that it covers the logs, and opens it.
+ * Recovers a catalogue that has lost something: closes it, repairs it, proves that it covers the logs, and opens it. A
+ * partition without a leader cannot be proved, so it stays in the fence until a {@link PartitionRepair} opens it.
  *
  * @param brokerWait waits for the brokers to see that the catalogue is closed
- * @param planWhileInUse what a check found while brokers still used the catalogue; null if they had stopped already
+ * @param reason why a recovery is needed
+ * @param modeBefore whether brokers used the catalogue when that was found
  */
 record OfflineRepair(
         CheckSession session,
         ConsistencyChecker checker,
         RepairPolicy policy,
         BrokerWait brokerWait,
-        @Nullable RepairPlan planWhileInUse)
+        Finding reason,
+        CatalogueMode modeBefore)
         implements Repair {
 
     @Override
     public ExitCode preview() {
-        RepairPlan plan = RepairPass.previewing(session, checker, policy).runOverAll(CatalogueMode.CLOSED);
+        Set<PartitionKey> leaderless = leaderlessPartitions();
+        RepairPlan plan = RepairPass.previewing(session, checker, policy).runOnce(CheckScope.closedExcept(leaderless));
         session.print("with --yes the catalogue is closed meanwhile: brokers neither upload nor read tiered data");
-        Optional<String> why = reasonToStayClosed(plan);
+        Optional<String> why = reasonToStayClosed(plan, leaderless);
         if (why.isPresent()) {
             throw CommandException.refused("the catalogue would stay closed: " + why.get());
         }
-        return ExitCode.OK;
+        return report(quarantinesOf(leaderless));
     }
 
     @Override
@@ -44,53 +55,94 @@ record OfflineRepair(
         Brokers brokers = checker.sources().brokers();
         if (brokers == null) {
             recoverAndStayClosed();
-        } else {
-            recoverAndOpen(brokers);
+            return ExitCode.OK;
         }
-        return ExitCode.OK;
+        return recoverAndOpen(brokers);
     }
 
-    private void recoverAndOpen(Brokers brokers) {
-        if (planWhileInUse != null) {
-            requireThatItWouldOpen(planWhileInUse, brokers);
+    private ExitCode recoverAndOpen(Brokers brokers) {
+        if (checker.state() == ClusterState.READY) {
+            requireThatItWouldOpen(brokers);
         }
+        List<QuarantinedPartition> unproved;
         try (Recovery recovery = closeCatalogue()) {
             awaitBrokers(recovery, brokers);
-            repairRows(recovery);
-            requireCoverage(brokers);
-            recovery.open(checker.refusals());
+            Set<PartitionKey> leaderless = leaderlessPartitions();
+            repairRows(recovery, leaderless);
+            requireCoverage(brokers, leaderless);
+            unproved = quarantinesOf(leaderless);
+            recovery.open(
+                    checker.refusals(),
+                    unproved,
+                    new PartitionFence(checker.sources().administration(), brokers, brokerWait));
         }
         session.print("cluster " + clusterId() + " is ready: brokers use the catalogue within seconds");
         if (brokers.hasMetadataTopic()) {
             session.print("next: 'shelfmark migrate' makes sure that no broker can return to Kafka's metadata topic");
         }
+        return report(unproved);
     }
 
     private void recoverAndStayClosed() {
         try (Recovery recovery = closeCatalogue()) {
-            repairRows(recovery);
+            repairRows(recovery, Set.of());
             recovery.markReconciled();
         }
         session.print("the catalogue stays closed, because no broker was asked; see docs/restore.md");
     }
 
-    /** Refuses to close a catalogue in use that would not open again: one partition must not cost all the others. */
-    private void requireThatItWouldOpen(RepairPlan plan, Brokers brokers) {
-        RepairPlan ofAllPartitions = hasGapOutsideSelection(brokers) ? plan.withLoss(FindingType.GAP) : plan;
-        Optional<String> why = ofAllPartitions.reasonToStayClosed(clusterId());
+    /**
+     * Refuses to close a ready catalogue that would not open again. Some brokers may be using it, and those that refuse
+     * it may accept it again once the cause is gone. Only a repair that succeeds ends {@code restoring}.
+     */
+    private void requireThatItWouldOpen(Brokers brokers) {
+        Set<PartitionKey> leaderless = leaderlessPartitions();
+        CheckScope scope = CheckScope.closedExcept(leaderless);
+        RepairPlan.Builder builder = new RepairPlan.Builder(policy);
+        RepairPlan plan = builder.build(checker.checkPartitions(scope, builder::add));
+        RepairPlan ofAllPartitions =
+                hasGapOutsideSelection(brokers, leaderless) ? plan.withLoss(FindingType.GAP) : plan;
+        Optional<String> why = reasonToStayClosed(ofAllPartitions, leaderless);
         if (why.isPresent()) {
-            throw Objects.requireNonNull(plan.reasonToRecover())
-                    .toRefusal("To repair it the catalogue must be closed, and it would stay closed: " + why.get()
-                            + ". Nothing was changed; to close it all the same, follow docs/restore.md");
+            try (RepairPass pass = RepairPass.previewing(session, checker, policy)) {
+                pass.showUnrepaired(scope);
+            }
+            throw reason.toRefusal("To repair it the catalogue must be closed, and it would stay closed: " + why.get()
+                    + ". Nothing was changed; to close it all the same, follow docs/restore.md");
         }
     }
 
-    private boolean hasGapOutsideSelection(Brokers brokers) {
+    private boolean hasGapOutsideSelection(Brokers brokers, Set<PartitionKey> leaderless) {
         PartitionFilter filter = checker.sources().filter();
         return filter.isPartial()
-                && Coverage.gaps(brokers, session.store().store()).stream()
+                && gaps(brokers, leaderless).stream()
                         .map(Coverage.Gap::partition)
-                        .anyMatch(other -> !filter.selects(KafkaMapping.key(clusterId(), other), other.topic()));
+                        .anyMatch(other -> !filter.selects(keyOf(other), other.topic()));
+    }
+
+    /** Returns the tiered partitions without a leader, whatever the operator has selected: the new id concerns all. */
+    private Set<PartitionKey> leaderlessPartitions() {
+        Brokers brokers = checker.sources().brokers();
+        if (brokers == null) {
+            return Set.of();
+        }
+        return brokers.leaderlessTieredPartitions().stream().map(this::keyOf).collect(Collectors.toSet());
+    }
+
+    private List<QuarantinedPartition> quarantinesOf(Set<PartitionKey> leaderless) {
+        List<QuarantinedPartition> entries = new ArrayList<>();
+        if (!leaderless.isEmpty()) {
+            checker.checkEach(CheckScope.fenced(leaderless), partition -> entries.add(partition.toFenceEntry()));
+        }
+        return entries;
+    }
+
+    private ExitCode report(List<QuarantinedPartition> unproved) {
+        for (QuarantinedPartition partition : unproved) {
+            session.print(partition.topicName() + "-" + partition.key().partition() + " stays quarantined: "
+                    + CheckPass.NO_LEADER);
+        }
+        return unproved.isEmpty() ? ExitCode.OK : ExitCode.REFUSED;
     }
 
     private Recovery closeCatalogue() {
@@ -119,34 +171,49 @@ record OfflineRepair(
                 + " catalogue later, run this again");
     }
 
-    private void repairRows(Recovery recovery) {
+    private void repairRows(Recovery recovery, Set<PartitionKey> leaderless) {
         RepairExecutor executor = new RepairExecutor(session.store().store(), recovery::check);
         RepairPlan plan =
-                RepairPass.applying(session, checker, policy, executor).runOverAll(CatalogueMode.CLOSED);
-        Optional<String> why = reasonToStayClosed(plan);
+                RepairPass.applying(session, checker, policy, executor).runOnce(CheckScope.closedExcept(leaderless));
+        Optional<String> why = reasonToStayClosed(plan, leaderless);
         if (why.isPresent()) {
             throw staysClosed(why.get());
         }
     }
 
-    private Optional<String> reasonToStayClosed(RepairPlan plan) {
+    private Optional<String> reasonToStayClosed(RepairPlan plan, Set<PartitionKey> leaderless) {
         PartitionFilter filter = checker.sources().filter();
         // Whatever closed the catalogue before this run may concern any topic.
-        if (filter.isPartial() && planWhileInUse == null) {
+        if (filter.isPartial() && modeBefore == CatalogueMode.CLOSED) {
             return Optional.of("only " + filter + " was checked; run this again for all topics");
+        }
+        if (leaderless.size() > QuarantineNotice.MAX_NAMED) {
+            return Optional.of(Formats.count(leaderless.size()) + " partitions have no leader, and only "
+                    + Formats.count(QuarantineNotice.MAX_NAMED)
+                    + " can stay quarantined. Start their replicas, or delete their topics, and run this again");
         }
         return plan.reasonToStayClosed(clusterId());
     }
 
     /** Reads the store as a broker would. The findings have only said what should be there now. */
-    private void requireCoverage(Brokers brokers) {
+    private void requireCoverage(Brokers brokers, Set<PartitionKey> leaderless) {
         if (policy.permits(Permission.LOSE_HISTORY)) {
             return;
         }
-        List<Coverage.Gap> gaps = Coverage.gaps(brokers, session.store().store());
+        List<Coverage.Gap> gaps = gaps(brokers, leaderless);
         if (!gaps.isEmpty()) {
             throw staysClosed("it has no segment for " + Coverage.describe(gaps) + "; run this again for all topics");
         }
+    }
+
+    private List<Coverage.Gap> gaps(Brokers brokers, Set<PartitionKey> leaderless) {
+        List<Coverage.Gap> gaps =
+                Coverage.gaps(brokers, session.store().store(), id -> !leaderless.contains(keyOf(id)));
+        return Expiry.leaveOut(gaps, brokers, checker.sources().listing(), checker.now());
+    }
+
+    private PartitionKey keyOf(TopicIdPartition id) {
+        return KafkaMapping.key(clusterId(), id);
     }
 
     private String clusterId() {

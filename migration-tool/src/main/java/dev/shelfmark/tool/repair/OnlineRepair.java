@@ -7,13 +7,14 @@ record OnlineRepair(CheckSession session, ConsistencyChecker checker, RepairPoli
 
     @Override
     public ExitCode preview() {
-        return exitCode(RepairPass.previewing(session, checker, policy).runOverAll(CatalogueMode.IN_USE));
+        return exitCode(RepairPass.previewing(session, checker, policy).runOnce(CheckScope.all(CatalogueMode.IN_USE)));
     }
 
     @Override
     public ExitCode apply() {
         RepairExecutor executor = new RepairExecutor(session.store().store(), checker::requireReady);
-        return exitCode(RepairPass.applying(session, checker, policy, executor).runOverAll(CatalogueMode.IN_USE));
+        return exitCode(
+                RepairPass.applying(session, checker, policy, executor).runOnce(CheckScope.all(CatalogueMode.IN_USE)));
     }
 
     private static ExitCode exitCode(RepairPlan plan) {

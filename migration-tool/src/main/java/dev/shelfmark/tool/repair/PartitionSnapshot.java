@@ -8,8 +8,11 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.cluster.Actor;
+import dev.shelfmark.tool.cluster.Expiry;
 import dev.shelfmark.tool.kafka.LogRange;
+import dev.shelfmark.tool.kafka.PartitionLog;
 import dev.shelfmark.tool.kafka.TieredOffsets;
+import dev.shelfmark.tool.kafka.TopicInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param log where the brokers' log begins and ends; {@link LogRange#UNKNOWN} if no leader has said it
  * @param tiered what the leader counts as tiered, asked before the rows were read; {@link TieredOffsets#UNKNOWN} if
  *     the brokers did not answer, null if they were not asked or do not tier the partition
+ * @param onDisk the leader's local log; null unless a finding may depend on its size
  * @param objects the segments in the bucket, listed before the rows were read; null if no bucket was named
  * @param mode whether brokers may be writing to the partition
  */
@@ -33,17 +37,35 @@ record PartitionSnapshot(
         PartitionRows rows,
         LogRange log,
         @Nullable TieredOffsets tiered,
+        @Nullable PartitionLog onDisk,
         @Nullable Map<UUID, BucketIndex.Segment> objects,
         CatalogueMode mode,
         Instant now,
         CheckOptions options) {
 
     PartitionSnapshot withRows(PartitionRows newRows) {
-        return new PartitionSnapshot(key, topic, newRows, log, tiered, objects, mode, now, options);
+        return new PartitionSnapshot(key, topic, newRows, log, tiered, onDisk, objects, mode, now, options);
     }
 
     PartitionSnapshot withLog(LogRange newLog) {
-        return new PartitionSnapshot(key, topic, rows, newLog, tiered, objects, mode, now, options);
+        return new PartitionSnapshot(key, topic, rows, newLog, tiered, onDisk, objects, mode, now, options);
+    }
+
+    PartitionSnapshot withOnDisk(@Nullable PartitionLog local) {
+        return new PartitionSnapshot(key, topic, rows, log, tiered, local, objects, mode, now, options);
+    }
+
+    /** Returns the log without the offsets at its beginning that no segment holds, because they have expired. */
+    LogRange retainedLog(SegmentCoverage coverage) {
+        TopicInfo info = topic.info();
+        if (info == null || tiered == null || !hasLeaderOffsets()) {
+            return log;
+        }
+        List<SegmentRecord> readable = coverage.segments().stream()
+                .filter(segment -> !lacksObjects(segment))
+                .toList();
+        long start = new Expiry(info, log, onDisk, now).firstRetained(rows.all(), readable, tiered.localStart());
+        return new LogRange(start, log.leaderEpoch(), log.end());
     }
 
     boolean isClosed() {

@@ -5,12 +5,15 @@ import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.CatalogueCondition;
+import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Heartbeats;
 import dev.shelfmark.tool.cluster.Refusals;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -84,21 +87,32 @@ final class Recovery implements AutoCloseable {
     /**
      * Gives the catalogue a new id, and lets brokers use it. By the id they forget what they have seen of the old one. It
      * also ends the fence, and all that they have said about rounds and quarantines.
+     *
+     * @param unproved the partitions that stay quarantined. From here on only the fence keeps brokers away from them
      */
-    void open(Refusals refusals) {
+    void open(Refusals refusals, List<QuarantinedPartition> unproved, PartitionFence fence) {
         // Fails if anybody has touched the cluster's record since it was closed.
-        markReconciled();
-        administration.progress(cluster.clusterId()).ifPresent(progress -> {
-            Set<String> replaced = new TreeSet<>(progress.replaces());
-            replaced.add(progress.catalogueId());
-            replaced.addAll(refusals.seenIds());
-            String next = TextualId.of(UUID.randomUUID());
-            if (!administration.replaceCatalogueId(
-                    cluster.clusterId(), Optional.of(progress.catalogueId()), next, replaced)) {
-                throw claim.takenOver();
-            }
-        });
+        cluster = records.move(cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
+        Optional<CatalogueProgress> progress = administration.progress(cluster.clusterId());
+        // A catalogue that no broker has used needs an id only for a fence.
+        if (progress.isPresent() || !unproved.isEmpty()) {
+            replaceId(progress, refusals);
+        }
+        if (!unproved.isEmpty()) {
+            fence.add(unproved);
+        }
         cluster = records.move(cluster, ClusterState.READY, CatalogueCondition.RECONCILED, RECONCILED_NOTE);
+    }
+
+    private void replaceId(Optional<CatalogueProgress> progress, Refusals refusals) {
+        Optional<String> current = progress.map(CatalogueProgress::catalogueId);
+        Set<String> replaced = new TreeSet<>(refusals.seenIds());
+        current.ifPresent(replaced::add);
+        progress.map(CatalogueProgress::replaces).ifPresent(replaced::addAll);
+        if (!administration.replaceCatalogueId(
+                cluster.clusterId(), current, TextualId.of(UUID.randomUUID()), replaced)) {
+            throw claim.takenOver();
+        }
     }
 
     @Override

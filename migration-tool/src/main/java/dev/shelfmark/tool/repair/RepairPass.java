@@ -56,10 +56,10 @@ final class RepairPass implements AutoCloseable {
         return new RepairPass(session, checker, policy, executor);
     }
 
-    /** Runs over all selected partitions, and closes this pass. */
-    RepairPlan runOverAll(CatalogueMode mode) {
+    /** Runs over one scope, and closes this pass. */
+    RepairPlan runOnce(CheckScope scope) {
         try {
-            RepairPlan plan = run(CheckScope.all(mode));
+            RepairPlan plan = run(scope);
             complete();
             return plan;
         } finally {
@@ -162,6 +162,12 @@ final class RepairPass implements AutoCloseable {
         findings.stream()
                 .filter(policy::needsRetireOption)
                 .forEach(finding -> topicsToRetire.add(finding.place().topic()));
+    }
+
+    /** Prints the findings of a scope in which nothing is touched, and what would repair them. */
+    void showUnrepaired(CheckScope scope) {
+        table.complete(List.of(checker.checkPartitions(scope, this::showUnrepaired)));
+        printHints();
     }
 
     /** Prints what has become of a partition's quarantines, if it had any. */

@@ -24,7 +24,7 @@ record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPol
                 ofCluster.stream().filter(Finding::needsRecovery).findFirst();
         if (alreadyClosed.isPresent()) {
             requireRecoverable(alreadyClosed.get(), CatalogueMode.CLOSED);
-            return new OfflineRepair(session, checker, policy, brokerWait, null);
+            return new OfflineRepair(session, checker, policy, brokerWait, alreadyClosed.get(), CatalogueMode.CLOSED);
         }
 
         // Everything is checked first: a catalogue that has lost something must not be changed while brokers use it.
@@ -49,7 +49,7 @@ record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPol
             return new PartitionRepair(session, checker, policy, brokerWait, damaged);
         }
         requireRecoverable(plan.reasonToRecover(), CatalogueMode.CLOSED);
-        return new OfflineRepair(session, checker, policy, brokerWait, plan);
+        return new OfflineRepair(session, checker, policy, brokerWait, plan.reasonToRecover(), CatalogueMode.IN_USE);
     }
 
     private void requireRepairable(List<Finding> ofCluster) {

@@ -2,8 +2,10 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.kafka.LogRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Decides what becomes of each segment of one partition, from its row, its objects and the brokers' log. These rules,
@@ -31,12 +33,16 @@ final class SegmentRules {
         Step missingRows = MissingRowRules.evaluate(snapshot, finishedRows.coverage());
         SegmentCoverage coverage = missingRows.coverage();
         List<Finding> damaged = FinishedRowRules.damagedObjects(snapshot, coverage);
-        List<Finding> gaps = GapRules.evaluate(snapshot, coverage);
+        LogRange retained = snapshot.retainedLog(coverage);
+        List<Finding> gaps = GapRules.evaluate(snapshot.withLog(retained), coverage);
         List<Finding> dangling = DanglingRowRules.evaluate(snapshot, coverage);
         List<Finding> orphans = OrphanRules.evaluate(snapshot, coverage, gaps);
         List<Finding> findings = new ArrayList<>();
         List.of(finishedRows.findings(), missingRows.findings(), damaged, gaps, dangling, orphans)
                 .forEach(findings::addAll);
+        // Such a row is left to retention, which also moves the log start past it.
+        findings.removeIf(finding -> finding.kind() == FindingType.ROW_WITHOUT_OBJECT
+                && Objects.requireNonNull(finding.endOffset()) < retained.start());
         return findings;
     }
 

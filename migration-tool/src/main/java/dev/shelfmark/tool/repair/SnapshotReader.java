@@ -5,9 +5,13 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.PartitionScan;
+import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.LogRange;
+import dev.shelfmark.tool.kafka.PartitionLog;
 import dev.shelfmark.tool.kafka.TieredOffsets;
+import dev.shelfmark.tool.kafka.TopicInfo;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +20,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the snapshots of the selected partitions for one pass. Memory holds one large partition, and a set of small ones. */
@@ -29,6 +34,7 @@ final class SnapshotReader {
     private final @Nullable BucketIndex index;
     private final CheckScope scope;
     private final Runnable pageCounter;
+    private final Map<String, Map<TopicIdPartition, PartitionLog>> localLogs = new HashMap<>();
 
     SnapshotReader(ConsistencyChecker checker, CheckScope scope) {
         this.checker = checker;
@@ -64,6 +70,7 @@ final class SnapshotReader {
                             readRows(partition),
                             logs.getOrDefault(key, LogRange.UNKNOWN),
                             tiered.apply(key),
+                            null,
                             objects,
                             modeOf(key),
                             checker.now(),
@@ -118,8 +125,20 @@ final class SnapshotReader {
         return index != null && index.bucket().hasInventory();
     }
 
-    /** Asks the leader again where the log begins and ends. */
+    /** Asks the leader again where the log begins and ends, and for its size if retention depends on that. */
     PartitionSnapshot withCurrentLog(PartitionSnapshot snapshot) {
-        return snapshot.withLog(topics.logs(List.of(snapshot.key())).getOrDefault(snapshot.key(), snapshot.log()));
+        LogRange log = topics.logs(List.of(snapshot.key())).getOrDefault(snapshot.key(), snapshot.log());
+        return snapshot.withLog(log).withOnDisk(readLocalLog(snapshot));
+    }
+
+    private @Nullable PartitionLog readLocalLog(PartitionSnapshot snapshot) {
+        Brokers brokers = checker.sources().brokers();
+        TopicInfo topic = snapshot.topic().info();
+        if (brokers == null || topic == null || topic.retentionBytes() < 0) {
+            return null;
+        }
+        return localLogs
+                .computeIfAbsent(topic.name(), name -> brokers.logs(List.of(name)))
+                .get(snapshot.partition());
     }
 }

@@ -6,6 +6,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cluster.Coverage;
+import dev.shelfmark.tool.cluster.Expiry;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.SharedTopics;
 import dev.shelfmark.tool.cluster.StateMeaning;
@@ -124,7 +125,13 @@ public final class StateSetCommand extends ToolCommand {
                 throw CommandException.usage("brokers lose what the catalogue lacks; give --bootstrap-server, so that"
                         + " the command can compare them, or --no-broker-check if no broker runs");
             }
-            List<Coverage.Gap> gaps = cluster == null ? List.of() : Coverage.gaps(cluster, target().store());
+            List<Coverage.Gap> gaps = cluster == null
+                    ? List.of()
+                    : Expiry.leaveOut(
+                            Coverage.gaps(cluster, target().store()),
+                            cluster,
+                            target().listing(),
+                            context().now());
             if (!gaps.isEmpty() && !clusterId.equals(loseHistoryOf)) {
                 throw CommandException.refused("the catalogue has no segment for records that brokers count as tiered: "
                         + Coverage.describe(gaps)

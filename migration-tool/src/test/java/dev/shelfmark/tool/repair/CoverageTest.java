@@ -5,6 +5,7 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import java.io.IOException;
@@ -31,11 +32,14 @@ final class CoverageTest extends TieredCluster {
         brokerRefuses();
 
         assertThat(repair(" --yes").exits(1).terminal())
-                .contains("ONLY_LOCAL", "offsets 100 to 299", "local.retention.ms", "stays closed")
+                .contains("ONLY_LOCAL", "offsets 100 to 299", "local.retention.ms", "would stay closed")
                 .doesNotContain(SKIP);
         shell.runConfigured("repair --yes --wait 0s --no-bucket-check" + BROKERS)
                 .exits(1);
-        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(shell.store().cluster(Shell.CLUSTER).orElseThrow())
+                .as("an attempt that cannot succeed closes nothing")
+                .returns(ClusterState.READY, ClusterRecord::state)
+                .returns(1L, ClusterRecord::revision);
 
         upload(segment(100, 199));
         upload(segment(200, 299));

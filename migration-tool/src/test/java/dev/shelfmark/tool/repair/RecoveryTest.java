@@ -10,13 +10,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.cluster.ClusterRecords;
+import dev.shelfmark.tool.cluster.HealingStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -228,10 +231,6 @@ final class RecoveryTest extends TieredCluster {
                 .contains("1 x NOT_COVERED", "--topic orders:7", "--to-offset 150", "no copy of it");
 
         localStart(100);
-        shell.brokers.leader = null;
-        assertThat(repair(" --yes").exits(1).err()).contains("stays closed", "no leader");
-
-        shell.brokers.leader = 1;
         upload(AuditFixture.of(shell.store(), "secret", 0), segment(0, 99));
         shell.brokers.hidden.add("secret");
         assertThat(repair(" --yes").exits(1).err()).contains("stays closed", "hide topics from this login (secret)");
@@ -392,12 +391,90 @@ final class RecoveryTest extends TieredCluster {
         assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("cluster successor has the topic orders");
     }
 
+    /** Adds a tiered topic whose only replica is down, with one segment in the bucket. */
+    private AuditFixture leaderless(String name) {
+        AuditFixture partition = AuditFixture.of(shell.store(), name, 0);
+        shell.topic(partition.key().topicId(), name, -1);
+        shell.localStart(partition.key().topicId(), name, 0, 100);
+        shell.brokers.leaderless.add(name);
+        upload(partition, segment(0, 99));
+        return partition;
+    }
+
+    private boolean isQuarantined(AuditFixture partition) {
+        return !HealingStatus.read(shell.provider.administration(), Shell.CLUSTER)
+                .readQuarantines(shell.store().listing(), partition.key())
+                .isEmpty();
+    }
+
+    @Test
+    void aPartitionWithoutALeaderStaysQuarantinedAndAllOthersOpen() {
+        shell.registered();
+        brokerRefuses();
+        SegmentRecord lost = upload(segment(0, 99));
+        localStart(100);
+        AuditFixture scratch = leaderless("scratch");
+        shell.provider.beforeRecord = next -> {
+            if (next.state() == ClusterState.READY) {
+                assertThat(isQuarantined(scratch)).as("before brokers can open").isTrue();
+            }
+        };
+        assertThat(repair("").exits(1).err()).contains("scratch-0", "no leader").doesNotContain("stay closed");
+
+        assertThat(repair(" --yes").exits(1).err()).contains("is ready", "scratch-0", "no leader");
+        assertThat(state()).isEqualTo(ClusterState.READY);
+        assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
+        assertThat(isQuarantined(orders)).isFalse();
+        repair(" --yes").exits(1);
+        assertThat(isQuarantined(scratch)).isTrue();
+
+        shell.brokers.leaderless.clear();
+        assertThat(repair(" --yes").exits(0).err()).contains("proved 1 partition");
+        assertThat(isQuarantined(scratch)).isFalse();
+        assertThat(scratch.head().liveSegments()).isEqualTo(1);
+    }
+
     @Test
     void givingUpWhatIsLostDoesNotGiveUpWhatWasNotLookedAt() {
         upload(segment(0, 99));
-        shell.brokers.leader = null;
+        AuditFixture scratch = leaderless("scratch");
 
-        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("stays closed", "no leader");
+        repair(" --yes" + LOSE).exits(1);
+
+        assertThat(state()).isEqualTo(ClusterState.READY);
+        assertThat(isQuarantined(scratch)).isTrue();
+    }
+
+    @Test
+    void aRecoveryThatDiesAfterTheNewIdCannotBeOpenedByHand() {
+        shell.registered(ClusterState.RESTORING);
+        brokerRefuses();
+        upload(segment(0, 99));
+        leaderless("scratch");
+        shell.provider.onProgress = () -> {
+            if (!shell.store().progress(Shell.CLUSTER).orElseThrow().replaces().isEmpty()) {
+                throw new StoreException.AccessDenied("the right is gone", null);
+            }
+        };
+        repair(" --yes").exits(3);
+        shell.provider.onProgress = () -> {};
+
+        assertThat(shell.runConfigured(SET_READY + " --no-broker-check")
+                        .exits(1)
+                        .err())
+                .contains("has not finished");
+    }
+
+    @Test
+    void morePartitionsWithoutALeaderThanTheFenceHoldsKeepTheCatalogueClosed() {
+        upload(segment(0, 99));
+        AuditFixture scratch = leaderless("scratch");
+        for (int partition = 0; partition <= QuarantineNotice.MAX_NAMED; partition++) {
+            shell.localStart(scratch.key().topicId(), "scratch", partition, 0);
+        }
+
+        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("stays closed", "1,001 partitions have no leader");
+        assertThat(state()).isEqualTo(ClusterState.RESTORING);
     }
 
     @Test
