@@ -83,7 +83,7 @@ final class ConnectAdvice {
             return GIVE_A_PASSWORD;
         }
         return message
-                + (state.isEmpty() || state.equals(StatementPooling.REFUSED) ? "" : " (SQLSTATE " + state + ")")
+                + (state.isEmpty() || state.equals(PrimaryConnector.NO_PRIMARY) ? "" : " (SQLSTATE " + state + ")")
                 + (next == null ? "" : "; " + next);
     }
 
@@ -110,10 +110,9 @@ final class ConnectAdvice {
                 "grant " + JdbcStoreConfig.USER + " the privilege to connect to the database";
             case "53300" -> "raise the server's max_connections, or lower " + JdbcStoreConfig.POOL_MAX_SIZE;
             case "57P03" -> "the server is starting or shutting down; try again shortly";
-            case "08001" ->
-                message.contains("targetServerType")
-                        ? "one of the servers in " + JdbcStoreConfig.URL + " must be up and be the primary"
-                        : "check the network and whether PostgreSQL hangs, or raise " + JdbcStoreConfig.LOGIN_TIMEOUT;
+            case "08001" -> "check the network and whether PostgreSQL hangs, or raise " + JdbcStoreConfig.LOGIN_TIMEOUT;
+            case PrimaryConnector.NO_PRIMARY ->
+                "one of the servers in " + JdbcStoreConfig.URL + " must be up and be the primary";
             // The server answered, but the driver has no password to send, or client and server disagree on TLS.
             case "08004" ->
                 !withPassword && !message.contains("SSL")
@@ -122,11 +121,8 @@ final class ConnectAdvice {
                                 + JdbcStoreConfig.USER + " and " + JdbcStoreConfig.PASSWORD;
             // PgBouncer reports nearly every refusal this way, including a wrong password.
             case "08P01" ->
-                "if it is PgBouncer that refuses the connection's options, set " + JdbcStoreConfig.STATEMENT_TIMEOUT
-                        + ", " + JdbcStoreConfig.LOCK_TIMEOUT + " and " + JdbcStoreConfig.IDLE_IN_TRANSACTION_TIMEOUT
-                        + " to 0, and the limits on the role; if it is the login, check " + JdbcStoreConfig.USER
-                        + " and " + JdbcStoreConfig.PASSWORD;
-            case StatementPooling.REFUSED -> null;
+                "if a pooler refuses the login, check " + JdbcStoreConfig.USER
+                        + " and its password, and that the pooler knows the role and the database";
             case "22023" ->
                 message.contains("TimeZone")
                         ? "the driver sends the JVM's time zone, and this server does not know it: start the JVM with"

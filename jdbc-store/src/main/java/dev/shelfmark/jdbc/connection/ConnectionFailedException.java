@@ -19,7 +19,7 @@ final class ConnectionFailedException extends SQLException {
 
     /** Whether the failure lasts until someone fixes it, so that another attempt now is pointless. */
     boolean isPermanent() {
-        return isAccessDenied() || SqlErrors.state(this).matches("22...|08004|08P01|" + StatementPooling.REFUSED);
+        return isAccessDenied() || SqlErrors.state(this).matches("22...|08004|08P01");
     }
 
     /** Whether the login is wrong, the database is missing, or the role may not connect to it. */

@@ -74,7 +74,7 @@ final class ConnectionPool implements AutoCloseable {
         if (applicationName.startsWith(StoreContext.BROKER)) {
             return configured;
         }
-        int otherHosts = config.url().hostCount() - 1;
+        int otherHosts = config.url().hosts().size() - 1;
         return configured.plus(config.duration(JdbcStoreConfig.CONNECT_TIMEOUT).multipliedBy(otherHosts));
     }
 

@@ -179,15 +179,16 @@ public final class Database implements AutoCloseable {
     /**
      * Rejects the answer to a read if the server has become read-only: another server may be the primary by now, and
      * the answer may be old. PostgreSQL 14 and newer report these parameters unasked when they change; with older
-     * versions the check always passes.
+     * versions the check always passes. A pooler's report may be out of date, so the server has the last word.
      */
     private void requireStillPrimary(Request request, Session session) throws SQLException {
         if (request.changes()) {
             return;
         }
         PGConnection driver = session.driverConnection();
-        if ("on".equals(driver.getParameterStatus("default_transaction_read_only"))
-                || "on".equals(driver.getParameterStatus("in_hot_standby"))) {
+        boolean reported = "on".equals(driver.getParameterStatus("default_transaction_read_only"))
+                || "on".equals(driver.getParameterStatus("in_hot_standby"));
+        if (reported && !ServerStatus.of(session.handle().getConnection()).writable()) {
             throw new SQLException("the server has become read-only, its answer may be old", SqlErrors.READ_ONLY);
         }
     }

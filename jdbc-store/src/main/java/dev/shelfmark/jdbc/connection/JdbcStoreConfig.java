@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Range;
@@ -69,10 +68,7 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
                         Where PostgreSQL is: jdbc:postgresql://host:port/database. Several hosts may be given; only a \
                         primary is used. TLS is set up with pgjdbc's parameters, such as \
                         ?sslmode=verify-full&sslrootcert=/path/ca.pem, and sslcert and sslkey for a client certificate; one \
-                        that pgjdbc does not know is refused. Behind PgBouncer in transaction mode add prepareThreshold=0 \
-                        (or set its max_prepared_statements), and set the three limits that travel as connection options to \
-                        0: jdbc.statement.timeout.ms, jdbc.lock.timeout.ms, jdbc.idle.in.transaction.timeout.ms; set them on \
-                        the role instead. A user or password in the URL is refused: URLs are logged and listed in plain \
+                        that pgjdbc does not know is refused. A user or password in the URL is refused: URLs are logged and listed in plain \
                         text.""")
                 .define(USER, ConfigDef.Type.STRING, null, Importance.HIGH, """
                         The role to connect as. For brokers: one with a broker's privileges, not the owner.""")
@@ -111,7 +107,7 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
                         known.""")
                 .define(STATEMENT_TIMEOUT, ConfigDef.Type.LONG, 20_000L, millis(0), Importance.MEDIUM, """
                         The server ends a statement that runs longer (statement_timeout). 0 leaves it to the server's own \
-                        setting.""")
+                        setting. Behind a pooler, the role's settings apply instead of this limit and the next two.""")
                 .define(LOCK_TIMEOUT, ConfigDef.Type.LONG, 10_000L, millis(0), Importance.MEDIUM, """
                         The server ends a statement that waits longer for a lock (lock_timeout). 0 leaves it to the server's \
                         own setting.""")
@@ -157,16 +153,7 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
         return url() + "/" + schema().name();
     }
 
-    /** Whether no limit is sent to the server, as for a pooler that accepts no connection options. */
-    public boolean hasNoServerTimeouts() {
-        return Stream.of(STATEMENT_TIMEOUT, LOCK_TIMEOUT, IDLE_IN_TRANSACTION_TIMEOUT)
-                .allMatch(limit -> duration(limit).isZero());
-    }
-
-    /**
-     * Returns the settings for migrations and bulk loading, whose statements run longer. If no limit is sent to the
-     * server, none is sent for these either.
-     */
+    /** Returns the settings for migrations and bulk loading, whose statements run longer. */
     public JdbcStoreConfig forMigrations() {
         long statement = duration(MIGRATION_TIMEOUT).toMillis();
         long socket = statement + duration(SOCKET_TIMEOUT).toMillis();
@@ -174,10 +161,8 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
         longer.put(SOCKET_TIMEOUT, socket);
         // A migration holds its lock on one connection, and reads on another.
         longer.put(POOL_MAX_SIZE, Math.max(2, poolMaxSize()));
-        if (!hasNoServerTimeouts()) {
-            longer.put(STATEMENT_TIMEOUT, statement);
-            longer.put(IDLE_IN_TRANSACTION_TIMEOUT, socket);
-        }
+        longer.put(STATEMENT_TIMEOUT, statement);
+        longer.put(IDLE_IN_TRANSACTION_TIMEOUT, socket);
         return new JdbcStoreConfig(longer, MIGRATION_TIMEOUT);
     }
 

@@ -7,10 +7,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.Driver;
 import org.postgresql.PGProperty;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -21,29 +19,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  */
 public final class PostgresDataSource extends PGSimpleDataSource {
 
-    /**
-     * Plans each statement once, because one plan is right for all values and planning takes several times as long as
-     * execution.
-     *
-     * <p>Such a generic plan is based on averages, and may be older than the data. Every statement of a broker can use
-     * an index, so sequential scans are disabled: a table that was small or empty when the plan was made would
-     * otherwise be scanned later. JIT compilation takes 100 ms, for statements that run for less than one.
-     */
-    private static final String PLANS = "-c plan_cache_mode=force_generic_plan -c enable_seqscan=off -c jit=off";
-
-    /** Fails a query if a row-level security policy would hide rows: hidden rows would look like missing ones. */
-    private static final String WHOLE_ANSWERS = " -c row_security=off";
-
-    /**
-     * Finds functions and operators in pg_catalog only. PostgreSQL prefers the one whose parameters fit best, whatever
-     * its schema: with the default path, one that another role planted in the schema public would run as this role.
-     */
-    private static final String OWN_NAMES = " -c search_path=pg_catalog,pg_temp";
-
-    /** A warning is the only sign that a commit has not waited for its standby: see {@link Replication}. */
-    private static final String WARNINGS = " -c client_min_messages=warning";
-
-    private final Driver driver = new Driver();
+    private final PrimaryConnector connector;
     private final PostgresUrl url;
     private final String defaultUser;
     private final CredentialsProvider credentials;
@@ -52,6 +28,7 @@ public final class PostgresDataSource extends PGSimpleDataSource {
 
     public PostgresDataSource(JdbcStoreConfig config, String applicationName) {
         this.url = config.url();
+        this.connector = new PrimaryConnector(config);
         String user = config.text(JdbcStoreConfig.USER);
         this.defaultUser = user == null ? System.getProperty("user.name", "") : user;
         this.credentials = Logins.of(config);
@@ -75,35 +52,14 @@ public final class PostgresDataSource extends PGSimpleDataSource {
         Properties properties = new Properties();
         PGProperty.SSL_PASSWORD.set(properties, config.text(JdbcStoreConfig.SSL_PASSWORD));
         PGProperty.APPLICATION_NAME.set(properties, applicationName);
-        PGProperty.TARGET_SERVER_TYPE.set(properties, "primary");
+        // The name then travels with the login. A SET would tie the connection to one of RDS Proxy's.
+        PGProperty.ASSUME_MIN_SERVER_VERSION.set(properties, "13");
         PGProperty.CONNECT_TIMEOUT.set(properties, seconds(config.duration(JdbcStoreConfig.CONNECT_TIMEOUT)));
-        PGProperty.LOGIN_TIMEOUT.set(properties, seconds(config.duration(JdbcStoreConfig.LOGIN_TIMEOUT)));
         PGProperty.SOCKET_TIMEOUT.set(properties, seconds(config.duration(JdbcStoreConfig.SOCKET_TIMEOUT)));
         PGProperty.TCP_KEEP_ALIVE.set(properties, true);
         // Details quote whole rows, and a RemoteStorageManager's metadata may contain keys.
         PGProperty.LOG_SERVER_ERROR_DETAIL.set(properties, false);
-        // Some poolers accept no options. The role's own settings then apply.
-        PGProperty.OPTIONS.set(properties, config.hasNoServerTimeouts() ? null : options(config));
         return properties;
-    }
-
-    /**
-     * Returns the session's settings as connection options: limits, planning, row security and search path. With a
-     * transaction pooler, SET would be lost or would affect other clients.
-     */
-    private static String options(JdbcStoreConfig config) {
-        Duration idle = config.duration(JdbcStoreConfig.IDLE_IN_TRANSACTION_TIMEOUT);
-        return PLANS
-                + WHOLE_ANSWERS
-                + OWN_NAMES
-                + WARNINGS
-                + limit("statement_timeout", config.duration(JdbcStoreConfig.STATEMENT_TIMEOUT))
-                + limit("lock_timeout", config.duration(JdbcStoreConfig.LOCK_TIMEOUT))
-                + limit("idle_in_transaction_session_timeout", idle);
-    }
-
-    private static String limit(String name, Duration limit) {
-        return limit.isZero() ? "" : " -c " + name + "=" + limit.toMillis();
     }
 
     static int seconds(Duration duration) {
@@ -124,7 +80,7 @@ public final class PostgresDataSource extends PGSimpleDataSource {
         PGProperty.USER.set(mine, user);
         PGProperty.PASSWORD.set(mine, login.password());
         try {
-            return connected(mine);
+            return connector.connect(mine);
         } catch (SQLException e) {
             throw new ConnectionFailedException(
                     url, user, ConnectAdvice.of(e, login.password(), passwordSource), e.getSQLState(), e);
@@ -161,17 +117,6 @@ public final class PostgresDataSource extends PGSimpleDataSource {
             throw failure("interrupted while it was asked for a login", e);
         } catch (Exception e) {
             throw failure("there is no login now: " + e.getMessage(), e);
-        }
-    }
-
-    private Connection connected(Properties mine) throws SQLException {
-        Connection connection = Objects.requireNonNull(driver.connect(url.text(), mine), "the driver has parsed it");
-        try {
-            StatementPooling.requireSafe(connection);
-            return connection;
-        } catch (SQLException | RuntimeException e) {
-            connection.close();
-            throw e;
         }
     }
 

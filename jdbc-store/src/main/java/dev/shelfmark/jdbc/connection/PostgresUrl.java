@@ -78,8 +78,7 @@ record PostgresUrl(String text, Properties parsed) {
         // In simple mode, values are sent within the statement's text, and arrays lose their types. Only commits of
         // several segments would fail.
         if ("simple".equals(parsed.getProperty(PGProperty.PREFER_QUERY_MODE.getName()))) {
-            throw refused(PGProperty.PREFER_QUERY_MODE.getName()
-                    + " must not be simple; behind a pooler set prepareThreshold=0 instead");
+            throw refused(PGProperty.PREFER_QUERY_MODE.getName() + " must not be simple; a pooler does not need it");
         }
         String target = parsed.getProperty(PGProperty.TARGET_SERVER_TYPE.getName(), "primary");
         if (!target.equals("primary")) {
@@ -101,8 +100,12 @@ record PostgresUrl(String text, Properties parsed) {
                 && !NonValidatingFactory.class.getName().equals(PGProperty.SSL_FACTORY.getOrDefault(parsed));
     }
 
-    int hostCount() {
-        return list(PGProperty.PG_HOST).length;
+    /** Returns each server as {@code host:port}. */
+    List<String> hosts() {
+        String[] hosts = list(PGProperty.PG_HOST);
+        String[] ports = list(PGProperty.PG_PORT);
+        Arrays.setAll(hosts, i -> hosts[i] + ":" + ports[Math.min(i, ports.length - 1)]);
+        return List.of(hosts);
     }
 
     CredentialsProvider.Address firstServer(String user) {
@@ -114,11 +117,8 @@ record PostgresUrl(String text, Properties parsed) {
     /** Returns the servers and the database, such as {@code db-1:5432,db-2:5432/kafka}. */
     @Override
     public String toString() {
-        String[] hosts = list(PGProperty.PG_HOST);
-        String[] ports = list(PGProperty.PG_PORT);
-        Arrays.setAll(hosts, i -> hosts[i] + ":" + ports[Math.min(i, ports.length - 1)]);
         String database = parsed.getProperty(PGProperty.PG_DBNAME.getName());
-        return String.join(",", hosts) + (database == null ? "" : "/" + database);
+        return String.join(",", hosts()) + (database == null ? "" : "/" + database);
     }
 
     private String[] list(PGProperty property) {

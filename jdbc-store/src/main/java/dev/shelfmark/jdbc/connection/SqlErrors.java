@@ -170,7 +170,8 @@ public final class SqlErrors {
             case "40001", "40P01" -> "it conflicted with other transactions several times";
             case "53000", "53200", "53300", "53400" -> "the server is short of resources";
             case "26000", "42P05" ->
-                "prepared statements do not survive this transaction pooler: " + StatementPooling.WHAT_TO_DO;
+                "prepared statements do not survive this transaction pooler: add prepareThreshold=0 to "
+                        + JdbcStoreConfig.URL;
             default -> null;
         };
     }

@@ -176,16 +176,17 @@ public final class StartupChecks {
         }
         long statementTimeoutMillis =
                 database.config().duration(JdbcStoreConfig.STATEMENT_TIMEOUT).toMillis();
-        if (statementTimeoutMillis > 0 && server.getLong("statement_timeout_ms") != statementTimeoutMillis) {
+        long actualMillis = server.getLong("statement_timeout_ms");
+        // The roles of commands have a longer limit on purpose.
+        boolean fits = actualMillis == statementTimeoutMillis || (client == Client.COMMAND && actualMillis > 0);
+        if (statementTimeoutMillis > 0 && !fits) {
             LOG.warn(
-                    "{} is {}, but the server's statement_timeout for the role {} is {} ms: a pooler has dropped the connection's"
-                            + " options, and {} and {} with it. Set the three limits on the role, and these settings to 0.",
+                    "{} is {}, but behind a pooler the role's limits apply, and the statement_timeout of {} is {} ms."
+                            + " Run this release's roles.sql, or set the limits on the role: see docs/postgresql.md#pgbouncer",
                     JdbcStoreConfig.STATEMENT_TIMEOUT,
                     statementTimeoutMillis,
                     role,
-                    server.getLong("statement_timeout_ms"),
-                    JdbcStoreConfig.LOCK_TIMEOUT,
-                    JdbcStoreConfig.IDLE_IN_TRANSACTION_TIMEOUT);
+                    actualMillis);
         }
     }
 

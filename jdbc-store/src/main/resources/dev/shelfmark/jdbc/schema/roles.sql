@@ -82,9 +82,36 @@ begin
 end
 $$;
 
--- Connections of Shelfmark set this path themselves; this is for psql and for connections through a pooler.
+-- Direct connections of Shelfmark make the following settings themselves. Behind a pooler they cannot, and the role's apply.
 alter role shelfmark_owner set search_path = pg_catalog, pg_temp;
 alter role shelfmark_broker set search_path = pg_catalog, pg_temp;
 alter role shelfmark_auditor set search_path = pg_catalog, pg_temp;
+
+-- The limits of owner and auditor allow for migrations and long audits. A value that a role already has stays.
+do $$
+declare
+  wanted record;
+begin
+  for wanted in
+    select role, name, value
+    from (values
+      -- setting                              broker                owner      auditor
+      ('statement_timeout',                   '20s',                '10min',   '10min'),
+      ('lock_timeout',                        '10s',                '10s',     '10s'),
+      ('idle_in_transaction_session_timeout', '60s',                '11min',   '11min'),
+      ('row_security',                        'off',                'off',     'off'),
+      ('client_min_messages',                 'warning',            'warning', 'warning'),
+      ('jit',                                 'off',                'off',     'off'),
+      ('plan_cache_mode',                     'force_generic_plan', null,      null),
+      ('enable_seqscan',                      'off',                null,      null)
+    ) as settings (name, broker, owner, auditor),
+    lateral (values ('shelfmark_broker', broker), ('shelfmark_owner', owner), ('shelfmark_auditor', auditor)) as roles (role, value)
+    where value is not null
+      and not exists (select from pg_roles, unnest(rolconfig) as given where rolname = role and split_part(given, '=', 1) = name)
+  loop
+    execute format('alter role %I set %I = %L', wanted.role, wanted.name, wanted.value);
+  end loop;
+end
+$$;
 
 commit;

@@ -24,10 +24,6 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -135,7 +131,7 @@ final class ConnectingTest {
     }
 
     @Test
-    void withoutLimitsTheServerIsToldNothingThatAPoolerMightRefuse() {
+    void limitsOfZeroAreLeftToTheServer() {
         assertThat(serverSettings(
                         JdbcStoreConfig.STATEMENT_TIMEOUT,
                         "0",
@@ -143,7 +139,7 @@ final class ConnectingTest {
                         "0",
                         JdbcStoreConfig.IDLE_IN_TRANSACTION_TIMEOUT,
                         "0"))
-                .isEqualTo("named 0 0 0 auto on on");
+                .isEqualTo("named 0 0 0 force_generic_plan off off");
     }
 
     private String serverSettings(String... settings) {
@@ -291,28 +287,6 @@ final class ConnectingTest {
         }
     }
 
-    /** A pooler's answer to a client that it refuses, after whatever encryption was asked for. */
-    private static void refuse(ServerSocket pooler, String message) {
-        while (!pooler.isClosed()) {
-            try (Socket client = pooler.accept()) {
-                DataInputStream in = new DataInputStream(client.getInputStream());
-                DataOutputStream out = new DataOutputStream(client.getOutputStream());
-                int length = in.readInt();
-                while (in.readInt() >= ENCRYPTION_REQUESTS) {
-                    out.writeByte('N');
-                    length = in.readInt();
-                }
-                in.readNBytes(length - 2 * Integer.BYTES);
-                byte[] fields = ("SFATAL\0VFATAL\0C08P01\0M" + message + "\0\0").getBytes(StandardCharsets.US_ASCII);
-                out.writeByte('E');
-                out.writeInt(Integer.BYTES + fields.length);
-                out.write(fields);
-            } catch (IOException e) {
-                // The client left, or the test ended.
-            }
-        }
-    }
-
     /** Without a certificate that proves the server, it may be anybody's. */
     @Test
     void aServerThatAsksForThePasswordItselfDoesNotGetIt() throws Exception {
@@ -343,60 +317,6 @@ final class ConnectingTest {
                         .hasMessageContaining("sslmode");
             }
             assertThat(answered.get(30, TimeUnit.SECONDS)).isNotEqualTo('p');
-        }
-    }
-
-    @Test
-    void aPoolerThatTakesNoOptionsIsToldWithWhatToDo() throws IOException {
-        try (ServerSocket pooler = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            Thread refusing =
-                    new Thread(() -> refuse(pooler, "unsupported startup parameter in options: plan_cache_mode"));
-            refusing.setDaemon(true);
-            refusing.start();
-            String url = "jdbc:postgresql://localhost:" + pooler.getLocalPort() + "/none";
-            try (CatalogueStore store = database.store(JdbcStoreConfig.URL, url, JdbcStoreConfig.POOL_WAIT, "1000")) {
-                assertThat(refusal(store))
-                        .isInstanceOf(StoreException.Unavailable.class)
-                        .hasMessageContaining("unsupported startup parameter in options")
-                        .hasMessageStartingWith("cannot connect to PostgreSQL at localhost:")
-                        .hasMessageContaining(JdbcStoreConfig.STATEMENT_TIMEOUT)
-                        .hasMessageContaining("to 0");
-            }
-        }
-    }
-
-    @Test
-    void aPoolerThatMixesUpPreparedStatementsIsRefused() throws IOException {
-        try (PassingPooler pooler = new PassingPooler(database.server().port())) {
-            try (CatalogueStore store = database.store(
-                    JdbcStoreConfig.URL, pooler.url(database.name()), JdbcStoreConfig.POOL_WAIT, "1000")) {
-                assertThat(refusal(store))
-                        .isInstanceOf(StoreException.Unavailable.class)
-                        .hasMessageContaining("answers could be wrong")
-                        .hasMessageContaining("max_prepared_statements")
-                        .hasMessageEndingWith("prepareThreshold=0 to jdbc.url");
-            }
-            try (CatalogueStore store =
-                    database.store(JdbcStoreConfig.URL, pooler.url(database.name()) + "?prepareThreshold=0")) {
-                store.verify();
-            }
-        }
-    }
-
-    @Test
-    void anotherClientsPreparedStatementIsSeenForWhatItIs() throws SQLException {
-        try (Connection connection = database.connect();
-                Statement statement = connection.createStatement()) {
-            statement.execute("prepare \"S_1\" as select 1");
-            Throwable refusal = catchThrowable(() -> StatementPooling.requireSafe(connection));
-            assertThat(SqlErrors.translate(
-                            Request.read("verify", ""),
-                            new ConnectionFailedException((SQLException) refusal),
-                            "here",
-                            JdbcStoreConfig.STATEMENT_TIMEOUT))
-                    .isInstanceOf(StoreException.Unavailable.class)
-                    .hasMessageContaining("answers could be wrong")
-                    .hasMessageEndingWith("nothing was sent");
         }
     }
 

@@ -67,7 +67,7 @@ final class JdbcStoreConfigTest {
         "connectTimeout=2, jdbc.connect.timeout.ms",
         "loginTimeout=2, jdbc.login.timeout.ms",
         "options=-c%20hunter2, jdbc.statement.timeout.ms",
-        "preferQueryMode=simple, prepareThreshold=0",
+        "preferQueryMode=simple, must not be simple",
         "sslmode=verify_full, sslmode=verify_full is none of disable",
         "sslmode=require;password=hunter2, sslmode=require... is none of",
         "channelBinding=required, channelBinding=required is none of",
@@ -183,17 +183,6 @@ final class JdbcStoreConfigTest {
         assertThat(limited.duration(JdbcStoreConfig.STATEMENT_TIMEOUT)).hasSeconds(90);
         assertThat(limited.duration(JdbcStoreConfig.IDLE_IN_TRANSACTION_TIMEOUT))
                 .hasSeconds(120);
-
-        JdbcStoreConfig limitless = parse(
-                        JdbcStoreConfig.STATEMENT_TIMEOUT,
-                        "0",
-                        JdbcStoreConfig.LOCK_TIMEOUT,
-                        "0",
-                        JdbcStoreConfig.IDLE_IN_TRANSACTION_TIMEOUT,
-                        "0")
-                .forMigrations();
-        assertThat(limitless.hasNoServerTimeouts()).isTrue();
-        assertThat(limitless.duration(JdbcStoreConfig.SOCKET_TIMEOUT)).hasSeconds(630);
     }
 
     /** As after a comma too many. */

@@ -6,6 +6,7 @@ import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.servers.ChildProcess;
 import dev.shelfmark.servers.LocalPostgres;
+import dev.shelfmark.servers.PgBouncer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ final class Installation implements AutoCloseable {
 
     private final LocalPostgres server;
     private final Path directory;
+    private int port;
 
     /** Starts a server from a directory of programs, and makes {@code directory} look like the unpacked command. */
     Installation(Path programs, Path directory) throws IOException {
@@ -47,6 +49,7 @@ final class Installation implements AutoCloseable {
                 Files.createDirectory(directory.resolve("bin")).resolve("shelfmark"),
                 ShelfmarkCommand.launcher().toAbsolutePath());
         this.server = LocalPostgres.startTemporary(programs);
+        this.port = server.port();
         server.execute("postgres", "create role admin login createrole createdb password '" + PASSWORD + "'");
     }
 
@@ -62,6 +65,14 @@ final class Installation implements AutoCloseable {
 
     LocalPostgres server() {
         return server;
+    }
+
+    /** Starts a pooler, through which all further commands connect. */
+    PgBouncer startPooler(PgBouncer.Mode mode) {
+        PgBouncer pooler = new PgBouncer(
+                server, mode, Map.of("admin", PASSWORD, "shelfmark_owner", PASSWORD, "shelfmark_broker", PASSWORD));
+        port = pooler.port();
+        return pooler;
     }
 
     /** Runs step 2 of README's installation for a database of this name, and returns what it printed. */
@@ -91,7 +102,7 @@ final class Installation implements AutoCloseable {
      * @throws IllegalStateException at the first command that fails
      */
     String shell(String commands, String typed) throws IOException {
-        String address = server.host() + ":" + server.port();
+        String address = server.host() + ":" + port;
         String here = commands.replaceAll("db\\.example\\.com(:5432)?", address)
                 .replace("new.example.com/kafka", address + "/moved")
                 .replace("/etc/kafka/", "");
@@ -106,7 +117,7 @@ final class Installation implements AutoCloseable {
                         "PGHOST",
                         server.host(),
                         "PGPORT",
-                        Integer.toString(server.port()),
+                        Integer.toString(port),
                         "PGUSER",
                         "admin",
                         "PGPASSWORD",

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.servers.LocalPostgres;
+import dev.shelfmark.servers.PgBouncer;
+import dev.shelfmark.servers.PostgresPrograms;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** README's installation and the SQL of docs/postgresql.md need no superuser, on the oldest and the newest PostgreSQL. */
@@ -29,6 +33,21 @@ final class InstallationTest {
         }
     }
 
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource
+    void worksBehindPgBouncer(PgBouncer.Mode mode, @TempDir Path directory) throws IOException {
+        PgBouncer.abortIfMissing();
+        try (Installation installation = new Installation(PostgresPrograms.find(), directory);
+                PgBouncer pooler = installation.startPooler(mode)) {
+            installation.createDatabaseAndRoles("kafka");
+            assertThat(installation.createTables())
+                    .contains(Installation.CLUSTER)
+                    .doesNotContainIgnoringCase("warn");
+            assertThat(installation.shell("cat owner.properties", "")).contains(":" + pooler.port() + "/");
+        }
+    }
+
     /** Up to PostgreSQL 14 the schema belongs to the superuser, and a revoke by anybody else has no effect. */
     private static void publicSchemaIsClosedOrNamed(LocalPostgres server, String printed) {
         boolean open = server.query("kafka", "select has_schema_privilege('shelfmark_broker', 'public', 'create')")
@@ -43,7 +62,7 @@ final class InstallationTest {
         installation.psql("kafka", "create role readers");
         installation.psql("kafka", Installation.blocksAfter(page, "## Roles").get(0));
         installation.psql(
-                "kafka", Installation.blocksAfter(page, "**2. Limits.**").get(0));
+                "kafka", Installation.blocksAfter(page, "### PgBouncer").get(0));
         installation.psql("kafka", Installation.blocksAfter(page, "## Tables").get(0));
         // A grant that has no effect only warns.
         assertThat(installation.psql(

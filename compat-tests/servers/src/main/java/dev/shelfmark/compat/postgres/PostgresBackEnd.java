@@ -6,6 +6,7 @@ import dev.shelfmark.compat.harness.FaultProxy;
 import dev.shelfmark.compat.harness.FaultyStore;
 import dev.shelfmark.compat.harness.StoreBackEnd;
 import dev.shelfmark.compat.harness.StoreHarness;
+import dev.shelfmark.servers.PgBouncer;
 import dev.shelfmark.servers.PostgresServer;
 import dev.shelfmark.servers.StoreProviders;
 import dev.shelfmark.store.CatalogueStore;
@@ -32,7 +33,16 @@ public final class PostgresBackEnd implements StoreBackEnd {
     }
 
     private static final class Pooler {
-        static final PgBouncer SHARED = PgBouncer.start(Server.SHARED);
+        static final PgBouncer SHARED = new PgBouncer(
+                Server.SHARED,
+                PgBouncer.Mode.TRANSACTION,
+                Map.of(
+                        PostgresDatabase.BROKER,
+                        PostgresDatabase.BROKER,
+                        PostgresDatabase.AUDITOR,
+                        PostgresDatabase.AUDITOR),
+                "max_client_conn = 500",
+                "query_wait_timeout = 20");
     }
 
     @Override
@@ -65,7 +75,10 @@ public final class PostgresBackEnd implements StoreBackEnd {
 
         private Map<String, String> settings(String role) {
             Map<String, String> settings = database.settings(role);
-            return pooler == null ? settings : pooler.through(settings, database.url(pooler.host(), pooler.port()));
+            if (pooler != null) {
+                settings.put("jdbc.url", database.url(pooler.host(), pooler.port()));
+            }
+            return settings;
         }
 
         private FaultProxy proxy() {
@@ -91,12 +104,8 @@ public final class PostgresBackEnd implements StoreBackEnd {
             settings.put("jdbc.connect.timeout.ms", "1000");
             settings.put("jdbc.login.timeout.ms", "2000");
             settings.put("jdbc.socket.timeout.ms", "2000");
-            if (pooler == null) {
-                settings.put("jdbc.statement.timeout.ms", "1500");
-                settings.put("jdbc.lock.timeout.ms", "1000");
-            } else {
-                settings.putAll(pooler.through(settings, database.url(proxy.host(), proxy.port())));
-            }
+            settings.put("jdbc.statement.timeout.ms", "1500");
+            settings.put("jdbc.lock.timeout.ms", "1000");
             return new FaultyStore(PROVIDER.open(context(settings, A_DAY, listener)), proxy);
         }
 

@@ -1,0 +1,105 @@
+package dev.shelfmark.jdbc.connection;
+
+import dev.shelfmark.retry.Deadline;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
+import org.postgresql.Driver;
+import org.postgresql.PGProperty;
+
+/**
+ * Connects to the primary among the URL's hosts, and makes the connection ready for use. pgjdbc's own search is not used,
+ * because it believes a pooler that calls a promoted server a standby: see {@link ServerStatus}. Thread-safe.
+ */
+final class PrimaryConnector {
+
+    /** An SQLSTATE of Shelfmark's own: the server answers, but is no primary. */
+    static final String NO_PRIMARY = "SM001";
+
+    private final Driver driver = new Driver();
+    private final List<String> hosts;
+    private final Properties urlParameters;
+    private final Duration loginTimeout;
+    private final SessionSettings settings;
+    private final StatementPooling statements = new StatementPooling();
+
+    /** The index of the host to try first. It moves on at each failure, so that a silent host delays only one search. */
+    private volatile int first;
+
+    PrimaryConnector(JdbcStoreConfig config) {
+        PostgresUrl url = config.url();
+        this.hosts = url.hosts();
+        this.urlParameters = url.parsed();
+        this.loginTimeout = config.duration(JdbcStoreConfig.LOGIN_TIMEOUT);
+        this.settings = new SessionSettings(config);
+    }
+
+    /**
+     * Tries each host once, while {@code jdbc.login.timeout.ms} lasts.
+     *
+     * @param properties the driver's properties; the URL's parameters override them
+     * @throws SQLException the failure of a host that has answered, if there is one
+     */
+    Connection connect(Properties properties) throws SQLException {
+        Deadline deadline = Deadline.in(loginTimeout);
+        List<SQLException> failures = new ArrayList<>();
+        int index = first;
+        do {
+            try {
+                Connection connection = connect(hosts.get(index), properties, deadline);
+                first = index;
+                return connection;
+            } catch (SQLException e) {
+                failures.add(e);
+                index = (index + 1) % hosts.size();
+                first = index;
+            }
+        } while (failures.size() < hosts.size() && !deadline.passed());
+        throw mostTelling(failures);
+    }
+
+    private Connection connect(String host, Properties properties, Deadline deadline) throws SQLException {
+        Properties all = new Properties();
+        all.putAll(properties);
+        all.putAll(urlParameters);
+        PGProperty.TARGET_SERVER_TYPE.set(all, "any");
+        // To the driver, 0 means no limit.
+        PGProperty.LOGIN_TIMEOUT.set(all, Math.max(1, PostgresDataSource.seconds(deadline.left(loginTimeout))));
+        Connection connection = Objects.requireNonNull(
+                driver.connect("jdbc:postgresql://" + host + "/", all), "the driver has parsed it");
+        try {
+            prepare(connection, host);
+            return connection;
+        } catch (SQLException | RuntimeException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
+    private void prepare(Connection connection, String host) throws SQLException {
+        ServerStatus server = ServerStatus.of(connection);
+        if (!server.writable()) {
+            throw new SQLException(host + " is a standby or read-only", NO_PRIMARY);
+        }
+        if (server.pooled()) {
+            statements.makeSafe(connection);
+        } else {
+            settings.apply(connection);
+        }
+    }
+
+    /** A refused login says more than a standby, and a standby more than a host that is down. */
+    private static SQLException mostTelling(List<SQLException> failures) {
+        List<SQLException> answers = failures.stream()
+                .filter(failure -> !SqlErrors.state(failure).equals("08001"))
+                .toList();
+        return answers.stream()
+                .filter(failure -> !SqlErrors.state(failure).equals(NO_PRIMARY))
+                .findFirst()
+                .orElseGet(() -> answers.isEmpty() ? failures.get(0) : answers.get(0));
+    }
+}

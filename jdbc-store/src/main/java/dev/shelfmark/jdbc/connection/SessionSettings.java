@@ -1,0 +1,61 @@
+package dev.shelfmark.jdbc.connection;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+
+/**
+ * The server's settings that Shelfmark needs. A direct connection sets them for its session. Behind a pooler they would be
+ * lost or would affect other clients, and poolers refuse or drop them as start-up options. So roles.sql gives the roles the
+ * same settings.
+ */
+final class SessionSettings {
+
+    /**
+     * Plans each statement once, because one plan is right for all values and planning takes several times as long as
+     * execution.
+     *
+     * <p>Such a generic plan is based on averages, and may be older than the data. Every statement of a broker can use
+     * an index, so sequential scans are disabled: a table that was small or empty when the plan was made would
+     * otherwise be scanned later. JIT compilation takes 100 ms, for statements that run for less than one.
+     */
+    private static final String PLANS =
+            "set plan_cache_mode = force_generic_plan; set enable_seqscan = off; set jit = off;";
+
+    /** Fails a query if a row-level security policy would hide rows: hidden rows would look like missing ones. */
+    private static final String WHOLE_ANSWERS = "set row_security = off;";
+
+    /**
+     * Finds functions and operators in pg_catalog only. PostgreSQL prefers the one whose parameters fit best, whatever
+     * its schema: with the default path, one that another role planted in the schema public would run as this role.
+     */
+    private static final String OWN_NAMES = "set search_path = pg_catalog, pg_temp;";
+
+    /** A warning is the only sign that a commit has not waited for its standby: see {@link Replication}. */
+    private static final String WARNINGS = "set client_min_messages = warning;";
+
+    private final String statements;
+
+    SessionSettings(JdbcStoreConfig config) {
+        Duration idle = config.duration(JdbcStoreConfig.IDLE_IN_TRANSACTION_TIMEOUT);
+        statements = PLANS
+                + WHOLE_ANSWERS
+                + OWN_NAMES
+                + WARNINGS
+                + limit("statement_timeout", config.duration(JdbcStoreConfig.STATEMENT_TIMEOUT))
+                + limit("lock_timeout", config.duration(JdbcStoreConfig.LOCK_TIMEOUT))
+                + limit("idle_in_transaction_session_timeout", idle);
+    }
+
+    private static String limit(String name, Duration limit) {
+        return limit.isZero() ? "" : "set " + name + " = " + limit.toMillis() + ";";
+    }
+
+    /** Applies the settings to a direct connection, with one round trip. */
+    void apply(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(statements);
+        }
+    }
+}
