@@ -124,6 +124,7 @@
     <!-- For S3Proxy. Jackson 3.2 would need newer annotations than Jackson 2 has. -->
     <jackson3.version>3.1.9</jackson3.version>
     <jakarta-servlet.version>6.0.0</jakarta-servlet.version>
+    <jimfs.version>1.3.2</jimfs.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <testcontainers.version>2.0.5</testcontainers.version>
@@ -388,6 +389,11 @@
         <groupId>jakarta.servlet</groupId>
         <artifactId>jakarta.servlet-api</artifactId>
         <version>${jakarta-servlet.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.jimfs</groupId>
+        <artifactId>jimfs</artifactId>
+        <version>${jimfs.version}</version>
       </dependency>
       <dependency>
         <groupId>tools.jackson.dataformat</groupId>

@@ -44,6 +44,12 @@
       <artifactId>jakarta.servlet-api</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- For S3Proxy's store in memory. -->
+    <dependency>
+      <groupId>com.google.jimfs</groupId>
+      <artifactId>jimfs</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>

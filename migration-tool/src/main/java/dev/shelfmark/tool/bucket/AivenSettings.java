@@ -8,6 +8,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,16 @@ public final class AivenSettings {
         };
     }
 
-    private Location s3() {
+    /** Opens the plugin's bucket with the AWS environment's credentials; empty if it is not one of S3. */
+    public Optional<S3Bucket> openS3() {
+        if (!Objects.requireNonNullElse(optional("storage.backend.class"), "").endsWith(".s3.S3Storage")) {
+            return Optional.empty();
+        }
+        Location.S3 s3 = s3();
+        return Optional.of(new S3Bucket(s3.bucket(), s3.region(), s3.endpoint(), s3.addressing()));
+    }
+
+    private Location.S3 s3() {
         boolean pathStyle = Boolean.parseBoolean(optional("storage.s3.path.style.access.enabled"));
         return new Location.S3(
                 required("storage.s3.bucket.name"),

@@ -19,6 +19,7 @@ import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.DeleteMarkerEntry;
 import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
@@ -142,6 +143,31 @@ public final class S3Bucket implements ObjectStorage {
             client.deleteObject(request -> request.bucket(bucket).key(key));
         } catch (SdkException e) {
             throw failure("delete " + key, e);
+        }
+    }
+
+    /**
+     * Brings back a deleted object of a bucket with versioning, by removing its delete markers. Each repeated deletion has
+     * added one. Does nothing if there is none.
+     */
+    public void undelete(String key) {
+        try {
+            List<DeleteMarkerEntry> markers =
+                    client
+                            .listObjectVersionsPaginator(
+                                    request -> request.bucket(bucket).prefix(key))
+                            .deleteMarkers()
+                            .stream()
+                            .filter(marker -> marker.key().equals(key))
+                            .toList();
+            for (DeleteMarkerEntry marker : markers) {
+                client.deleteObject(request -> request.bucket(bucket).key(key).versionId(marker.versionId()));
+            }
+        } catch (SdkException e) {
+            throw CommandException.storage(
+                    "cannot undelete " + key + " in bucket " + bucket + ": " + e.getMessage()
+                            + "; the AWS environment's login needs s3:ListBucketVersions and s3:DeleteObjectVersion",
+                    e);
         }
     }
 

@@ -122,7 +122,9 @@ public final class DumpCommand extends InspectCommand {
                 new OffsetRange(fromOffset, LongMath.saturatedAdd(toOffset, 1)),
                 fromTime == null ? Long.MIN_VALUE : fromTime.toEpochMilli(),
                 toTime == null ? Long.MAX_VALUE : toTime.toEpochMilli(),
-                isolation);
+                isolation == IsolationLevel.READ_UNCOMMITTED
+                        ? RecordSelection.Isolation.UNCOMMITTED
+                        : RecordSelection.Isolation.COMMITTED_UNTIL_OPEN);
     }
 
     private Map<Integer, Long> logStarts(List<PartitionSummary> partitions) {

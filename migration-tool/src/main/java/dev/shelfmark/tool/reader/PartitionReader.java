@@ -5,9 +5,10 @@ import dev.shelfmark.tool.failure.CommandException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -31,6 +32,9 @@ public final class PartitionReader implements AutoCloseable {
 
     private final List<OffsetRange> gaps = new ArrayList<>();
     private final List<OffsetRange> undecided = new ArrayList<>();
+
+    /** By producer id: the offsets from the first to the last record that was left out as an open transaction's. */
+    private final Map<Long, OffsetRange> open = new LinkedHashMap<>();
 
     /** The producers whose current transaction was passed on as committed. */
     private final Set<Long> committing = new HashSet<>();
@@ -110,6 +114,11 @@ public final class PartitionReader implements AutoCloseable {
         return undecided;
     }
 
+    /** Returns the open transactions that have counted as aborted so far: by producer id, where their records lie. */
+    public Map<Long, OffsetRange> openTransactions() {
+        return open;
+    }
+
     /** Moves to the next batch or slice. */
     private void advance() throws SegmentFault {
         beforeEachBatch.run();
@@ -179,16 +188,27 @@ public final class PartitionReader implements AutoCloseable {
         if (batch.maxTimestamp() < sinceMs) {
             return false;
         }
-        if (!batch.isTransactional() || selection.isolation() == IsolationLevel.READ_UNCOMMITTED) {
+        if (!batch.isTransactional() || selection.isolation() == RecordSelection.Isolation.UNCOMMITTED) {
             return true;
         }
         TransactionOutcomes.Outcome outcome = transactions.of(batch, slice);
         if (outcome == TransactionOutcomes.Outcome.COMMITTED) {
             committing.add(batch.producerId());
         } else if (outcome == TransactionOutcomes.Outcome.UNKNOWN) {
-            skipToNextGap(batch.baseOffset());
+            passOpenTransaction(batch);
         }
         return outcome == TransactionOutcomes.Outcome.COMMITTED;
+    }
+
+    private void passOpenTransaction(RecordBatch batch) {
+        if (selection.isolation() == RecordSelection.Isolation.COMMITTED_UNTIL_OPEN) {
+            skipToNextGap(batch.baseOffset());
+        } else {
+            open.merge(
+                    batch.producerId(),
+                    new OffsetRange(batch.baseOffset(), batch.nextOffset()),
+                    (first, next) -> new OffsetRange(first.start(), next.end()));
+        }
     }
 
     /** The transaction index has no checksum either. Its damage shows only here, too late to hold the records back. */

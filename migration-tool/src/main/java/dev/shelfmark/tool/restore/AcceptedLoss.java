@@ -6,7 +6,7 @@ import dev.shelfmark.tool.failure.CommandException;
 enum AcceptedLoss {
     /** Only those after the last tiered segment. */
     NONE,
-    /** Also those before the first segment, which retention may have deleted since the backup. */
+    /** Also those before the first segment, although neither rows nor the saved retention explain them. */
     LATER_START,
     /** Also those between segments. */
     GAPS;
@@ -23,8 +23,8 @@ enum AcceptedLoss {
         }
         if (this == NONE && !proposal.missingStarts().isEmpty()) {
             throw CommandException.refused("no segment holds " + Planner.listSome(proposal.missingStarts())
-                    + ". If their objects are archived or missing, restore them and run 'shelfmark repair --bucket'."
-                    + " If retention has deleted them since the backup, add --accept-later-start");
+                    + ", and the saved retention does not explain that. If their objects are archived or missing, restore them and run 'shelfmark repair --bucket'."
+                    + " If they were deleted on purpose since the backup, add --accept-later-start");
         }
     }
 }

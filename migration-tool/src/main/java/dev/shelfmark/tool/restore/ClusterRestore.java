@@ -37,6 +37,7 @@ final class ClusterRestore {
     private final Request request;
     private final Planner planner;
     private final Proposal proposal;
+    private final List<ClusterRecord> earlierCopies;
 
     private ClusterRestore(
             RowTransfer catalogue, ClusterRecord lost, Request request, Planner planner, Proposal proposal) {
@@ -45,6 +46,7 @@ final class ClusterRestore {
         this.request = request;
         this.planner = planner;
         this.proposal = proposal;
+        this.earlierCopies = catalogue.unfinishedCopies(lost.clusterId());
     }
 
     /**
@@ -68,6 +70,11 @@ final class ClusterRestore {
         return proposal;
     }
 
+    /** Returns what earlier runs have left unfinished. {@link #execute} removes it. */
+    List<ClusterRecord> earlierCopies() {
+        return earlierCopies;
+    }
+
     /**
      * Writes the nodes' directories, closes the lost cluster, and copies its rows to the new one. The directories get
      * their names last, so that nobody starts a cluster from a restore that failed.
@@ -80,6 +87,7 @@ final class ClusterRestore {
                 progress.line("writing the nodes' directories");
                 request.kafka().write(nodeWriterJob(staging), context.stopped());
                 JsonFile.write(new ResultFile("--to", staging.resolve(Plan.FILE)), proposal.plan());
+                earlierCopies.forEach(catalogue::discard);
                 catalogue.handOver(lost, proposal.plan(), planner);
                 moveIntoPlace(staging);
             } finally {

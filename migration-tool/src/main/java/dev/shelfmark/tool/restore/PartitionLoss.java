@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The records of a planned partition that do not come back.
  *
- * @param saved the log at the time of the backup
+ * @param saved the log at the time of the backup, without what has expired since
  * @param gaps the offsets within the planned log that no segment holds
  */
 record PartitionLoss(Plan.Partition partition, Backup.Log saved, List<OffsetRange> gaps) {
 
-    /** Returns the offsets between the saved and the planned log start. They have expired since, or are missing. */
+    /** Returns the offsets between the saved and the planned log start. Neither rows nor retention explain them. */
     Optional<OffsetRange> beforeStart() {
         if (saved.equals(Backup.Log.UNKNOWN) || partition.log().start() <= saved.start()) {
             return Optional.empty();

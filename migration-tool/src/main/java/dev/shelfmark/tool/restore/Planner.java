@@ -5,6 +5,7 @@ import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.tool.cluster.RetentionLimits;
 import dev.shelfmark.tool.console.Formats;
 import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.reader.Lineage;
@@ -15,10 +16,12 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -31,6 +34,7 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -51,6 +55,10 @@ final class Planner {
         final NavigableMap<Integer, Plan.Log> logs = new TreeMap<>();
         final List<RemoteLogSegmentMetadata> lastSegments = new ArrayList<>();
         final Map<Integer, List<OffsetRange>> gaps = new HashMap<>();
+
+        /** The partitions that start later than in the backup, because Kafka has deleted their first segments since. */
+        final Set<Integer> expired = new HashSet<>();
+
         long lastSeenMs;
 
         Source(String id, String name, Backup.@Nullable Topic saved, long lastSeenMs) {
@@ -71,6 +79,9 @@ final class Planner {
         PartitionLoss lossOf(Plan.Partition partition) {
             // Saved records come back under other offsets, so offsets do not show what is lost.
             Backup.Log before = savedRecords().isEmpty() ? savedLog(partition.number()) : Backup.Log.UNKNOWN;
+            if (expired.contains(partition.number())) {
+                before = new Backup.Log(partition.log().start(), before.end());
+            }
             return new PartitionLoss(partition, before, gaps.getOrDefault(partition.number(), List.of()));
         }
 
@@ -102,6 +113,32 @@ final class Planner {
     long logStart(PartitionKey key) {
         Source source = sources.get(TextualId.of(key.topicId()));
         return source == null ? 0 : source.savedLog(key.partition()).start();
+    }
+
+    /** Returns whether the backup saw a partition's log start earlier than this one does. Thread-safe. */
+    boolean startsLaterThanSaved(PartitionKey key, TieredLog log) {
+        Source source = sources.get(TextualId.of(key.topicId()));
+        Backup.Log saved = source == null ? Backup.Log.UNKNOWN : source.savedLog(key.partition());
+        return !saved.equals(Backup.Log.UNKNOWN) && log.plan().start() > saved.start();
+    }
+
+    /** Returns a partition's saved retention; unlimited where it is not known. Thread-safe. */
+    RetentionLimits savedRetention(PartitionKey key) {
+        Source source = sources.get(TextualId.of(key.topicId()));
+        Map<String, String> config = source == null || source.saved == null ? Map.of() : source.saved.config();
+        return new RetentionLimits(
+                limit(config, TopicConfig.RETENTION_MS_CONFIG), limit(config, TopicConfig.RETENTION_BYTES_CONFIG));
+    }
+
+    private static long limit(Map<String, String> config, String key) {
+        String value = config.get(key);
+        return value != null && accepted(key, value) ? Long.parseLong(value.strip()) : -1;
+    }
+
+    /** Takes note that Kafka has deleted the records before a partition's log, so that they are no loss. */
+    void markExpired(PartitionKey key) {
+        Source source = Objects.requireNonNull(sources.get(TextualId.of(key.topicId())));
+        source.expired.add(key.partition());
     }
 
     /** Adds a partition of the catalogue. */
@@ -274,6 +311,9 @@ final class Planner {
                 number, untiered -> new TieredLog(PartitionHead.NEW, new Lineage(List.of(), saved.start())).plan());
         if (log.segments() == 0 && !source.lastSegments.isEmpty()) {
             note("partitions that come back empty, because they have no readable segment", source.name + "-" + number);
+        }
+        if (source.expired.contains(number)) {
+            note("partitions whose first records have expired since the backup", source.name + "-" + number);
         }
         return new Plan.Partition(source.name, source.id, number, place(replicas), log, saved.end());
     }

@@ -117,7 +117,7 @@ public final class RestoreClusterCommand extends ToolCommand {
     @Option(
             names = "--accept-later-start",
             description =
-                    "Restore partitions that start later than in the backup, as they do if retention has deleted segments since.")
+                    "Restore partitions that start later than in the backup, although neither the catalogue nor the saved retention explains that.")
     private boolean acceptLaterStart;
 
     @Option(
@@ -157,6 +157,9 @@ public final class RestoreClusterCommand extends ToolCommand {
         }
         ClusterRestore restore = ClusterRestore.plan(catalogue, lost, request, context());
         show(restore.proposal(), request.backup());
+        restore.earlierCopies()
+                .forEach(copy -> err().println("this replaces the unfinished restore " + copy.clusterId()
+                        + "; stop its nodes, and discard their directories"));
         acceptedLoss().requireCovers(restore.proposal());
         if (lost.state() == ClusterState.READY) {
             err().println("warning: this plan trusts the database. If that is a backup, later segments are lost unless"

@@ -65,7 +65,7 @@ public final class RestoreFinishCommand extends ToolCommand {
         RowTransfer catalogue = new RowTransfer(target(), context(), progress());
         Plan plan = JsonFile.read(from.resolve(Plan.FILE), Plan.class, "restore cluster");
         requireKnownTopics(plan);
-        boolean open = catalogue.cluster(plan.clusterId()).state() == ClusterState.READY;
+        boolean open = catalogue.newCluster(plan).state() == ClusterState.READY;
         if (!open) {
             catalogue.requireCopied(plan);
         }

@@ -13,6 +13,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerProgress;
@@ -36,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,6 +76,15 @@ final class RowTransfer {
     ClusterRecord cluster(String clusterId) {
         store.verify();
         return records.get(clusterId);
+    }
+
+    /** Returns the record of a plan's new cluster, or fails. */
+    ClusterRecord newCluster(Plan plan) {
+        store.verify();
+        return records.find(plan.clusterId())
+                .orElseThrow(() -> CommandException.refused("the catalogue has no cluster " + plan.clusterId()
+                        + ". If 'shelfmark restore cluster' was run again, use the directories of its last run;"
+                        + " otherwise check that --config names the same database"));
     }
 
     /** Fails if the catalogue may lack segments. The new cluster would give their offsets to other records. */
@@ -180,13 +191,42 @@ final class RowTransfer {
         try (Workers workers = new Workers(THREADS, 4 * THREADS, context.stopped())) {
             for (PartitionSummary partition : store.listing().partitions(clusterId)) {
                 if (partition.deletion() == PartitionDeletion.NONE) {
-                    workers.start(() -> read(partition.key(), planner), log -> planner.add(partition, log));
+                    workers.start(() -> examine(partition.key(), planner), found -> {
+                        planner.add(partition, found.log());
+                        if (found.startHasExpired()) {
+                            planner.markExpired(partition.key());
+                        }
+                    });
                     progress.showStatus(() -> "reading " + partition.key());
                 }
             }
             workers.finish();
         }
         progress.end();
+    }
+
+    /** A partition's log, and whether Kafka has deleted the records between its saved start and its present one. */
+    private record Examined(TieredLog log, boolean startHasExpired) {}
+
+    private Examined examine(PartitionKey key, Planner planner) {
+        TieredLog log = read(key, planner);
+        boolean expired = planner.startsLaterThanSaved(key, log)
+                && (ExpiredStart.isPlausible(log.lineage().segments(), planner.savedRetention(key), context.now())
+                        || wasDeleted(key, log.plan().start() - 1));
+        return new Examined(log, expired);
+    }
+
+    /** Kafka deletes a log from its start, so this also holds for all lower offsets, whose rows may be purged. */
+    private boolean wasDeleted(PartitionKey key, long offset) {
+        for (CatalogueListing.Kept kept : CatalogueListing.Kept.values()) {
+            for (SegmentRecord row : store.listing().segments(key, kept)) {
+                boolean deletedAfterUpload = row.finishedVersion() != 0 && !row.finished();
+                if (deletedAfterUpload && row.startOffset() <= offset && offset <= row.endOffset()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Computes how much of a topic's restored partitions a change of its retention deletes at once. */
@@ -222,6 +262,35 @@ final class RowTransfer {
         return new TieredLog(head, new Lineage(rows.values(), planner.logStart(key)));
     }
 
+    /** Returns the copies that earlier restores of a cluster have made, and that were never opened. */
+    List<ClusterRecord> unfinishedCopies(String lostClusterId) {
+        return administration.clusters().stream()
+                .filter(other -> other.state() == ClusterState.RESTORING
+                        && other.condition() == CatalogueCondition.RESTORE_UNFINISHED)
+                // One without rows was killed at its beginning, or at the end of its removal.
+                .filter(copy -> topicsOf(lostClusterId).containsAll(topicsOf(copy.clusterId())))
+                .toList();
+    }
+
+    private Set<UUID> topicsOf(String clusterId) {
+        Set<UUID> topics = new HashSet<>();
+        store.listing()
+                .partitions(clusterId)
+                .forEach(partition -> topics.add(partition.key().topicId()));
+        return topics;
+    }
+
+    /** Removes an unfinished copy. Fails, and removes nothing, if {@code restore finish} has opened it meanwhile. */
+    void discard(ClusterRecord copy) {
+        // From this revision on it cannot be opened.
+        records.move(copy, ClusterState.RESTORING, copy.condition(), "deleted in part by a later restore");
+        administration.deleteCluster(copy.clusterId(), partitions -> {
+            context.requireRunning();
+            progress.showStatus(() -> "removing the rows of " + copy.clusterId());
+        });
+        progress.end();
+    }
+
     /** Closes the lost cluster, and registers the new one with the planned segments. It is closed until {@link #open}. */
     void handOver(ClusterRecord lost, Plan plan, Planner planner) {
         put(
@@ -250,10 +319,7 @@ final class RowTransfer {
             }
             workers.finish();
         } catch (RuntimeException e) {
-            throw CommandException.as(
-                    e,
-                    e.getMessage() + ". Remove the unfinished copy with 'shelfmark state delete " + plan.clusterId()
-                            + "', and run this again");
+            throw CommandException.as(e, e.getMessage() + ". Run this again: it replaces the unfinished copy");
         }
         progress.end();
     }

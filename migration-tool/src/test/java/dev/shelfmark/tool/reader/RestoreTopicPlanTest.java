@@ -2,6 +2,7 @@ package dev.shelfmark.tool.reader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.servers.VersionedS3Server;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,12 +54,41 @@ final class RestoreTopicPlanTest {
         orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
         orders.shell.logStart("orders", 0, 4, 0);
 
-        assertThat(plan("").exits(1).out().lines()).contains("0,3,2,0");
-        assertThat(plan(" --deleted-since 2h").exits(1).out().lines()).contains("2,3,1,0");
+        assertThat(plan("").exits(0).out().lines()).contains("0,3,2,0");
+        assertThat(plan(" --deleted-since 2h").exits(0).out().lines()).contains("2,3,1,0");
         String path = "kafka/orders-" + TextualId.of(orders.rows.key().topicId()) + "/0/00000000000000000002-"
                 + TextualId.of(byMistake.segmentId());
         assertThat(Files.readAllLines(objects))
                 .containsExactlyInAnyOrder(path + ".log", path + ".indexes", path + ".rsm-manifest");
+    }
+
+    @Test
+    void itUndeletesTheMissingObjectsOnS3AndNoOthers() throws IOException {
+        deleted(Duration.ofHours(1));
+        assertThat(plan("").exits(0).err()).contains("next: undelete the 3 objects");
+        assertThat(plan(" --undelete").exits(2).err()).contains("on S3");
+        List<String> keys = Files.readAllLines(objects);
+        try (VersionedS3Server s3 = new VersionedS3Server("tiered")) {
+            for (String key : keys) {
+                s3.putAndDelete(key);
+                s3.putAndDelete(key + ".other");
+            }
+            // As when Kafka repeats a deletion.
+            s3.delete(keys.get(0));
+            Files.write(
+                    orders.brokerFile,
+                    List.of(
+                            "rsm.config.storage.backend.class=io.aiven.kafka.tieredstorage.storage.s3.S3Storage",
+                            "rsm.config.storage.s3.bucket.name=tiered",
+                            "rsm.config.storage.s3.endpoint.url=" + s3.endpoint(),
+                            "rsm.config.storage.s3.path.style.access.enabled=true"),
+                    StandardOpenOption.APPEND);
+            assertThat(s3.keys()).isEmpty();
+
+            plan(" --undelete").exits(0);
+
+            assertThat(s3.keys()).containsExactlyInAnyOrderElementsOf(keys);
+        }
     }
 
     @Test

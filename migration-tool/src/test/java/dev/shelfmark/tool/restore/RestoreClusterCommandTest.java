@@ -26,11 +26,13 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +51,8 @@ class RestoreClusterCommandTest {
             remote.log.storage.manager.class.name=com.example.Storage
             remote.log.metadata.manager.class.name=dev.shelfmark.CatalogueRemoteLogMetadataManager
             """;
+
+    private static final PartitionKey PAYMENTS = new PartitionKey(Shell.CLUSTER, new UUID(1, "payments".hashCode()), 0);
 
     private final Path directory;
     private final Shell shell;
@@ -71,18 +75,29 @@ class RestoreClusterCommandTest {
     }
 
     private void tier(String cluster, String topic, int partition, long start) {
+        tier(
+                new PartitionKey(cluster, new UUID(1, topic.hashCode()), partition),
+                topic,
+                start,
+                row -> row,
+                SegmentState.COPY_SEGMENT_FINISHED);
+    }
+
+    private void tier(
+            PartitionKey key,
+            String topic,
+            long start,
+            UnaryOperator<SegmentRecord.Builder> change,
+            SegmentState... states) {
         UUID id = UUID.randomUUID();
+        List<MetadataEvent> events = new ArrayList<>();
+        events.add(new MetadataEvent.AddSegment(
+                change.apply(SegmentRecord.builder(id, start, start + 99, LeaderEpochs.of(0, start)))
+                        .build()));
+        Stream.of(states).forEach(state -> events.add(new MetadataEvent.UpdateSegment(id, state, null, 1, 0)));
         new SegmentCatalogue(shell.store(), CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run)
                 .writer()
-                .write(
-                        new PartitionKey(cluster, new UUID(1, topic.hashCode()), partition),
-                        topic,
-                        List.of(
-                                new MetadataEvent.AddSegment(
-                                        SegmentRecord.builder(id, start, start + 99, LeaderEpochs.of(0, start))
-                                                .build()),
-                                new MetadataEvent.UpdateSegment(id, SegmentState.COPY_SEGMENT_FINISHED, null, 1, 0)),
-                        Deadline.in(Duration.ofMinutes(1)));
+                .write(key, topic, events, Deadline.in(Duration.ofMinutes(1)));
     }
 
     private Shell.Result run(String... more) {
@@ -292,6 +307,61 @@ class RestoreClusterCommandTest {
         run(backupOfPayments(Backup.Log.UNKNOWN)).exits(0);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "COPY_SEGMENT_FINISHED DELETE_SEGMENT_STARTED, 0",
+        "COPY_SEGMENT_FINISHED DELETE_SEGMENT_STARTED DELETE_SEGMENT_FINISHED, 0",
+        // An upload that has failed says nothing about its offsets.
+        "DELETE_SEGMENT_STARTED DELETE_SEGMENT_FINISHED, 1"
+    })
+    void aLaterStartThatARowExplainsIsNoLoss(String states, int exit) {
+        tier(
+                PAYMENTS,
+                "payments",
+                400,
+                row -> row,
+                Stream.of(states.split(" ")).map(SegmentState::valueOf).toArray(SegmentState[]::new));
+        tier(Shell.CLUSTER, "payments", 500);
+
+        Shell.Result result =
+                run(backupOfPayments(new Backup.Log(0, 600)), "--output=json").exits(exit);
+
+        assertThat(result.out()).containsIgnoringWhitespaces("\"lostAtLeast\": " + exit * 500);
+    }
+
+    /** As after {@code repair --bucket}: no row is left of what was deleted. Each segment has 1,000 bytes. */
+    @ParameterizedTest
+    @CsvSource({
+        "retention.ms, 36000000, 10 9 8 7, 0",
+        "retention.ms, 37800000, 10 9 8 7, 0",
+        "retention.ms, 43200000, 10 9 8 7, 1",
+        // One pause is not the usual time between segments.
+        "retention.ms, 43200000, 10 2 1 0, 1",
+        "retention.ms, 43200000, 10 0, 1",
+        "retention.ms, -1, 10 9 8 7, 1",
+        "retention.bytes, 4500, 10 9 8 7, 0",
+        "retention.bytes, 5500, 10 9 8 7, 1"
+    })
+    void aLaterStartThatTheSavedRetentionExplainsIsNoLoss(String key, String limit, String hoursAgo, int exit) {
+        String[] ages = hoursAgo.split(" ", -1);
+        for (int i = 0; i < ages.length; i++) {
+            long written =
+                    Shell.NOW.minus(Duration.ofHours(Long.parseLong(ages[i]))).toEpochMilli();
+            tier(
+                    PAYMENTS,
+                    "payments",
+                    500 + 100L * i,
+                    row -> row.maxTimestampMs(written).sizeInBytes(1_000),
+                    SegmentState.COPY_SEGMENT_FINISHED);
+        }
+
+        Shell.Result result = run(backupOfPayments(Map.of(key, limit), new Backup.Log(0, 600)))
+                .exits(exit);
+
+        assertThat(result.err())
+                .contains(exit == 0 ? "have expired since the backup: payments-0" : "--accept-later-start");
+    }
+
     @Test
     void lossesAtTheStartInTheMiddleAndAtTheEndAddUp() {
         tier(Shell.CLUSTER, "payments", 500);
@@ -306,8 +376,12 @@ class RestoreClusterCommandTest {
     }
 
     private String backupOfPayments(Backup.Log... logs) {
+        return backupOfPayments(Map.of(), logs);
+    }
+
+    private String backupOfPayments(Map<String, String> config, Backup.Log... logs) {
         String id = TextualId.of(new UUID(1, "payments".hashCode()));
-        var topic = new Backup.Topic("payments", id, 1, Map.of(), Set.of(), List.of(logs), List.of());
+        var topic = new Backup.Topic("payments", id, 1, config, Set.of(), List.of(logs), List.of());
         Path file = directory.resolve("backup.json");
         JsonFile.write(
                 new ResultFile("--file", file),
@@ -355,6 +429,20 @@ class RestoreClusterCommandTest {
                 .map(id -> new Backup.Topic("orders", id, 1, Map.of(), Set.of(), List.of(), List.of()))
                 .toList();
         return new Backup(JsonFile.VERSION, Shell.CLUSTER, address, 0, topics, List.of(), List.of(), Map.of());
+    }
+
+    @Test
+    void theUnfinishedRestoreOfAnotherClusterIsNotReplaced() {
+        for (String copy : List.of("ours", "theirs")) {
+            shell.cluster(new ClusterRecord(
+                    copy, ClusterState.RESTORING, 1, Shell.NOW, "ada", "", CatalogueCondition.RESTORE_UNFINISHED));
+        }
+        tier("ours", "orders", 0);
+        tier("theirs", "invoices", 0);
+
+        assertThat(run().exits(0).err())
+                .contains("replaces the unfinished restore ours")
+                .doesNotContain("theirs");
     }
 
     /** A run that is killed while it copies the rows leaves its plan and complete directories behind. */

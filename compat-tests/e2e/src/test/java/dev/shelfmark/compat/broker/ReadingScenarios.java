@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -121,14 +122,14 @@ abstract class ReadingScenarios {
         TwoBrokers.eventually(
                 "the new retention",
                 () -> assertThat(run(brokers, restore + "undeleted").output())
-                        .contains("new offsets", "nothing was changed"));
+                        .contains("new offsets", "nothing was copied"));
         assertThat(target.offsets(0).end()).isZero();
 
         killWhileCopying(brokers, topic, target);
         assertThat(target.offsets(0).end()).isLessThan(tiered.get(0).size());
 
         // The large record stops the copy within the second partition.
-        run(brokers, restore + "undeleted --yes").exits(4);
+        assertThat(run(brokers, restore + "undeleted --yes").exits(4).output()).contains("max.message.bytes");
         assertThat(target.offsets(1).end()).isBetween(1L, 31L);
         target.configure("max.message.bytes", "1000000");
         TwoBrokers.eventually(
@@ -216,8 +217,67 @@ abstract class ReadingScenarios {
         assertThat(contents(target, 0, Long.MAX_VALUE)).hasSizeGreaterThan(100).isEqualTo(all.subList(0, lost));
     }
 
+    /** Deletes a tiered topic, follows the page's steps, and returns what the copy printed. */
+    private static String deleteAndRestore(TwoBrokers brokers, TieredTopic topic, TieredTopic target, Path kept)
+            throws IOException {
+        keepObjects(topic, kept);
+        topic.delete();
+        brokers.awaitAllDeleted(topic);
+        Path objects = kept.resolve("objects.txt");
+        String restore = "restore topic --topic " + topic.name() + " --to " + target.name() + " --objects " + objects
+                + " --bootstrap-server " + brokers.cluster().bootstrapServers();
+        run(brokers, restore).exits(0);
+        undelete(topic, kept, objects);
+        String output = run(brokers, restore + " --yes").exits(0).output();
+        FileTrees.delete(folderOf(topic));
+        return output;
+    }
+
+    @Test
+    void aTransactionWhoseEndWasNotTieredCountsAsAborted(TwoBrokers brokers, @TempDir Path kept) throws IOException {
+        TieredTopic topic = brokers.create(TopicSpec.named("open-transaction", 1));
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", topic.cluster().bootstrapServers(), "transactional.id", topic.name());
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+                Ledger ledger = new Ledger(topic, 0)) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            Kafka.answer(producer.send(new ProducerRecord<>(topic.name(), 0, "open", "open")), "writing to " + topic);
+            ledger.write(200);
+            // The marker stays in the active segment.
+            producer.commitTransaction();
+        }
+        List<String> tiered = contents(topic, 0, topic.awaitTiered(0).latestTiered() + 1);
+        TieredTopic target = createTarget(brokers, "without-open-transaction", "retention.ms", "-1");
+
+        assertThat(deleteAndRestore(brokers, topic, target, kept)).contains("offsets 0 to 0", "counts as aborted");
+
+        assertThat(contents(target, 0, Long.MAX_VALUE))
+                .hasSizeGreaterThan(100)
+                .isEqualTo(tiered.subList(1, tiered.size()));
+    }
+
+    @Test
+    void aRecordThatFittedOnlyUnderZstdFitsAgain(TwoBrokers brokers, @TempDir Path kept) throws IOException {
+        TieredTopic topic = brokers.create(TopicSpec.named("packed", 1));
+        byte[] bytes = new byte[1_700];
+        new Random(1).nextBytes(bytes);
+        // lz4 saves nothing of this text, and zstd half.
+        produce(topic, 0, HexFormat.of().formatHex(bytes));
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            ledger.write(100);
+        }
+        List<String> tiered = contents(topic, 0, topic.awaitTiered(0).latestTiered() + 1);
+        TieredTopic target = brokers.create(new TopicSpec(
+                "packed-again", List.of(List.of(1)), Map.of("retention.ms", "-1", "max.message.bytes", "2500")));
+
+        deleteAndRestore(brokers, topic, target, kept);
+
+        assertThat(contents(target, 0, Long.MAX_VALUE)).isNotEmpty().isEqualTo(tiered);
+    }
+
     private static String incompressible() {
-        byte[] bytes = new byte[2_400];
+        byte[] bytes = new byte[2_700];
         new Random(1).nextBytes(bytes);
         return Base64.getEncoder().encodeToString(bytes);
     }

@@ -474,6 +474,14 @@ class RestoreBrokerTest {
             assertThat(states(catalogue)).containsExactly(ClusterState.READY);
             Files.move(hidden, bucket);
             lost.run(Step.WRITE, "--silence", "1s").exits(0);
+            Path firstRun = Files.move(lost.restored(), lost.restored().resolveSibling("first-run"));
+            lost.run(Step.WRITE, "--silence", "1s").exits(0);
+            assertThat(states(catalogue)).containsExactly(ClusterState.RESTORING, ClusterState.RESTORING);
+            Path secondRun = Files.move(lost.restored(), lost.restored().resolveSibling("second-run"));
+            Files.move(firstRun, lost.restored());
+            assertThat(lost.run(Step.FINISH).exits(1).output()).contains("use the directories of its last run");
+            FileTrees.delete(lost.restored());
+            Files.move(secondRun, lost.restored());
 
             lost.copyDirectories();
             FileTrees.delete(cluster.broker(1).data().resolve("orders-0"));

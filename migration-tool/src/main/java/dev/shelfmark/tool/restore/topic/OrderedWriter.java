@@ -10,6 +10,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,13 @@ final class OrderedWriter {
     }
 
     private void acknowledge(long expected, RecordMetadata written, @Nullable Exception error) {
-        if (error != null) {
+        if (error instanceof RecordTooLargeException) {
+            fail(CommandException.kafka(
+                    "a record is too large for " + partition + ": " + error.getMessage()
+                            + " Raise the topic's max.message.bytes, or a limit of the producer in --command-config,"
+                            + " and run this again: it continues there",
+                    error));
+        } else if (error != null) {
             fail(error instanceof KafkaException known ? known : new KafkaException(error));
         } else if (written.hasOffset() && written.offset() != expected) {
             fail(CommandException.refused("another producer writes to " + partition + ": a record got offset "

@@ -3,10 +3,12 @@ package dev.shelfmark.tool.restore.topic;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.bucket.AivenSettings;
+import dev.shelfmark.tool.bucket.S3Bucket;
 import dev.shelfmark.tool.bucket.SegmentLayout;
 import dev.shelfmark.tool.cli.BrokerOptions;
 import dev.shelfmark.tool.cli.PartitionFilter;
 import dev.shelfmark.tool.cli.ResultFile;
+import dev.shelfmark.tool.cli.Workers;
 import dev.shelfmark.tool.console.Column;
 import dev.shelfmark.tool.console.Column.Form;
 import dev.shelfmark.tool.console.Formats;
@@ -17,7 +19,6 @@ import dev.shelfmark.tool.inspect.InspectCommand;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.KafkaClients;
 import dev.shelfmark.tool.kafka.KafkaConnection;
-import dev.shelfmark.tool.reader.OffsetRange;
 import dev.shelfmark.tool.reader.PluginOptions;
 import dev.shelfmark.tool.reader.RemoteStorage;
 import dev.shelfmark.tool.reader.TopicRows;
@@ -42,8 +43,8 @@ import picocli.CommandLine.Option;
         description = {
             "Copies the tiered records of a deleted topic into a new one, with their partitions, keys, headers and"
                     + " timestamps. Offsets differ. Of a topic that still exists, it copies what retention has deleted.",
-            "The bucket must have kept the deleted objects: the command names those to undelete. It shows the plan,"
-                    + " and changes nothing without --yes. After a stop, run it again. docs/restore-topic.md has the steps."
+            "The bucket must have kept the deleted objects: the command undeletes them on S3, and names them"
+                    + " elsewhere. It shows the plan, and copies nothing without --yes. After a stop, run it again. docs/restore-topic.md has the steps."
         },
         footer = {
             "",
@@ -52,6 +53,8 @@ import picocli.CommandLine.Option;
             "      --bootstrap-server broker:9092 --to orders-restored --yes"
         })
 public final class RestoreTopicCommand extends InspectCommand {
+
+    private static final int UNDELETERS = 32;
 
     private static final List<Column<PartitionPlan>> COLUMNS = List.of(
             Column.of("topic", plan -> plan.log().partition().topicName()),
@@ -84,6 +87,13 @@ public final class RestoreTopicCommand extends InspectCommand {
             paramLabel = "FILE",
             description = "Write the keys of the objects that must be undeleted to FILE, one on each line.")
     private @Nullable Path objectsFile;
+
+    @Option(
+            names = "--undelete",
+            description =
+                    "First remove the delete markers of the missing objects, also without --yes. For Aiven's plugin"
+                            + " on S3; the credentials come from the AWS environment.")
+    private boolean undelete;
 
     @Option(
             names = "--layout",
@@ -123,12 +133,22 @@ public final class RestoreTopicCommand extends InspectCommand {
         SegmentLayout names = SegmentLayout.named(layout);
         Optional<ResultFile> objects = Optional.ofNullable(objectsFile).map(file -> new ResultFile("--objects", file));
         try (RemoteStorage storage = plugin.open()) {
-            List<PartitionPlan> plans = findDeleted(catalogue).stream()
-                    .map(log -> PartitionPlan.probe(log, storage, context().stopped()))
-                    .toList();
+            List<DeletedLog> logs = findDeleted(catalogue);
+            if (undelete) {
+                undelete(missingKeys(probe(logs, storage), names));
+            }
+            List<PartitionPlan> plans = probe(logs, storage);
             output.print(COLUMNS, plans, out());
             out().flush();
-            requireComplete(plans, listMissing(plans, names, objects));
+            List<String> missing = missingKeys(plans, names);
+            objects.ifPresent(file -> write(missing, file));
+            if (objects.isPresent() && !missing.isEmpty() && !yes && !skipMissing) {
+                progress()
+                        .line("next: undelete the " + Formats.count(missing.size(), "object") + " that " + objectsFile
+                                + " lists (docs/restore-topic.md), and run this again");
+                return;
+            }
+            requireComplete(plans, missing);
             try (KafkaClients kafka = new KafkaClients(connection, progress()::line)) {
                 restore(plans, new TargetTopic(kafka, to, storage, () -> showProgress(storage)));
             }
@@ -167,25 +187,53 @@ public final class RestoreTopicCommand extends InspectCommand {
         return logs;
     }
 
-    private List<String> listMissing(List<PartitionPlan> plans, SegmentLayout names, Optional<ResultFile> objects) {
+    private List<PartitionPlan> probe(List<DeletedLog> logs, RemoteStorage storage) {
+        return logs.stream()
+                .map(log -> PartitionPlan.probe(log, storage, context().stopped()))
+                .toList();
+    }
+
+    private List<String> missingKeys(List<PartitionPlan> plans, SegmentLayout names) {
         String prefix = new AivenSettings(plugin.file()).prefix();
-        List<String> keys =
-                plans.stream().flatMap(plan -> plan.missingKeys(names, prefix)).toList();
-        objects.ifPresent(file -> file.write(lines -> {
+        return plans.stream().flatMap(plan -> plan.missingKeys(names, prefix)).toList();
+    }
+
+    private void undelete(List<String> keys) {
+        try (S3Bucket bucket = new AivenSettings(plugin.file())
+                        .openS3()
+                        .orElseThrow(() -> CommandException.usage("--undelete is for Aiven's plugin on S3;"
+                                + " list the objects with --objects FILE, and see docs/restore-topic.md"));
+                Workers workers =
+                        new Workers(UNDELETERS, 4 * UNDELETERS, context().stopped())) {
+            for (String key : keys) {
+                workers.start(
+                        () -> {
+                            bucket.undelete(key);
+                            return key;
+                        },
+                        done -> progress().showStatus(() -> "undeleting " + done));
+            }
+            workers.finish();
+        }
+        progress().end();
+    }
+
+    private static void write(List<String> keys, ResultFile file) {
+        file.write(lines -> {
             for (String key : keys) {
                 lines.write((key + "\n").getBytes(StandardCharsets.UTF_8));
             }
-        }));
-        return keys;
+        });
     }
 
     private void requireComplete(List<PartitionPlan> plans, List<String> missingKeys) {
         boolean nothingLeft =
                 plans.stream().allMatch(plan -> plan.available().deleted().isEmpty());
         if (!missingKeys.isEmpty() && (!skipMissing || nothingLeft)) {
-            throw CommandException.refused("undelete " + Formats.count(missingKeys.size(), "object")
-                    + " first, such as " + missingKeys.get(0) + "; --objects FILE lists them, and"
-                    + " docs/restore-topic.md says how. If some are gone, --skip-missing copies the others");
+            throw CommandException.refused(
+                    "undelete " + Formats.count(missingKeys.size(), "object")
+                            + " first, such as " + missingKeys.get(0) + "; --undelete does so on S3, and"
+                            + " --objects FILE lists them (docs/restore-topic.md). If some are gone, --skip-missing copies the others");
         }
         if (!skipMissing && plans.stream().anyMatch(plan -> plan.log().offsetsInGaps() > 0)) {
             throw CommandException.refused("no row holds some of the offsets; --skip-missing copies the others");
@@ -208,17 +256,17 @@ public final class RestoreTopicCommand extends InspectCommand {
                 .line("note: the records get new offsets, so the committed offsets of consumer groups do not apply."
                         + " Records that delete-records had removed from these segments come back too");
         if (!yes) {
-            progress().line("nothing was changed; add --yes to copy the records into " + to);
+            progress().line("nothing was copied; add --yes to copy the records into " + to);
             return;
         }
         for (DeletedLog log : logs) {
             TargetTopic.Copied copied = target.copy(log, Objects.requireNonNull(positions.get(log.number())));
             progress().line(to + "-" + log.number() + " has " + Formats.count(copied.records(), "record"));
-            for (OffsetRange offsets : copied.undecided()) {
-                progress()
-                        .line("warning: offsets " + offsets + " of partition " + log.number() + " are left out, because"
-                                + " a transaction there does not end in the remote storage");
-            }
+            copied.openTransactions()
+                    .forEach((producer, offsets) -> progress()
+                            .line("warning: a transaction of producer " + producer + " within offsets " + offsets
+                                    + " of partition " + log.number() + " does not end in the remote storage, so it"
+                                    + " counts as aborted; the records of others there are copied"));
         }
     }
 

@@ -33,9 +33,9 @@ final class TargetTopic {
     private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration IDLE_LIMIT = Duration.ofMinutes(1);
 
-    /** The operator's settings override these. The records may have been smaller than 1 MB only when compressed. */
+    /** The operator's settings override these. A record may have fitted only when compressed, and zstd packs best. */
     private static final Map<String, Object> PRODUCER_DEFAULTS =
-            Map.of("compression.type", "lz4", "batch.size", 256 << 10, "max.request.size", 32 << 20);
+            Map.of("compression.type", "zstd", "batch.size", 256 << 10, "max.request.size", 32 << 20);
 
     /**
      * How far a partition is copied.
@@ -148,9 +148,9 @@ final class TargetTopic {
      * What a copy of one partition has done.
      *
      * @param records how many the target has now
-     * @param undecided the source's offsets that were left out; see {@link PartitionReader#undecided}
+     * @param openTransactions those that were left out; see {@link PartitionReader#openTransactions}
      */
-    record Copied(long records, List<OffsetRange> undecided) {}
+    record Copied(long records, Map<Long, OffsetRange> openTransactions) {}
 
     /** Appends the records of a log that the target lacks, and waits until all in-sync replicas have them. */
     Copied copy(DeletedLog log, Position from) {
@@ -163,7 +163,7 @@ final class TargetTopic {
                 }
                 return writer.finish();
             });
-            return new Copied(records, source.undecided());
+            return new Copied(records, source.openTransactions());
         }
     }
 }

@@ -1,0 +1,43 @@
+package dev.shelfmark.tool.restore;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.cluster.RetentionLimits;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Judges whether retention explains where a log starts. A catalogue that was filled from the bucket has no row of the
+ * segment before the first one, so that segment is estimated from those that are left.
+ */
+final class ExpiredStart {
+
+    private ExpiredStart() {}
+
+    /** Returns whether Kafka would have deleted the segment before these ones by now. */
+    static boolean isPlausible(List<SegmentRecord> segments, RetentionLimits limits, Instant now) {
+        List<SegmentRecord> log = segments.stream()
+                .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
+                .toList();
+        if (log.isEmpty()) {
+            return false;
+        }
+        SegmentRecord before = log.get(0).toBuilder()
+                .maxTimestampMs(log.get(0).maxTimestampMs() - usualSpanMs(log))
+                .build();
+        // Kafka also counts the active segment, which was not tiered.
+        long activeBytes = log.get(log.size() - 1).sizeInBytes();
+        long bytes = log.stream().mapToLong(SegmentRecord::sizeInBytes).sum();
+        return limits.deletes(before, bytes + activeBytes, now);
+    }
+
+    /** Returns the median time from one segment to the next, which one pause does not distort; 0 for too few segments. */
+    private static long usualSpanMs(List<SegmentRecord> log) {
+        long[] spans = IntStream.range(1, log.size())
+                .mapToLong(i -> log.get(i).maxTimestampMs() - log.get(i - 1).maxTimestampMs())
+                .sorted()
+                .toArray();
+        return spans.length < 2 ? 0 : Math.max(0, spans[(spans.length - 1) / 2]);
+    }
+}
