@@ -37,6 +37,7 @@
     <module>compat-tests/tck</module>
     <module>compat-tests/servers</module>
     <module>jdbc-store</module>
+    <module>rds-iam</module>
     <module>dynamodb-store</module>
     <module>migration-tool</module>
     <module>compat-tests/kafka-broker</module>
@@ -180,6 +181,11 @@
       <dependency>
         <groupId>dev.shelfmark</groupId>
         <artifactId>shelfmark-jdbc-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.shelfmark</groupId>
+        <artifactId>shelfmark-rds-iam-login</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -889,6 +895,7 @@
       <modules>
         <module>distribution/dynamodb</module>
         <module>distribution/jdbc</module>
+        <module>distribution/rds-iam</module>
         <module>distribution/tool</module>
       </modules>
     </profile>
