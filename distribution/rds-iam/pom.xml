@@ -18,6 +18,12 @@
     <dependency>
       <groupId>dev.shelfmark</groupId>
       <artifactId>shelfmark-rds-iam-login</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-api</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 
