@@ -1,5 +1,7 @@
 package dev.shelfmark.tool;
 
+import com.google.common.base.Throwables;
+import dev.shelfmark.tool.failure.Secrets;
 import dev.shelfmark.tool.console.EscapingWriter;
 import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.failure.ExitCode;
@@ -94,9 +96,11 @@ final class Execution {
 
     private static int report(CommandLine root, Throwable failure, ExitCode exitCode, String message) {
         PrintWriter err = new EscapingWriter(root.getErr());
-        err.println("shelfmark: error: " + message.strip().replaceAll("\\s*\\R\\s*", " "));
-        if (root.<Shelfmark>getCommand().debug) {
-            failure.printStackTrace(err);
+        Shelfmark command = root.getCommand();
+        Secrets secrets = Secrets.inEnvironment(command.context().environment());
+        err.println("shelfmark: error: " + secrets.hide(message).strip().replaceAll("\\s*\\R\\s*", " "));
+        if (command.debug) {
+            err.print(secrets.hide(Throwables.getStackTraceAsString(failure)));
         }
         err.flush();
         return exitCode.code();

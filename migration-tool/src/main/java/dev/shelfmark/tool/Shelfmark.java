@@ -10,6 +10,7 @@ import dev.shelfmark.tool.console.Keyboard;
 import dev.shelfmark.tool.console.StopSignal;
 import dev.shelfmark.tool.dump.DumpCommand;
 import dev.shelfmark.tool.failure.ExitCode;
+import dev.shelfmark.tool.failure.Secrets;
 import dev.shelfmark.tool.inspect.ExplainCommand;
 import dev.shelfmark.tool.inspect.HistoryCommand;
 import dev.shelfmark.tool.inspect.SegmentsCommand;
@@ -143,6 +144,7 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root {
         if (System.getProperty(LOG_LEVEL) == null) {
             System.setProperty(LOG_LEVEL, Arrays.asList(args).contains("--debug") ? "info" : "off");
         }
+        System.setErr(Secrets.inEnvironment(System.getenv()).hiding(System.err));
         // PostgreSQL's driver uses java.util.logging, which writes to the error stream by default.
         if (!Arrays.asList(args).contains("--debug")) {
             LogManager.getLogManager().reset();

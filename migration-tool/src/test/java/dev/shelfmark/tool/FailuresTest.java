@@ -236,8 +236,7 @@ class FailuresTest {
             assertOneLine(
                     shell.runConfigured("check --bucket b --s3-region eu-central-1 --s3-endpoint " + endpoint),
                     2,
-                    "--s3-endpoint",
-                    endpoint);
+                    "--s3-endpoint is not a URL");
         }
     }
 

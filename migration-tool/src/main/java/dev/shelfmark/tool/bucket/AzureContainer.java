@@ -14,6 +14,7 @@ import com.azure.storage.blob.models.ListBlobsOptions;
 import com.azure.storage.common.StorageSharedKeyCredential;
 import com.azure.storage.common.policy.RequestRetryOptions;
 import com.azure.storage.common.policy.RetryPolicyType;
+import com.google.common.base.CharMatcher;
 import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
 import dev.shelfmark.tool.failure.CommandException;
@@ -59,8 +60,8 @@ final class AzureContainer implements ObjectStorage {
                         Duration.ofMillis(200),
                         Duration.ofSeconds(2),
                         null));
-        String key = environment.getOrDefault("AZURE_STORAGE_KEY", "");
-        String signature = environment.getOrDefault("AZURE_STORAGE_SAS_TOKEN", "");
+        String key = credential(environment, "AZURE_STORAGE_KEY");
+        String signature = credential(environment, "AZURE_STORAGE_SAS_TOKEN");
         if (!key.isEmpty()) {
             builder.credential(new StorageSharedKeyCredential(location.account(), key));
         } else if (!signature.isEmpty()) {
@@ -72,6 +73,15 @@ final class AzureContainer implements ObjectStorage {
                     + " set AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN");
         }
         this.client = builder.buildClient().getBlobContainerClient(location.container());
+    }
+
+    /** An environment file keeps the quotation marks that a shell would remove. */
+    private static String credential(Map<String, String> environment, String variable) {
+        String value = environment.getOrDefault(variable, "").strip();
+        if (CharMatcher.anyOf("\"'").matchesAnyOf(value)) {
+            throw CommandException.usage("the value of " + variable + " contains quotation marks; remove them");
+        }
+        return value;
     }
 
     /** Takes the account and its address from a connection string; empty if that is malformed. */

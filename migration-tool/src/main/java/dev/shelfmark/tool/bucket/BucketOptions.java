@@ -15,12 +15,12 @@ import picocli.CommandLine.Option;
 /** The options that say where the segments are. */
 public final class BucketOptions {
 
-    /** A name without a scheme is that of an S3 bucket. */
-    private static final Pattern S3 = Pattern.compile("(?:s3://|(?=[^/]*$))(?<name>[\\w.-]+)(?:/(?<prefix>.*))?");
+    /** A name without a scheme is that of an S3 bucket. No prefix has a query, which would be a signature. */
+    private static final Pattern S3 = Pattern.compile("(?:s3://|(?=[^/]*$))(?<name>[\\w.-]+)(?:/(?<prefix>[^?]*))?");
 
-    private static final Pattern GOOGLE = Pattern.compile("gs://(?<name>[\\w.-]+)(?:/(?<prefix>.*))?");
+    private static final Pattern GOOGLE = Pattern.compile("gs://(?<name>[\\w.-]+)(?:/(?<prefix>[^?]*))?");
     private static final Pattern AZURE =
-            Pattern.compile("azure://(?<account>[^/]+)/(?<name>[\\w$-]+)(?:/(?<prefix>.*))?");
+            Pattern.compile("azure://(?<account>[\\w.-]+)/(?<name>[\\w$-]+)(?:/(?<prefix>[^?]*))?");
 
     /** A storage, and the prefix that {@code --bucket} has after its name. */
     private record Address(Location location, @Nullable String prefix) {}
@@ -194,10 +194,9 @@ public final class BucketOptions {
                     new Location.S3(s3.group("name"), region, endpoint, Objects.requireNonNullElse(addressing, usual)),
                     s3.group("prefix"));
         }
-        // Without a query, which may be a signature.
-        throw CommandException.usage(
-                "--bucket '" + text.replaceFirst("\\?.*", "") + "' is neither s3://NAME, gs://NAME,"
-                        + " azure://ACCOUNT/CONTAINER nor a path that begins with / or ./");
+        // Not quoted, because it may have a login or a signature in it.
+        throw CommandException.usage("--bucket is neither s3://NAME, gs://NAME, azure://ACCOUNT/CONTAINER nor a path"
+                + " that begins with / or ./; credentials belong in the environment (docs/bucket.md#credentials)");
     }
 
     /** People leave out a folder's slash, but a plugin's prefix need not end with one. */

@@ -23,8 +23,7 @@ sealed interface Location {
         if (url == null) {
             return null;
         }
-        String wrong = source + " '" + url.replaceAll("\\?.*|[^/]*@", "")
-                + "' is not a URL such as https://storage.example.com or http://localhost:9000";
+        String wrong = source + " is not a URL such as https://storage.example.com or http://localhost:9000";
         try {
             URI parsed = new URI(url);
             if (parsed.getHost() == null || !Set.of("http", "https").contains(String.valueOf(parsed.getScheme()))) {

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.reader;
 
 import dev.shelfmark.tool.cli.ConfigFile;
 import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.failure.Secrets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -133,14 +134,11 @@ public final class StoragePlugin {
     private static Throwable withoutSecrets(Throwable failure, Map<String, ?> settings) {
         List<Throwable> causes = causes(failure);
         Throwable root = causes.get(causes.size() - 1);
-        String reason = root.toString();
-        for (Map.Entry<String, ?> setting : settings.entrySet()) {
-            String value = String.valueOf(setting.getValue()).strip();
-            if (!value.isEmpty() && SECRET_SETTING.matcher(setting.getKey()).find()) {
-                reason = reason.replace(value, "[hidden]");
-            }
-        }
-        reason = reason.replaceAll("\\R", " ");
+        Secrets secrets = new Secrets(settings.entrySet().stream()
+                .filter(setting -> SECRET_SETTING.matcher(setting.getKey()).find())
+                .map(setting -> String.valueOf(setting.getValue()))
+                .toList());
+        String reason = secrets.hide(root.toString()).replaceAll("\\R", " ");
         Throwable safe = new Exception(reason.substring(0, Math.min(reason.length(), LONGEST_REASON)));
         safe.setStackTrace(root.getStackTrace());
         return safe;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.shelfmark.servers.S3Server;
+import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.failure.ExitCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,6 +21,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -122,6 +126,23 @@ final class BucketOptionsTest {
         assertThatThrownBy(() -> open("--bucket https://acme.blob.core.windows.net/tiered?sig=hush"))
                 .hasMessageContaining("azure://ACCOUNT/CONTAINER")
                 .hasMessageNotContaining("hush");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "s3://AKIDTEST:hush/more@tiered",
+                "azure://acme:hush@acme/tiered",
+                "azure://acme/tiered/kafka/?sv=2024-11-04&sig=hush",
+                "DefaultEndpointsProtocol=https;AccountName=acme;AccountKey=hush",
+                "s3://tiered --s3-endpoint ftp://AKIDTEST:hush/more@storage.example.com"
+            })
+    void anAddressWithCredentialsIsRefusedWithoutThem(String address) {
+        assertThatThrownBy(() -> open("--bucket " + address))
+                .hasMessageNotContaining("hush")
+                .isInstanceOfSatisfying(
+                        CommandException.class,
+                        refusal -> assertThat(refusal.exitCode()).isEqualTo(ExitCode.USAGE));
     }
 
     /** The server is a proxy, so that no host name is looked up. */
