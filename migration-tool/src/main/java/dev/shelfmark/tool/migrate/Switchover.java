@@ -5,7 +5,6 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cluster.StateMeaning;
-import dev.shelfmark.tool.console.Keyboard;
 import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.failure.ExitCode;
 import java.time.Duration;
@@ -119,13 +118,15 @@ final class Switchover {
             run.progress.line("next     every broker is in bridge mode, and " + notYet);
             return false;
         }
-        Keyboard keyboard = run.context.keyboard().orElse(null);
-        if (!run.options.yes && keyboard != null) {
+        if (!run.options.yes) {
             run.progress.line(
                     "Every broker is in bridge mode. Uploads and remote deletions will pause for some seconds;"
                             + " producers and consumers continue.");
             run.progress.line("Type 'yes' to " + route.step() + " now, or anything else to stop:");
-            String answer = keyboard.readLine(FOR_AN_ANSWER, run::stopped).orElse("");
+            String answer = run.context
+                    .keyboard()
+                    .flatMap(keyboard -> keyboard.readLine(FOR_AN_ANSWER, run::stopped))
+                    .orElse("");
             if (!answer.strip().equalsIgnoreCase("yes")) {
                 work.postpone();
                 throw CommandException.refused("not confirmed, so " + notYet);
