@@ -5,10 +5,13 @@ import dev.shelfmark.dynamodb.connection.DynamoDbTable;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreProvider;
+import java.net.URLClassLoader;
 import org.apache.kafka.common.config.ConfigDef;
 
 /** Provides the DynamoDB store under the name {@code dynamodb}. */
 public final class DynamoDbStoreProvider implements StoreProvider {
+
+    private static final ClassLoader STORE_LOADER = storeLoader();
 
     @Override
     public String name() {
@@ -22,6 +25,28 @@ public final class DynamoDbStoreProvider implements StoreProvider {
 
     @Override
     public CatalogueStore open(StoreContext context) {
+        if (STORE_LOADER != getClass().getClassLoader()) {
+            return providerOf(STORE_LOADER).open(context);
+        }
         return new DynamoDbCatalogueStore(new DynamoDbTable(context), context.retention());
+    }
+
+    /** The JVM's own class path has no foreign parent. There the single jar relies on its renamed packages. */
+    private static ClassLoader storeLoader() {
+        ClassLoader own = DynamoDbStoreProvider.class.getClassLoader();
+        // By name, because each loader has its own copy of that class.
+        boolean isolated = StoreClassLoader.NAME.equals(own.getName());
+        return own instanceof URLClassLoader plugin && !isolated ? new StoreClassLoader(plugin) : own;
+    }
+
+    private static StoreProvider providerOf(ClassLoader loader) {
+        try {
+            return loader.loadClass(DynamoDbStoreProvider.class.getName())
+                    .asSubclass(StoreProvider.class)
+                    .getConstructor()
+                    .newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot load the store from the plugin's jars", e);
+        }
     }
 }

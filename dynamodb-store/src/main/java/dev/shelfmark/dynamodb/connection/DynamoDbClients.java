@@ -85,7 +85,7 @@ public final class DynamoDbClients implements AutoCloseable {
 
     /**
      * The SDK finds some of its parts, such as the one for web identities, through the thread's class loader. On a
-     * broker that may be Kafka's, which has no SDK.
+     * broker that may be Kafka's, which has no SDK, or another one.
      */
     private static <T> T withPluginLoader(Supplier<T> call) {
         Thread thread = Thread.currentThread();

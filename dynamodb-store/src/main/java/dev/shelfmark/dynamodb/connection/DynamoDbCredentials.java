@@ -11,19 +11,21 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
+import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.auth.StsAssumeRoleCredentialsProvider;
+import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /** The credentials that the settings choose, and what must be closed with them. Requests them on first use. */
@@ -37,27 +39,37 @@ final class DynamoDbCredentials implements AwsCredentialsProvider, AutoCloseable
     }
 
     private final Deque<SdkAutoCloseable> opened = new ArrayDeque<>();
+    private final DynamoDbStoreConfig config;
+    private final SdkHttpClient http;
+    private final ClientOverrideConfiguration limits;
     private final AwsCredentialsProvider provider;
 
     DynamoDbCredentials(
             DynamoDbStoreConfig config, String sessionName, SdkHttpClient http, ClientOverrideConfiguration limits) {
-        AwsCredentialsProvider own = own(config, sessionName);
+        this.config = config;
+        this.http = http;
+        this.limits = limits;
+        AwsCredentialsProvider own = own(sessionName);
         String role = config.text(ROLE_ARN).orElse(null);
         if (role == null || config.text(WEB_IDENTITY_TOKEN_FILE).isPresent()) {
             provider = own;
             return;
         }
-        StsClient sts = closing(StsClient.builder()
-                .region(Region.of(config.region()))
-                .credentialsProvider(own)
-                .httpClient(http)
-                .overrideConfiguration(limits)
-                .build());
         provider = closing(StsAssumeRoleCredentialsProvider.builder()
-                .stsClient(sts)
+                .stsClient(sts(own))
                 .refreshRequest(request -> request.roleArn(role)
                         .roleSessionName(sessionName)
                         .externalId(config.text(ROLE_EXTERNAL_ID).orElse(null)))
+                .build());
+    }
+
+    /** A client that the SDK creates itself would search for an HTTP client, and would have no time limit of ours. */
+    private StsClient sts(AwsCredentialsProvider login) {
+        return closing(StsClient.builder()
+                .region(Region.of(config.region()))
+                .credentialsProvider(login)
+                .httpClient(http)
+                .overrideConfiguration(limits)
                 .build());
     }
 
@@ -70,7 +82,7 @@ final class DynamoDbCredentials implements AwsCredentialsProvider, AutoCloseable
         }
     }
 
-    private AwsCredentialsProvider own(DynamoDbStoreConfig config, String sessionName) {
+    private AwsCredentialsProvider own(String sessionName) {
         if (config.text(ACCESS_KEY_ID).isPresent()) {
             return StaticCredentialsProvider.create(AwsBasicCredentials.create(
                     config.text(ACCESS_KEY_ID).orElseThrow(),
@@ -78,7 +90,7 @@ final class DynamoDbCredentials implements AwsCredentialsProvider, AutoCloseable
         }
         Optional<String> token = config.text(WEB_IDENTITY_TOKEN_FILE);
         if (token.isPresent()) {
-            return closing(WebIdentityTokenFileCredentialsProvider.builder()
+            return closing(webIdentity()
                     .webIdentityTokenFile(Path.of(token.get()))
                     .roleArn(config.text(ROLE_ARN).orElseThrow())
                     .roleSessionName(sessionName)
@@ -88,7 +100,26 @@ final class DynamoDbCredentials implements AwsCredentialsProvider, AutoCloseable
         if (profile.isPresent()) {
             return closing(ProfileCredentialsProvider.create(profile.get()));
         }
+        if (defaultChainBeginsWithWebIdentity()) {
+            return closing(webIdentity().build());
+        }
         return closing(DefaultCredentialsProvider.builder().build());
+    }
+
+    /** Takes from the environment what the caller does not set. */
+    private StsWebIdentityTokenFileCredentialsProvider.Builder webIdentity() {
+        return StsWebIdentityTokenFileCredentialsProvider.builder()
+                .stsClient(sts(AnonymousCredentialsProvider.create()));
+    }
+
+    private static boolean defaultChainBeginsWithWebIdentity() {
+        return !isSet(SdkSystemSetting.AWS_ACCESS_KEY_ID)
+                && isSet(SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE)
+                && isSet(SdkSystemSetting.AWS_ROLE_ARN);
+    }
+
+    private static boolean isSet(SdkSystemSetting setting) {
+        return setting.getStringValue().filter(value -> !value.isBlank()).isPresent();
     }
 
     private <T extends SdkAutoCloseable> T closing(T resource) {
