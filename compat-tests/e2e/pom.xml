@@ -35,10 +35,37 @@
       <artifactId>shelfmark-benchmarks</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Orders the build only: its jars are for the processes of GuestTest. -->
+    <dependency>
+      <groupId>dev.shelfmark</groupId>
+      <artifactId>shelfmark-neighbours</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>dev.shelfmark</groupId>
       <artifactId>shelfmark-test-fixtures</artifactId>
       <scope>test</scope>
+    </dependency>
+    <!-- Kerberos, for ArchiveBrokerTest. -->
+    <dependency>
+      <groupId>org.apache.kerby</groupId>
+      <artifactId>kerb-simplekdc</artifactId>
+      <version>${kerby.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.kerby</groupId>
+          <artifactId>token-provider</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -20,7 +20,7 @@ final class PrimaryConnector {
     /** An SQLSTATE of Shelfmark's own: the server answers, but is no primary. */
     static final String NO_PRIMARY = "SM001";
 
-    private final Driver driver = new Driver();
+    private final Driver driver = DriverWithoutDefaults.create();
     private final List<String> hosts;
     private final Properties urlParameters;
     private final Duration loginTimeout;
