@@ -1,12 +1,14 @@
 package dev.shelfmark.tool;
 
 import com.google.common.base.Throwables;
-import dev.shelfmark.tool.failure.Secrets;
 import dev.shelfmark.tool.console.EscapingWriter;
 import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.failure.ExitCode;
+import dev.shelfmark.tool.failure.NativeCodecs;
+import dev.shelfmark.tool.failure.Secrets;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -44,7 +46,7 @@ final class Execution {
         } catch (OutOfMemoryError e) {
             return report(root, e, ExitCode.INTERNAL, OUT_OF_MEMORY);
         } catch (CommandLine.ExecutionException | CommandException | StackOverflowError | LinkageError e) {
-            Throwable failure = e instanceof CommandLine.ExecutionException && e.getCause() != null ? e.getCause() : e;
+            Throwable failure = reason(e);
             if (piped && failure instanceof CommandException known && known.isOutputLost()) {
                 return BROKEN_PIPE;
             }
@@ -53,6 +55,14 @@ final class Execution {
                     ? report(root, failure, exit, "internal error: " + failure + "; --debug shows where")
                     : report(root, failure, exit, String.valueOf(failure.getMessage()));
         }
+    }
+
+    private static Throwable reason(Throwable thrown) {
+        Throwable failure = thrown instanceof CommandLine.ExecutionException && thrown.getCause() != null
+                ? thrown.getCause()
+                : thrown;
+        Optional<CommandException> codec = NativeCodecs.notLoaded(failure);
+        return codec.isPresent() ? codec.get() : failure;
     }
 
     /** In {@code state --config FILE set}, the option belongs to {@code state}, and {@code set} would run without it. */

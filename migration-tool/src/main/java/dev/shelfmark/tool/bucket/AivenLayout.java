@@ -2,6 +2,7 @@ package dev.shelfmark.tool.bucket;
 
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.ZeroPadded;
+import dev.shelfmark.tool.failure.NativeCodecs;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -81,8 +82,7 @@ public final class AivenLayout implements SegmentLayout {
     public Optional<String> whyCompressedSizesAreUnknown() {
         return AivenChunkSizes.isZstandardAvailable()
                 ? Optional.empty()
-                : Optional.of("Zstandard's native library does not load; name a directory that allows execution with"
-                        + " SHELFMARK_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY");
+                : Optional.of("Zstandard's native library does not load; " + NativeCodecs.ADVICE);
     }
 
     private static StoredObject file(StoredSegment segment, String name) {

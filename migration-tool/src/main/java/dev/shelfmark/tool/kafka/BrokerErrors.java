@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.kafka;
 
+import dev.shelfmark.tool.failure.NativeCodecs;
 import dev.shelfmark.retry.Causes;
 import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.failure.FileErrors;
@@ -29,7 +30,7 @@ final class BrokerErrors {
     /** Translates the failure of a request. */
     static CommandException translate(KafkaConnection connection, String action, Throwable failure) {
         Throwable cause = cause(failure);
-        return CommandException.kafka(describe(connection, action, cause), cause);
+        return NativeCodecs.notLoaded(cause).orElseGet(() -> CommandException.kafka(describe(connection, action, cause), cause));
     }
 
     private static String describe(KafkaConnection connection, String action, Throwable cause) {

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.reader;
 
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.failure.NativeCodecs;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -96,8 +97,9 @@ public final class PartitionReader implements AutoCloseable {
         } catch (SegmentFault e) {
             throw e.toFailure(segment());
         } catch (KafkaException e) {
-            throw new SegmentFault(SegmentFault.Kind.DAMAGED_RECORDS, "a batch cannot be decoded: " + e.getMessage(), e)
-                    .toFailure(segment());
+            SegmentFault damage = new SegmentFault(
+                    SegmentFault.Kind.DAMAGED_RECORDS, "a batch cannot be decoded: " + e.getMessage(), e);
+            throw NativeCodecs.notLoaded(e).orElseGet(() -> damage.toFailure(segment()));
         }
     }
 
