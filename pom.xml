@@ -105,6 +105,7 @@
     <j2objc.version>3.1</j2objc.version>
     <jmustache.version>1.16</jmustache.version>
     <jna.version>5.17.0</jna.version>
+    <jose4j.version>0.9.6</jose4j.version>
     <msal4j.version>1.23.1</msal4j.version>
     <picocli.version>4.7.7</picocli.version>
 
@@ -324,6 +325,11 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bitbucket.b_c</groupId>
+        <artifactId>jose4j</artifactId>
+        <version>${jose4j.version}</version>
       </dependency>
       <dependency>
         <groupId>org.checkerframework</groupId>

@@ -1,19 +1,23 @@
 package dev.shelfmark.tool.kafka;
 
-import dev.shelfmark.tool.failure.NativeCodecs;
 import dev.shelfmark.retry.Causes;
 import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.failure.FileErrors;
+import dev.shelfmark.tool.failure.NativeCodecs;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Arrays;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.security.auth.login.LoginException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
@@ -24,13 +28,15 @@ import org.apache.kafka.common.utils.Utils;
 final class BrokerErrors {
 
     private static final int PROBE_MS = 500;
+    private static final Pattern LOGIN_MODULE = Pattern.compile("^\\s*([\\w$]+\\.[\\w.$]+)\\s+required\\b");
 
     private BrokerErrors() {}
 
     /** Translates the failure of a request. */
     static CommandException translate(KafkaConnection connection, String action, Throwable failure) {
         Throwable cause = cause(failure);
-        return NativeCodecs.notLoaded(cause).orElseGet(() -> CommandException.kafka(describe(connection, action, cause), cause));
+        return NativeCodecs.notLoaded(cause)
+                .orElseGet(() -> CommandException.kafka(describe(connection, action, cause), cause));
     }
 
     private static String describe(KafkaConnection connection, String action, Throwable cause) {
@@ -87,6 +93,12 @@ final class BrokerErrors {
     static CommandException translateCreationFailure(KafkaConnection connection, Throwable failure) {
         Throwable cause = cause(failure);
         String message = String.valueOf(cause.getMessage());
+        Optional<String> missing = missingClass(connection.clientProperties(), failure);
+        if (missing.isPresent()) {
+            // Without the cause, which may quote sasl.jaas.config.
+            return CommandException.usage("the Kafka client's settings (--command-config) cannot be used: this command"
+                    + " lacks the class " + missing.get() + "; name its jars in the environment variable CLASSPATH");
+        }
         if (cause instanceof ConfigException && message.startsWith("No resolvable bootstrap urls")) {
             // Kafka's client calls this a configuration error, but the cause may be the name service.
             return CommandException.kafka(
@@ -108,6 +120,23 @@ final class BrokerErrors {
                             + " key=\"value\", and a semicolon");
         }
         return CommandException.usage(settings + reason(failure, cause), cause);
+    }
+
+    /** Returns a class that the settings name, or that such a class needs, if it is not on the class path. */
+    private static Optional<String> missingClass(Properties settings, Throwable failure) {
+        if (Causes.root(failure) instanceof ClassNotFoundException needed) {
+            return Optional.ofNullable(needed.getMessage());
+        }
+        Stream<String> handlers = settings.stringPropertyNames().stream()
+                .filter(key -> key.endsWith(".class"))
+                .map(key -> settings.getProperty(key).strip());
+        Stream<String> modules = LOGIN_MODULE
+                .matcher(settings.getProperty(SaslConfigs.SASL_JAAS_CONFIG, ""))
+                .results()
+                .map(found -> found.group(1));
+        return Stream.concat(handlers, modules)
+                .filter(name -> ClassLoader.getSystemResource(name.replace('.', '/') + ".class") == null)
+                .findFirst();
     }
 
     /** Kafka wraps the reason in an exception that says which file could not be loaded. */

@@ -97,7 +97,7 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
     private <T> T create(Supplier<T> client) {
         try {
             return client.get();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | NoClassDefFoundError e) {
             throw BrokerErrors.translateCreationFailure(this, e);
         }
     }
