@@ -278,6 +278,17 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
+    void aSignatureThatHasExpiredByTheServersClockIsMadeAgain() {
+        answers.fail("GetItem", 400, "InvalidSignatureException");
+        assertThatThrownBy(() -> version(store, key)).hasMessageContaining("check the credentials");
+
+        answers.setClockAhead(Duration.ofMinutes(20));
+
+        assertThat(version(store, key)).isZero();
+        assertThat(retries).containsExactly("read.head InvalidSignatureException");
+    }
+
+    @Test
     void unprocessedKeysAreRetried() {
         store.commit(key, first);
         String open = "{\"Responses\":{},\"UnprocessedKeys\":{\"" + dynamoDb.table()

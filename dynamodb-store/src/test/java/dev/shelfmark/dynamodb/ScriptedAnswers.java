@@ -3,8 +3,12 @@ package dev.shelfmark.dynamodb;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -14,7 +18,9 @@ import software.amazon.awssdk.core.interceptor.ExecutionAttribute;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.core.interceptor.SdkExecutionAttribute;
+import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.SdkHttpResponse;
+import software.amazon.awssdk.utils.DateUtils;
 
 /**
  * Lets requests reach the server and replaces the responses. This simulates throttling, and server errors after a
@@ -27,15 +33,32 @@ final class ScriptedAnswers implements ExecutionInterceptor {
     private final Deque<Answer> script = new ArrayDeque<>();
     private final ConcurrentMap<String, AtomicInteger> calls = new ConcurrentHashMap<>();
     private Runnable before = () -> {};
+    private Duration serverAhead = Duration.ZERO;
 
     private record Answer(String operation, int status, String body) {}
 
     /** The next answer to this operation will be an error. */
     void fail(String operation, int status, String code) {
-        script.add(new Answer(
+        script.add(error(operation, status, code));
+    }
+
+    private static Answer error(String operation, int status, String code) {
+        return new Answer(
                 operation,
                 status,
-                "{\"__type\":\"com.amazonaws.dynamodb.v20120810#" + code + "\",\"message\":\"scripted\"}"));
+                "{\"__type\":\"com.amazonaws.dynamodb.v20120810#" + code + "\",\"message\":\"scripted\"}");
+    }
+
+    /** From now on the server's clock is ahead, and it refuses signatures that are 15 minutes old, as DynamoDB does. */
+    void setClockAhead(Duration ahead) {
+        serverAhead = ahead;
+    }
+
+    private boolean hasExpired(SdkHttpRequest request) {
+        String signed = request.firstMatchingHeader("X-Amz-Date").orElseThrow();
+        DateTimeFormatter format = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmssX", Locale.ROOT);
+        Instant at = Instant.from(format.parse(signed));
+        return Duration.between(at, Instant.now().plus(serverAhead)).toMinutes() >= 15;
     }
 
     /** The next answer to this operation will be this one. */
@@ -74,7 +97,9 @@ final class ScriptedAnswers implements ExecutionInterceptor {
         before = () -> {};
         action.run();
         Answer next = script.peek();
-        if (next != null && next.operation().equals(operation)) {
+        if (hasExpired(context.httpRequest())) {
+            attributes.putAttribute(CHOSEN, error(operation, 400, "InvalidSignatureException"));
+        } else if (next != null && next.operation().equals(operation)) {
             attributes.putAttribute(CHOSEN, script.remove());
         }
     }
@@ -87,6 +112,7 @@ final class ScriptedAnswers implements ExecutionInterceptor {
         }
         return context.httpResponse().toBuilder()
                 .statusCode(chosen.status())
+                .putHeader("Date", DateUtils.formatRfc822Date(Instant.now().plus(serverAhead)))
                 .removeHeader("x-amz-crc32")
                 .removeHeader("Content-Length")
                 .build();

@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLHandshakeException;
 import org.apache.hc.client5.http.ConnectTimeoutException;
@@ -15,6 +17,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.SdkInterruptedException;
 import software.amazon.awssdk.core.exception.SdkServiceException;
+import software.amazon.awssdk.core.retry.ClockSkew;
 import software.amazon.awssdk.services.dynamodb.model.CancellationReason;
 import software.amazon.awssdk.services.dynamodb.model.ItemCollectionSizeLimitExceededException;
 import software.amazon.awssdk.services.dynamodb.model.LimitExceededException;
@@ -76,6 +79,8 @@ record Failure(Kind kind, String code) {
             "SignatureDoesNotMatch",
             "UnrecognizedClientException");
 
+    private static final Set<String> WRONG_SIGNATURES = Set.of("InvalidSignatureException", "SignatureDoesNotMatch");
+
     private static final Set<String> PERMANENT_REJECTIONS =
             Set.of("ItemCollectionSizeLimitExceeded", "ValidationError");
 
@@ -125,7 +130,7 @@ record Failure(Kind kind, String code) {
         if (refused instanceof TransactionCanceledException cancelled) {
             return ofCancelled(cancelled);
         }
-        if (refused.isClockSkewException()) {
+        if (isClockSkew(refused)) {
             return new Failure(Kind.CLOCK, code);
         }
         if (refused instanceof TransactionInProgressException) {
@@ -141,6 +146,20 @@ record Failure(Kind kind, String code) {
             return new Failure(Kind.NOT_READY, code);
         }
         return ofRefusal(refused, code);
+    }
+
+    /**
+     * An expired signature has the code of a wrong one, and only the answer's date tells them apart. The SDK looks at
+     * that date to correct its clock, but the exception that it throws afterwards no longer says so.
+     */
+    private static boolean isClockSkew(AwsServiceException refused) {
+        if (!WRONG_SIGNATURES.contains(code(refused))) {
+            return refused.isClockSkewException();
+        }
+        return Optional.ofNullable(refused.awsErrorDetails().sdkHttpResponse())
+                .flatMap(ClockSkew::getServerTime)
+                .filter(server -> ClockSkew.isClockSkewed(Instant.now(), server))
+                .isPresent();
     }
 
     private static Failure ofRefusal(AwsServiceException refused, String code) {
@@ -176,6 +195,9 @@ record Failure(Kind kind, String code) {
     /** Without credentials, nothing was sent. Whether someone must act depends on why there are none. */
     private static Failure ofCredentials(DynamoDbCredentials.Missing credentials) {
         SdkServiceException refused = Causes.first(credentials, SdkServiceException.class);
+        if (refused instanceof AwsServiceException aws && isClockSkew(aws)) {
+            return new Failure(Kind.CLOCK, code(aws));
+        }
         if (refused != null) {
             boolean later = refused.isThrottlingException() || refused.statusCode() >= 500;
             String code = refused instanceof AwsServiceException aws ? code(aws) : "Credentials";
