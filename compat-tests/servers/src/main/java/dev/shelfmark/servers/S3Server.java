@@ -39,6 +39,9 @@ public final class S3Server implements AutoCloseable {
     /** The order of the keys in a listing. Not every storage sorts them. */
     public volatile Comparator<String> keyOrder = Comparator.naturalOrder();
 
+    /** Whether the prefix of a listing must end with a slash, as in a directory bucket of S3 Express One Zone. */
+    public volatile boolean listsFoldersOnly;
+
     /** Whether lists are refused. */
     public volatile boolean denying;
 
@@ -122,6 +125,11 @@ public final class S3Server implements AutoCloseable {
         public ListObjectsV2Response list(ListObjectsV2Request request) {
             if (denying) {
                 throw new S3ProxyException(S3ErrorCode.ACCESS_DENIED);
+            }
+            if (listsFoldersOnly
+                    && request.prefix() != null
+                    && !request.prefix().matches("(.*/)?")) {
+                throw new S3ProxyException(S3ErrorCode.INVALID_REQUEST);
             }
             if (request.delimiter() != null) {
                 return super.list(request);

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 /** The files below a directory, such as a mounted share. A file's key is its relative path, with slashes. */
 public final class DirectoryStorage implements ObjectStorage {
 
+    /** A file system's own folder, which only root may enter. No topic can have this name. */
+    private static final String LOST_AND_FOUND = "lost+found";
+
     private final Path root;
 
     public DirectoryStorage(Path root) {
@@ -46,7 +49,7 @@ public final class DirectoryStorage implements ObjectStorage {
 
     private List<Path> entries(Path directory, String prefix) {
         try (Stream<Path> entries = Files.list(directory)) {
-            return entries.filter(entry -> key(entry).startsWith(prefix))
+            return entries.filter(entry -> key(entry).startsWith(prefix) && !entry.endsWith(LOST_AND_FOUND))
                     .sorted()
                     .toList();
         } catch (NoSuchFileException | NotDirectoryException e) {

@@ -87,10 +87,18 @@ public final class S3Bucket implements ObjectStorage {
     }
 
     @Override
-    public Stream<StoredObject> list(String below) {
+    public Stream<StoredObject> list(String prefix) {
+        // A directory bucket lists only whole folders.
+        String below = isDirectoryBucket() ? prefix.substring(0, prefix.lastIndexOf('/') + 1) : prefix;
         return Stream.iterate(page(below, null, null), Objects::nonNull, page -> pageAfter(below, page))
                 .flatMap(page -> page.contents().stream())
+                .filter(object -> object.key().startsWith(prefix))
                 .map(object -> new StoredObject(object.key(), object.size(), object.lastModified()));
+    }
+
+    /** Amazon reserves these endings for the buckets of S3 Express One Zone, and for their access points. */
+    private boolean isDirectoryBucket() {
+        return bucket.endsWith("--x-s3") || bucket.endsWith("--xa-s3");
     }
 
     @Override
@@ -173,8 +181,11 @@ public final class S3Bucket implements ObjectStorage {
 
     private CommandException failure(String action, SdkException e) {
         boolean denied = e instanceof S3Exception answer && answer.statusCode() == HttpURLConnection.HTTP_FORBIDDEN;
+        String permissions = isDirectoryBucket()
+                ? "s3express:CreateSession"
+                : "s3:ListBucket, to read objects s3:GetObject, and to delete them s3:DeleteObject";
         String hint = denied
-                ? "; the login needs s3:ListBucket, to read objects s3:GetObject, and to delete them s3:DeleteObject"
+                ? "; the login needs " + permissions
                 : "; check --bucket, --s3-region and --s3-endpoint, and that the storage can be reached";
         return CommandException.storage(
                 "cannot " + action + " in bucket " + bucket + ": " + e.getMessage() + hint + endpointHint, e);

@@ -19,7 +19,9 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +52,15 @@ final class ObjectStoragesTest {
             Files.createDirectories(file.resolveSibling(""));
             Files.writeString(file, content);
         }
+
+        /** Only root may enter it, but tests may run as root: a file in it shows whether it was entered. */
+        @Test
+        void skipsTheFileSystemsOwnFolder() throws IOException {
+            put("lost+found/#12", "");
+
+            assertThat(open().list("").map(StoredObject::key)).doesNotContain("lost+found/#12");
+            assertThat(open().folders("")).doesNotContain("lost+found/");
+        }
     }
 
     @Nested
@@ -66,6 +77,43 @@ final class ObjectStoragesTest {
         @Override
         ObjectStorage openMissing() {
             return new S3Bucket("missing", null, server.endpoint(), S3Bucket.Addressing.PATH);
+        }
+
+        @Override
+        void put(String key, String content) {
+            server.put(key, content, Instant.now());
+        }
+    }
+
+    @Nested
+    class S3Express extends ObjectStorageContract {
+        private static final String NAME = "tiered--euc1-az1--x-s3";
+        private static final String WITHOUT_SESSIONS = "aws.disableS3ExpressAuth";
+
+        @AutoClose
+        private final S3Server server = new S3Server(directory.resolve("express/" + NAME));
+
+        /** S3Proxy does not know the sessions of directory buckets. */
+        @BeforeAll
+        void signEachRequest() {
+            System.setProperty(WITHOUT_SESSIONS, "true");
+        }
+
+        @AfterAll
+        void resetSigning() {
+            System.clearProperty(WITHOUT_SESSIONS);
+        }
+
+        @Override
+        ObjectStorage open() {
+            server.pageSize = 3;
+            server.listsFoldersOnly = true;
+            return new S3Bucket(NAME, null, server.endpoint(), S3Bucket.Addressing.VIRTUAL);
+        }
+
+        @Override
+        ObjectStorage openMissing() {
+            return new S3Bucket("missing-" + NAME, null, server.endpoint(), S3Bucket.Addressing.VIRTUAL);
         }
 
         @Override
