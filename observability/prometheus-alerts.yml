@@ -3,6 +3,20 @@
 groups:
   - name: shelfmark
     rules:
+      - alert: ShelfmarkBrokerMetricsAbsent
+        expr: absent(shelfmark_ready)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "No broker exports Shelfmark's metrics, so the alerts about brokers cannot fire"
+          description: "Run Prometheus' JMX exporter with the rules of jmx-exporter.yml. Strimzi's Metrics Reporter does not export these metrics."
+      - alert: ShelfmarkCheckMetricsAbsent
+        expr: absent(shelfmark_check_completed_timestamp_seconds)
+        for: 3h
+        labels: {severity: warning}
+        annotations:
+          summary: "There are no metrics of 'shelfmark check', so the alerts about its findings cannot fire"
+          description: "Run 'shelfmark check --metrics' once an hour, and let node exporter's textfile collector read its file."
       - alert: ShelfmarkNotReady
         expr: shelfmark_ready == 0
         for: 2m

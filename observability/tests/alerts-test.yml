@@ -2,6 +2,39 @@
 rule_files: [../prometheus-alerts.yml]
 evaluation_interval: 1m
 tests:
+  - name: brokers that export only Kafka's metrics, and a check that has never run
+    interval: 1m
+    input_series:
+      - series: kafka_server_replicamanager_leadercount{broker="1"}
+        values: 7x190
+    alert_rule_test:
+      - {eval_time: 9m, alertname: ShelfmarkBrokerMetricsAbsent, exp_alerts: []}
+      - eval_time: 11m
+        alertname: ShelfmarkBrokerMetricsAbsent
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "No broker exports Shelfmark's metrics, so the alerts about brokers cannot fire"
+              description: "Run Prometheus' JMX exporter with the rules of jmx-exporter.yml. Strimzi's Metrics Reporter does not export these metrics."
+      - {eval_time: 179m, alertname: ShelfmarkCheckMetricsAbsent, exp_alerts: []}
+      - eval_time: 181m
+        alertname: ShelfmarkCheckMetricsAbsent
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "There are no metrics of 'shelfmark check', so the alerts about its findings cannot fire"
+              description: "Run 'shelfmark check --metrics' once an hour, and let node exporter's textfile collector read its file."
+  - name: metrics that are there, but for a restart
+    interval: 1m
+    input_series:
+      - series: shelfmark_ready{broker="1"}
+        values: 1x10 stale _x5 1x180
+      - series: shelfmark_check_completed_timestamp_seconds
+        values: 0+60x190
+    alert_rule_test:
+      - {eval_time: 16m, alertname: ShelfmarkBrokerMetricsAbsent, exp_alerts: []}
+      - {eval_time: 181m, alertname: ShelfmarkBrokerMetricsAbsent, exp_alerts: []}
+      - {eval_time: 181m, alertname: ShelfmarkCheckMetricsAbsent, exp_alerts: []}
   - name: a broker that is not ready for more than two minutes
     interval: 1m
     input_series:

@@ -63,6 +63,7 @@ final class ObservabilityBrokerTest {
                 .results()
                 .map((MatchResult found) -> found.group(1))
                 .collect(Collectors.toCollection(TreeSet::new));
+        int exporter = Ports.free();
         HttpServer checked = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         try (SingleBroker single = new SingleBroker(
                         JdbcCatalogue::start,
@@ -71,9 +72,12 @@ final class ObservabilityBrokerTest {
                                 "rlmm.config.cache.outage.max.staleness.ms", "15000",
                                 "rlmm.config.write.timeout.ms", "15000"));
                 Prometheus prometheus = Prometheus.start(
-                        directory,
-                        RULES,
-                        List.of(attach(single.broker()), checked.getAddress().getPort()))) {
+                        directory, RULES, List.of(exporter, checked.getAddress().getPort()))) {
+            eventually(
+                    "a broker without the exporter, and no check",
+                    () -> assertThat(prometheus.fired())
+                            .containsExactlyInAnyOrder("ShelfmarkBrokerMetricsAbsent", "ShelfmarkCheckMetricsAbsent"));
+            attach(single.broker(), exporter);
             eventually(
                     "a broker that is not registered",
                     () -> assertThat(prometheus.fired()).contains("ShelfmarkNotReady"));
@@ -128,16 +132,14 @@ final class ObservabilityBrokerTest {
                 .untilAsserted(assertion);
     }
 
-    /** Attaches the JMX exporter to a running broker and returns its port. */
-    private static int attach(Broker broker) throws Exception {
-        int port = Ports.free();
+    /** Attaches the JMX exporter to a running broker. */
+    private static void attach(Broker broker, int port) throws Exception {
         VirtualMachine machine = VirtualMachine.attach(Long.toString(broker.pid()));
         try {
             machine.loadAgent(AGENT.toString(), "127.0.0.1:" + port + ":" + FOLDER.resolve("jmx-exporter.yml"));
         } finally {
             machine.detach();
         }
-        return port;
     }
 
     /** Serves the check's metrics as node exporter would, hours after the check ended. */

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Assumptions;
 
-/** A real Prometheus from the PATH. Minutes in its alert rules are shortened to seconds. */
+/** A real Prometheus from the PATH. Minutes and hours in its alert rules are shortened to seconds. */
 final class Prometheus implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -63,7 +63,7 @@ final class Prometheus implements AutoCloseable {
             Files.writeString(
                     directory.resolve("rules.yml"),
                     Files.readString(rules)
-                            .replaceAll("(\\[|for: |offset )([0-9]+)m\\b", "$1$2s")
+                            .replaceAll("(\\[|for: |offset )([0-9]+)[mh]\\b", "$1$2s")
                             .replace("_seconds > 600", "_seconds > 10"));
             Path config = Files.writeString(directory.resolve("prometheus.yml"), """
                     global: {scrape_interval: 1s, evaluation_interval: 1s}
