@@ -61,6 +61,10 @@
     <!-- When archives and single jars are made, and when jars are fetched that only tests need. -->
     <downloads.phase>package</downloads.phase>
     <tests.jars.phase>generate-test-resources</tests.jars.phase>
+    <!-- CONTRIBUTING.md explains these; they are named here so that the build can pass them on. -->
+    <compat.skip></compat.skip>
+    <compat.dynamodb.docker></compat.dynamodb.docker>
+    <compat.dynamodb.endpoint></compat.dynamodb.endpoint>
     <!-- Tests that take minutes; the profile "full" runs them too. -->
     <tests.excluded>long</tests.excluded>
     <!-- JVMs with tests at a time, because tests wait more than they compute. -->
@@ -866,6 +870,31 @@
                 </requireMavenVersion>
                 <dependencyConvergence></dependencyConvergence>
               </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <!-- Before the tests of any module. Otherwise each test class would wait for npm, and print the same error. -->
+          <execution>
+            <id>install-dynamodb-emulator</id>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <phase>${tests.jars.phase}</phase>
+            <inherited>false</inherited>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-Dcompat.skip=${compat.skip}</argument>
+                <argument>-Dcompat.dynamodb.docker=${compat.dynamodb.docker}</argument>
+                <argument>-Dcompat.dynamodb.endpoint=${compat.dynamodb.endpoint}</argument>
+                <argument>compat-tests/servers/src/main/java/dev/shelfmark/servers/Machine.java</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>

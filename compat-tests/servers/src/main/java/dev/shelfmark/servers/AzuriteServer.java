@@ -48,18 +48,7 @@ public final class AzuriteServer implements AutoCloseable {
     }
 
     private static Path install() {
-        return Machine.install(
-                "azurite-" + VERSION,
-                directory -> ChildProcess.run(
-                        directory.resolve("npm.log"),
-                        List.of(
-                                "npm",
-                                "install",
-                                "--prefix=" + directory,
-                                "--no-save",
-                                "--no-audit",
-                                "--ignore-scripts",
-                                "azurite@" + VERSION)));
+        return Machine.install("azurite-" + VERSION, Machine.npm("azurite@" + VERSION));
     }
 
     /** Returns the account's address. */

@@ -49,7 +49,7 @@ public class PostgresServer implements AutoCloseable {
 
     /** Starts a server even if one is configured, for tests that change its settings. */
     public static PostgresServer startOwn() {
-        return PostgresPrograms.installed().isEmpty() && Machine.hasDocker()
+        return PostgresPrograms.installed().isEmpty() && Docker.isAvailable()
                 ? startContainer()
                 : LocalPostgres.startTemporary();
     }

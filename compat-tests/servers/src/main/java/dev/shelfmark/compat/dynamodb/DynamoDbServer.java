@@ -1,11 +1,11 @@
 package dev.shelfmark.compat.dynamodb;
 
 import dev.shelfmark.servers.ChildProcess;
+import dev.shelfmark.servers.Docker;
 import dev.shelfmark.servers.Machine;
 import dev.shelfmark.servers.MissingPrerequisite;
 import dev.shelfmark.servers.Ports;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -41,7 +41,6 @@ public record DynamoDbServer(URI endpoint, String description, Runnable stop) im
 
     private static final String IMAGE = "amazon/dynamodb-local:3.3.1";
     private static final int IMAGE_PORT = 8000;
-    private static final String DYNOXIDE_VERSION = "1.2.1";
     private static final Duration START_LIMIT = Duration.ofSeconds(20);
     private static final AwsBasicCredentials CREDENTIALS = AwsBasicCredentials.create("AKIDTEST", "of-no-worth");
 
@@ -51,7 +50,7 @@ public record DynamoDbServer(URI endpoint, String description, Runnable stop) im
      * @throws MissingPrerequisite if none is available
      */
     public static DynamoDbServer start() {
-        return external().orElseGet(() -> isDockerRequested() ? container() : dynoxide(null));
+        return external().orElseGet(() -> Machine.wantsDynamoDbInDocker() ? container() : dynoxide(null));
     }
 
     /**
@@ -61,23 +60,18 @@ public record DynamoDbServer(URI endpoint, String description, Runnable stop) im
      * @param lasting whether the server must outlive this JVM, which rules out a container
      */
     public static DynamoDbServer startIn(Path directory, boolean lasting) {
-        return external().orElseGet(() -> !lasting && isDockerRequested() ? container() : dynoxide(directory));
-    }
-
-    private static boolean isDockerRequested() {
-        return Machine.setting("compat.dynamodb.docker")
-                .map(Boolean::parseBoolean)
-                .orElse(false);
+        return external()
+                .orElseGet(() -> !lasting && Machine.wantsDynamoDbInDocker() ? container() : dynoxide(directory));
     }
 
     private static Optional<DynamoDbServer> external() {
-        return Machine.setting("compat.dynamodb.endpoint")
+        return Machine.dynamoDbEndpoint()
                 .map(endpoint -> new DynamoDbServer(URI.create(endpoint), "an external server", () -> {}));
     }
 
     @SuppressWarnings("resource") // Closed by close(), or by Testcontainers when the JVM ends.
     private static DynamoDbServer container() {
-        if (!Machine.hasDocker()) {
+        if (!Docker.isAvailable()) {
             throw new MissingPrerequisite("Amazon's emulator needs Docker; start it, or unset COMPAT_DYNAMODB_DOCKER");
         }
         GenericContainer<?> container = new GenericContainer<>(IMAGE)
@@ -103,25 +97,15 @@ public record DynamoDbServer(URI endpoint, String description, Runnable stop) im
                 .failFast(binary + " has ended", () -> !process.alive())
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
-        String description = "dynoxide " + DYNOXIDE_VERSION + ", process " + process.pid();
+        String description = "dynoxide " + Machine.DYNOXIDE_VERSION + ", process " + process.pid();
         return new DynamoDbServer(URI.create("http://127.0.0.1:" + port), description, process::kill);
     }
 
-    /** Installs the binary for this platform once. npm checks its digest. */
     private static Path installDynoxide() {
-        String platform = Machine.SYSTEM + (Machine.ARM ? "-arm64" : "-x64");
-        String dynoxide = "@dynoxide/" + platform;
-        Machine.Installer npm = directory -> ChildProcess.run(
-                directory.resolve("npm.log"),
-                List.of("npm", "install", "--prefix=" + directory, "--no-save", dynoxide + "@" + DYNOXIDE_VERSION));
         try {
-            return Machine.install(platform + "-" + DYNOXIDE_VERSION, npm)
-                    .resolve("node_modules/" + dynoxide + "/dynoxide");
-        } catch (IllegalStateException | UncheckedIOException e) {
-            throw new MissingPrerequisite("npm could not install " + dynoxide
-                    + ". For the DynamoDB store, install npm (it comes with Node.js), or set COMPAT_DYNAMODB_DOCKER=true or"
-                    + " COMPAT_DYNAMODB_ENDPOINT; in tests, -Dcompat.skip=dynamodb leaves the store untested. "
-                    + e.getMessage());
+            return Machine.dynoxide();
+        } catch (IllegalStateException e) {
+            throw new MissingPrerequisite(String.valueOf(e.getMessage()));
         }
     }
 
