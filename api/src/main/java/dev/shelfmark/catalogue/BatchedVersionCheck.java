@@ -3,6 +3,7 @@ package dev.shelfmark.catalogue;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.BatchVersionReader;
+import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import java.time.Duration;
@@ -36,8 +37,8 @@ final class BatchedVersionCheck {
 
     /** What a broker holds of a partition at one version. */
     interface Versioned {
-        /** Records that the store had a version at or after the given time. */
-        void confirmVersion(long version, long checkedAtNanos);
+        /** Records that the store had a commit as its last at or after the given time. */
+        void confirmVersion(CommitId lastCommit, long checkedAtNanos);
     }
 
     BatchedVersionCheck(BoundedReads reads, Duration staleness) {
@@ -66,13 +67,14 @@ final class BatchedVersionCheck {
             // A single partition is left to its own check, which also reads the changes.
             if (partitions.size() > 1) {
                 List<PartitionKey> keys = List.copyOf(partitions.keySet());
-                Map<PartitionKey, Long> versions = reads.call(
+                Map<PartitionKey, CommitId> versions = reads.call(
                         "the versions of " + keys.size() + " partitions",
                         () -> reads.versions.trust().read(() -> store.versions(clusterId, keys)),
                         idleTimeout.toNanos());
                 // After the store was rolled back, an equal version proves nothing.
                 partitions.keySet().removeIf(reads.versions::isRefused);
-                partitions.forEach((key, partition) -> partition.confirmVersion(versions.getOrDefault(key, 0L), began));
+                partitions.forEach(
+                        (key, partition) -> partition.confirmVersion(versions.getOrDefault(key, CommitId.NONE), began));
             }
         } catch (StoreException e) {
             if (!Thread.currentThread().isInterrupted()) {

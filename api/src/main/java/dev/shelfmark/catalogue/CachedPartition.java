@@ -6,7 +6,7 @@ import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.retry.Ticker;
-import dev.shelfmark.store.Generations;
+import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
@@ -36,6 +36,9 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     private volatile @Nullable View view;
     private volatile long notBeforeNanos;
     private int reportedWeight;
+
+    /** The last commit that this broker has sent, whatever became of it. */
+    private volatile @Nullable PartitionCommit lastSent;
 
     /** Set while a load ahead of need is queued or running. */
     final AtomicBoolean loading = new AtomicBoolean();
@@ -146,16 +149,30 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
         List<SegmentRecord> changes = new ArrayList<>();
         PartitionHead head =
                 store.read(key, new Selection.ChangedSince(before.version()), changes::add, idleTimeoutNanos);
-        if (head.version() == before.version()) {
+        if (head.lastCommit().matches(before.lastCommit())) {
             return publish(current.index(), began);
         }
-        if (Generations.of(head.version()) != Generations.of(before.version())) {
-            // The cached version may belong to changes that the store had lost, and that a repair has replaced.
+        if (!isOwnCommit(before, head)) {
+            // The store may have lost commits before it took another writer's, and then the changes do not fit the
+            // cache.
             return load(idleTimeoutNanos);
         }
         PartitionIndex index = applyChanges(changes, head.after(before));
         // The count differs if a segment was deleted and purged between two checks. Then load the whole partition.
         return index.size() == head.liveSegments() ? publish(index, began) : load(idleTimeoutNanos);
+    }
+
+    /** Whether the last commit that this broker has sent leads from one head to the other. */
+    private boolean isOwnCommit(PartitionHead before, PartitionHead after) {
+        PartitionCommit sent = lastSent;
+        return sent != null
+                && sent.expected().matches(before.lastCommit())
+                && sent.head().lastCommit().matches(after.lastCommit());
+    }
+
+    /** Records a commit that is about to be sent. A reader may find it in the store before it is acknowledged. */
+    void onSending(PartitionCommit commit) {
+        lastSent = new PartitionCommit(commit.expected(), commit.head(), List.of(), List.of());
     }
 
     /**
@@ -201,7 +218,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     }
 
     /**
-     * Applies an acknowledged commit if the cached partition is at the version that the commit started from. Otherwise
+     * Applies an acknowledged commit if the cached partition is at the state that the commit started from. Otherwise
      * the next reader checks the store.
      *
      * @param head the head after the commit, with all highest offsets
@@ -214,7 +231,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
         }
         try {
             View current = view;
-            if (current == null || current.index().head().version() != commit.expectedVersion()) {
+            if (current == null || !current.index().head().lastCommit().matches(commit.expected())) {
                 expire();
                 return;
             }
@@ -225,11 +242,11 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     }
 
     /**
-     * Records that the store had a version at or after the given time. If the cached version is the same, the cached
+     * Records that the store had a commit as its last at or after the given time. If the cache has the same, the cached
      * index agrees with a check that began then.
      */
     @Override
-    public void confirmVersion(long version, long checkedAtNanos) {
+    public void confirmVersion(CommitId lastCommit, long checkedAtNanos) {
         if (!lock.tryLock()) {
             // Another thread is reading the store and learns at least as much.
             return;
@@ -237,7 +254,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
         try {
             View current = view;
             if (current != null
-                    && current.index().head().version() == version
+                    && current.index().head().lastCommit().matches(lastCommit)
                     && !current.isCheckedSince(checkedAtNanos)) {
                 publish(current.index(), checkedAtNanos);
             }
@@ -246,11 +263,12 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
         }
     }
 
-    /** Expires the cached partition if it is older than a version that the store is known to have reached. */
-    void expireIfBehind(long version) {
+    /** Expires the cached partition unless it is at the commit that a read has just found in the store. */
+    void expireUnlessAt(CommitId stored) {
         // This also applies if nothing is cached yet: a first load under way may have begun earlier.
         View current = view;
-        if ((current == null ? 0 : current.index().head().version()) < version) {
+        if (!stored.matches(
+                current == null ? CommitId.NONE : current.index().head().lastCommit())) {
             expire();
         }
     }

@@ -101,7 +101,7 @@ public final class CommitLoop {
                 update.withdrawOffsetsIfTieringEnded();
                 Optional<PartitionCommit> commit = update.commit();
                 unanswered = commit.isPresent() ? update : unanswered;
-                if (commit.isEmpty() || commit(key, commit.get(), update.head())) {
+                if (commit.isEmpty() || commit(key, commit.get().stamped(ticker.jitter()), update.head())) {
                     return update.outcomes();
                 }
                 listener.conflicted();
@@ -156,7 +156,7 @@ public final class CommitLoop {
         PartitionHead head =
                 versions.read(store, key, new Selection.ById(ids), segment -> stored.put(segment.segmentId(), segment));
         // This broker's lists must show what it reports as done, even if an earlier attempt did it.
-        ifCached(key).ifPresent(cached -> cached.expireIfBehind(head.version()));
+        ifCached(key).ifPresent(cached -> cached.expireUnlessAt(head.lastCommit()));
         PartitionUpdate update = new PartitionUpdate(head, stored::get);
         events.forEach(event -> update.apply(topicName, event));
         // An event that is refused or ignored changes nothing, so the commit would not prove the assumption.
@@ -165,6 +165,7 @@ public final class CommitLoop {
 
     private boolean commit(PartitionKey key, PartitionCommit commit, PartitionHead after) {
         long sentAt = ticker.nanoTime();
+        ifCached(key).ifPresent(cached -> cached.onSending(commit));
         CommitResult result;
         try {
             result = journal.commit(store, key, commit);
@@ -182,7 +183,9 @@ public final class CommitLoop {
         }
         versions.recordVersion(key, after.version());
         // Get the cached partition only now: one that was loaded meanwhile may have been read before this commit.
-        ifCached(key).ifPresent(cached -> cached.applyCommit(commit, after, sentAt));
+        ifCached(key)
+                .ifPresent(cached ->
+                        cached.applyCommit(commit, after.withStamp(commit.head().stamp()), sentAt));
         return true;
     }
 

@@ -3,6 +3,7 @@ package dev.shelfmark.catalogue;
 import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.BatchVersionReader;
+import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import java.time.Duration;
@@ -119,7 +120,7 @@ final class FollowedPartitions {
 
         /** Returns how many polls need no read after the next read has found this head. */
         int pollsToSkipAfter(PartitionHead next) {
-            return next.version() == head.version() ? Math.min(2 * skippedPolls + 1, MAX_SKIPPED_POLLS) : 0;
+            return next.lastCommit().matches(head.lastCommit()) ? Math.min(2 * skippedPolls + 1, MAX_SKIPPED_POLLS) : 0;
         }
 
         synchronized boolean needsCheck() {
@@ -141,8 +142,8 @@ final class FollowedPartitions {
         }
 
         @Override
-        public synchronized void confirmVersion(long version, long atNanos) {
-            changed = version != head.version();
+        public synchronized void confirmVersion(CommitId lastCommit, long atNanos) {
+            changed = !lastCommit.matches(head.lastCommit());
             answersLeft = changed ? 0 : 1;
             checkedAtNanos = atNanos;
         }

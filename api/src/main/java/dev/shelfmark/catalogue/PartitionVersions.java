@@ -35,7 +35,7 @@ public final class PartitionVersions {
         Map<PartitionKey, Long> versions = new HashMap<>();
         if (store instanceof BatchVersionReader batch) {
             keys.forEach(key -> versions.put(key, 0L));
-            versions.putAll(batch.versions(keys.get(0).clusterId(), keys));
+            batch.versions(keys.get(0).clusterId(), keys).forEach((key, commit) -> versions.put(key, commit.version()));
             return versions;
         }
         for (PartitionKey key : keys) {

@@ -14,7 +14,7 @@ public interface BatchVersionReader {
      *
      * @param clusterId the cluster of all the partitions
      * @param keys the partitions, at most {@link #MAX_PARTITIONS}
-     * @return the version of each partition; partitions that were never written are left out
+     * @return the last commit of each partition; partitions that were never written are left out
      */
-    Map<PartitionKey, Long> versions(String clusterId, List<PartitionKey> keys);
+    Map<PartitionKey, CommitId> versions(String clusterId, List<PartitionKey> keys);
 }

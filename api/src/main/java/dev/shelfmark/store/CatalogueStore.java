@@ -63,7 +63,7 @@ public interface CatalogueStore extends AutoCloseable {
 
     /**
      * Applies a change atomically: the head, the raised highest offsets, the segment records, and the history unless
-     * {@link Retention#history()} is zero. The change is applied only if the partition is at the expected version and
+     * {@link Retention#history()} is zero. The change is applied only if the partition is at the expected commit and
      * the store has no record of the segments that the change declares new.
      *
      * <p>Of several commits with the same expected version, at most one is applied, whichever processes they come from.

@@ -5,24 +5,26 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.random.RandomGenerator;
 
 /**
  * An atomic change of a partition.
  *
- * @param expectedVersion the version that the change was decided on. The change is applied only if the partition is
- *     still at it
+ * @param expected the last commit of the state that the change was decided on. The change is applied only if it
+ *     {@linkplain CommitId#matches matches} that of the partition
  * @param head the head after the change, but {@code storedOffsets} has only the epochs that changed. Its version is
- *     above {@code expectedVersion}
+ *     above the expected one
  * @param segments the records to write, at most one per segment id. Each replaces the record with the same id.
  *     A repair may replace a deleted record by a live one, which must then not be purged
  * @param changes the changes for the history, ascending by version: at most one for each version that the commit raises
  */
 public record PartitionCommit(
-        long expectedVersion, PartitionHead head, List<SegmentRecord> segments, List<StateChange> changes) {
+        CommitId expected, PartitionHead head, List<SegmentRecord> segments, List<StateChange> changes) {
 
     public PartitionCommit {
         segments = List.copyOf(segments);
         changes = List.copyOf(changes);
+        long expectedVersion = expected.version();
         if (head.version() <= expectedVersion) {
             throw new IllegalArgumentException(
                     "a commit must raise the version: from " + expectedVersion + " to " + head.version());
@@ -38,6 +40,22 @@ public record PartitionCommit(
             }
             last = change.version();
         }
+    }
+
+    /** Creates a change that is applied at a version, whatever its stamp. */
+    public PartitionCommit(
+            long expectedVersion, PartitionHead head, List<SegmentRecord> segments, List<StateChange> changes) {
+        this(new CommitId(expectedVersion, CommitId.NO_STAMP), head, segments, changes);
+    }
+
+    /** Returns the version that the change was decided on. */
+    public long expectedVersion() {
+        return expected.version();
+    }
+
+    /** Returns this change with a new stamp, as it must have before it is sent. */
+    public PartitionCommit stamped(RandomGenerator random) {
+        return new PartitionCommit(expected, head.withStamp(CommitId.newStamp(random)), segments, changes);
     }
 
     private static void requireEachOnce(List<SegmentRecord> segments) {

@@ -17,6 +17,7 @@ import java.util.TreeMap;
  *     index
  * @param deletion the state of the partition's deletion
  * @param storedOffsets the {@link #highestOffsets} as a store keeps them: an epoch may have {@link #WITHDRAWN}. Unmodifiable
+ * @param stamp the stamp of the last commit: see {@link CommitId}
  */
 public record PartitionHead(
         long version,
@@ -24,7 +25,8 @@ public record PartitionHead(
         long liveSegments,
         long maxOffsetSpan,
         PartitionDeletion deletion,
-        NavigableMap<Integer, Long> storedOffsets) {
+        NavigableMap<Integer, Long> storedOffsets,
+        long stamp) {
 
     /**
      * Stands for the highest offset of an epoch whose segments were all deleted with their topic's tiering. Not -1, which
@@ -46,6 +48,27 @@ public record PartitionHead(
         }
     }
 
+    /** Creates a head without a stamp. */
+    public PartitionHead(
+            long version,
+            String topicName,
+            long liveSegments,
+            long maxOffsetSpan,
+            PartitionDeletion deletion,
+            NavigableMap<Integer, Long> storedOffsets) {
+        this(version, topicName, liveSegments, maxOffsetSpan, deletion, storedOffsets, CommitId.NO_STAMP);
+    }
+
+    /** Returns the id of the commit that made this head. */
+    public CommitId lastCommit() {
+        return new CommitId(version, stamp);
+    }
+
+    /** Returns this head with another stamp. */
+    public PartitionHead withStamp(long newStamp) {
+        return new PartitionHead(version, topicName, liveSegments, maxOffsetSpan, deletion, storedOffsets, newStamp);
+    }
+
     /** Returns for each leader epoch the highest offset that has reached COPY_SEGMENT_FINISHED, unless it was withdrawn. */
     public NavigableMap<Integer, Long> highestOffsets() {
         if (!storedOffsets.containsValue(WITHDRAWN)) {
@@ -65,6 +88,6 @@ public record PartitionHead(
 
     /** Returns this head with another version and other highest offsets. */
     public PartitionHead with(long newVersion, NavigableMap<Integer, Long> highest) {
-        return new PartitionHead(newVersion, topicName, liveSegments, maxOffsetSpan, deletion, highest);
+        return new PartitionHead(newVersion, topicName, liveSegments, maxOffsetSpan, deletion, highest, stamp);
     }
 }

@@ -51,6 +51,21 @@ public sealed interface Selection {
     }
 
     /**
+     * The COPY_SEGMENT_FINISHED segments that hold any offset of a range, in any order. The cost must depend only on their
+     * number.
+     *
+     * @param firstOffset the first offset of the range
+     * @param lastOffset its last offset, inclusive; not below {@code firstOffset}
+     */
+    record Overlapping(long firstOffset, long lastOffset) implements Selection {
+
+        /** Whether a segment is selected. */
+        public boolean selects(SegmentRecord segment) {
+            return segment.finished() && segment.startOffset() <= lastOffset && segment.endOffset() >= firstOffset;
+        }
+    }
+
+    /**
      * The first COPY_SEGMENT_FINISHED segments that end at or after an offset and may have a transaction index
      * ({@code txnIndexEmpty} is false). They are ordered by start offset, then by id as {@link SegmentIdOrder} compares
      * them. The cost must depend neither on the size of the partition nor on its unfinished segments.

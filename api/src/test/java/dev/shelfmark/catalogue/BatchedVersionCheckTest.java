@@ -82,7 +82,7 @@ class BatchedVersionCheckTest {
     void what_has_changed_is_read_and_nothing_else() {
         add(otherBroker, PARTITIONS.get(3), 2);
 
-        assertThat(askedByListingAll()).containsExactly("versions of 5", "ChangedSince");
+assertThat(askedByListingAll()).containsExactly("versions of 5", "ChangedSince", "All");
         assertThat(list(PARTITIONS.get(3))).containsExactly(id(1), id(2));
     }
 
@@ -120,7 +120,7 @@ class BatchedVersionCheckTest {
                         .filter(key -> broker.lookup(key, 0, 1, SegmentRecord::segmentId)
                                 .isPresent()))
                 .containsExactly(PARTITIONS.get(3));
-        assertThat(store.asked).containsExactly("versions of 5", "ChangedSince");
+        assertThat(store.asked).containsExactly("versions of 5", "ChangedSince", "All");
     }
 
     @Test

@@ -82,7 +82,7 @@ public class CachedPartitionLincheckTest {
     public void check() {
         long began = System.nanoTime();
         cached.confirmVersion(
-                store.read(KEY, new Selection.HeadOnly(), segment -> {}).version(), began);
+                store.read(KEY, new Selection.HeadOnly(), segment -> {}).lastCommit(), began);
     }
 
     @Operation

@@ -205,16 +205,44 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void follows_what_others_changed_and_no_more_than_that() {
+        void is_loaded_again_after_a_commit_of_another_broker() {
             SegmentCatalogue strict = strict();
 
             write(otherBroker, finish(2));
             write(otherBroker, to(1, SegmentState.DELETE_SEGMENT_STARTED), to(1, SegmentState.DELETE_SEGMENT_FINISHED));
 
-            assertThat(askedBy(() -> assertThat(list(strict)).containsExactly(id(2))))
-                    .containsExactly("ChangedSince");
+            assertThat(askedBy(() -> assertThat(list(strict)).containsExactly(id(2)))).containsExactly("ChangedSince", "All");
             assertThat(lookup(strict, 0, 5)).isEmpty();
             assertThat(lookup(strict, 0, 15)).contains(id(2));
+        }
+
+        @Test
+        void is_loaded_again_when_other_commits_have_reached_a_lost_version() {
+            SegmentCatalogue strict = strict();
+            replaceHistoryByOneOfTheSameLength();
+
+            assertThat(list(strict)).containsExactly(id(1), id(3));
+        }
+
+        @Test
+        void takes_no_commit_that_was_decided_on_a_lost_version() {
+            list(broker);
+            replaceHistoryByOneOfTheSameLength();
+
+            assertThat(write(broker, finish(2))).hasOnlyElementsOfType(WriteOutcome.Refused.class);
+        }
+
+        private void replaceHistoryByOneOfTheSameLength() {
+            store.reference = new WatchedStore(WatchedStore.database(), LONG).reference;
+            write(catalogue(store, PATIENT), add(1, 0, 9), finish(1), add(3, 10, 19));
+        }
+
+        @Test
+        void is_not_loaded_again_when_a_reader_finds_its_own_commit_before_the_answer_arrives() {
+            SegmentCatalogue strict = strict();
+            store.afterCommit = () -> assertThat(lookup(strict, 0, 15)).contains(id(2));
+
+            assertThat(askedBy(() -> write(strict, finish(2)))).containsExactly("commit of 1", "ChangedSince");
         }
 
         @Test
@@ -224,8 +252,7 @@ class SegmentCatalogueTest {
 
             broker.onBecomeLeader(Set.of(PARTITION));
 
-            assertThat(askedBy(() -> assertThat(lookup(broker, 0, 15)).contains(id(2))))
-                    .containsExactly("ChangedSince");
+            assertThat(askedBy(() -> assertThat(lookup(broker, 0, 15)).contains(id(2)))).containsExactly("ChangedSince", "All");
         }
 
         @Test
@@ -689,8 +716,7 @@ class SegmentCatalogueTest {
 
             write(otherBroker, add(2, 10, 19), finish(2));
 
-            assertThat(askedBy(() -> assertThat(lookup(broker, 0, 15)).contains(id(2))))
-                    .containsExactly("ChangedSince");
+            assertThat(askedBy(() -> assertThat(lookup(broker, 0, 15)).contains(id(2)))).containsExactly("ChangedSince", "All");
         }
 
         @ParameterizedTest
@@ -768,8 +794,7 @@ class SegmentCatalogueTest {
 
                     assertThat(store.fates).isEmpty();
                     assertThat(broker.lookup(key, 0, 5, SegmentRecord::version)).contains(2L);
-                    assertThat(store.reference.read(key, new Selection.HeadOnly(), segment -> {}))
-                            .isEqualTo(head(2, 1, 9, Map.of(0, 9L)));
+                    assertThat(store.reference.read(key, new Selection.HeadOnly(), segment -> {}).withStamp(0)).isEqualTo(head(2, 1, 9, Map.of(0, 9L)));
                 }
             }
         }

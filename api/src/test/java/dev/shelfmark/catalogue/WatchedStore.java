@@ -2,6 +2,7 @@ package dev.shelfmark.catalogue;
 
 import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionHead;
@@ -75,14 +76,14 @@ class WatchedStore implements CatalogueStore {
         }
 
         @Override
-        public Map<PartitionKey, Long> versions(String clusterId, List<PartitionKey> keys) {
+        public Map<PartitionKey, CommitId> versions(String clusterId, List<PartitionKey> keys) {
             asked.add("versions of " + keys.size());
             ensureUp();
-            Map<PartitionKey, Long> versions = new HashMap<>();
+            Map<PartitionKey, CommitId> versions = new HashMap<>();
             for (PartitionKey key : keys) {
                 PartitionHead head = reference.read(key, new Selection.HeadOnly(), unused -> {});
                 if (head.version() > 0) {
-                    versions.put(key, head.version());
+                    versions.put(key, head.lastCommit());
                 }
             }
             return versions;

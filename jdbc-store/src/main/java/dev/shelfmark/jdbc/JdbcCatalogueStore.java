@@ -12,6 +12,7 @@ import dev.shelfmark.jdbc.partition.PurgeDao;
 import dev.shelfmark.jdbc.schema.StartupChecks;
 import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionHead;
@@ -82,7 +83,7 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
     }
 
     @Override
-    public Map<PartitionKey, Long> versions(String clusterId, List<PartitionKey> keys) {
+    public Map<PartitionKey, CommitId> versions(String clusterId, List<PartitionKey> keys) {
         return partitions.versions(clusterId, keys);
     }
 

@@ -191,7 +191,7 @@ public final class PartitionUpdate {
     /** Returns the commit, or empty if nothing changes. */
     public Optional<PartitionCommit> commit() {
         return changesSomething()
-                ? Optional.of(new PartitionCommit(base.version(), head(raised.byEpoch()), segments(), changes))
+                ? Optional.of(new PartitionCommit(base.lastCommit(), head(raised.byEpoch()), segments(), changes))
                 : Optional.empty();
     }
 

@@ -1,5 +1,6 @@
 package dev.shelfmark.store.memory;
 
+import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.LoadClaim;
@@ -84,7 +85,8 @@ final class InMemoryBulkLoader implements BulkLoader {
 
     private boolean write(PartitionLoad load) {
         load.requireAtMost(maxSegmentsPerLoad());
-        if (!cluster.write(load.key(), load.expectedVersion(), load.head(), load.added())) {
+        CommitId expected = new CommitId(load.expectedVersion(), CommitId.NO_STAMP);
+        if (!cluster.write(load.key(), expected, load.head(), load.added())) {
             return false;
         }
         InMemoryCluster.Partition partition = cluster.partition(load.key());

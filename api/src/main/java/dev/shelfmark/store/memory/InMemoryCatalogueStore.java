@@ -156,6 +156,8 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
         } else if (selection instanceof Selection.Holding holding) {
             return all.filter(segment -> segment.state().live() && segment.holds(holding.offset()))
                     .filter(segment -> segment.finished() || !holding.finishedOnly());
+        } else if (selection instanceof Selection.Overlapping range) {
+            return all.filter(range::selects);
         }
         Selection.WithTxnIndex page = (Selection.WithTxnIndex) selection;
         return all.filter(SegmentRecord::finished)
@@ -177,7 +179,7 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
         InMemoryCluster cluster = request("commit", size + history.size()).of(key.clusterId());
         synchronized (cluster) {
             if (commit.newSegments().stream().anyMatch(cluster.partition(key).segments::containsKey)
-                    || !cluster.write(key, commit.expectedVersion(), commit.head(), commit.segments())) {
+                    || !cluster.write(key, commit.expected(), commit.head(), commit.segments())) {
                 return new CommitResult.VersionConflict();
             }
             Partition partition = cluster.partition(key);

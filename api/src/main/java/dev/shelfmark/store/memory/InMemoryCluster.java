@@ -1,5 +1,6 @@
 package dev.shelfmark.store.memory;
 
+import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -88,10 +89,10 @@ final class InMemoryCluster {
         return lastListed.computeIfAbsent(key, unused -> sort.get());
     }
 
-    /** Writes a head and segments if the partition is at the expected version, and returns whether it was. */
-    boolean write(PartitionKey key, long expectedVersion, PartitionHead head, List<SegmentRecord> segments) {
+    /** Writes a head and segments if the partition is at the expected commit, and returns whether it was. */
+    boolean write(PartitionKey key, CommitId expected, PartitionHead head, List<SegmentRecord> segments) {
         Partition partition = partition(key);
-        if (partition.head.version() != expectedVersion) {
+        if (!partition.head.lastCommit().matches(expected)) {
             return false;
         }
         lastListed.remove(key);

@@ -1,5 +1,6 @@
 package dev.shelfmark.dynamodb.items;
 
+import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
@@ -20,6 +21,7 @@ import java.util.UUID;
  * pk                 "partition#lkc-1/AAAAAAAAAAAAAAAAAAAAAQ-7"
  * sk                 "HEAD"
  * currentVersion     12       not "version", which is a key of an index: a commit then has no index entry to update
+ * stamp              8301776920311254417; absent if the commit had none
  * topicName          "orders"
  * liveSegments       9
  * maxOffsetSpan      999
@@ -44,6 +46,7 @@ public record HeadItem(PartitionHead head, String lastCommit, long from, int liv
     public static final HeadItem NEW = new HeadItem(PartitionHead.NEW, "", 0, 0, 0, Set.of());
 
     private static final String CURRENT_VERSION = "currentVersion";
+    private static final String STAMP = "stamp";
     private static final String TOPIC_NAME = "topicName";
     private static final String LIVE_SEGMENTS = "liveSegments";
     private static final String MAX_OFFSET_SPAN = "maxOffsetSpan";
@@ -78,6 +81,7 @@ public record HeadItem(PartitionHead head, String lastCommit, long from, int liv
     public Item toItem(String partition) {
         return Item.of(partition, ItemKeys.HEAD)
                 .with(CURRENT_VERSION, head.version())
+                .with(STAMP, head.stamp() == CommitId.NO_STAMP ? null : head.stamp())
                 .with(TOPIC_NAME, head.topicName())
                 .with(LIVE_SEGMENTS, head.liveSegments())
                 .with(MAX_OFFSET_SPAN, head.maxOffsetSpan())
@@ -97,7 +101,8 @@ public record HeadItem(PartitionHead head, String lastCommit, long from, int liv
                 item.number(LIVE_SEGMENTS),
                 item.number(MAX_OFFSET_SPAN),
                 item.constant(DELETION, PartitionDeletion.class),
-                Collections.emptyNavigableMap()));
+                Collections.emptyNavigableMap(),
+                item.has(STAMP) ? item.number(STAMP) : CommitId.NO_STAMP));
         return new HeadItem(
                 head,
                 item.text(LAST_COMMIT),

@@ -81,6 +81,11 @@ public final class PartitionReader {
             return readSelection(selection, unused -> byId(byId.segmentIds()), segments);
         } else if (selection instanceof Selection.Holding holding) {
             return readSelection(selection, head -> holding(head, holding), segments);
+        } else if (selection instanceof Selection.Overlapping range) {
+            return readSelection(
+                    selection,
+                    head -> overlapping(head, Index.FINISHED, range.firstOffset(), range.lastOffset()),
+                    segments);
         } else if (selection instanceof Selection.WithTxnIndex page) {
             return readSelection(selection, head -> withTxnIndex(head, page), segments);
         }
@@ -245,6 +250,8 @@ public final class PartitionReader {
                     && (holding.finishedOnly()
                             ? segment.finished()
                             : segment.state().live());
+        } else if (selection instanceof Selection.Overlapping range) {
+            return range.selects(segment);
         } else if (selection instanceof Selection.WithTxnIndex page) {
             boolean inPage = (page.after() == null || position(segment).compareTo(page.after()) > 0)
                     && (selected.size() < page.limit()
@@ -266,16 +273,19 @@ public final class PartitionReader {
     }
 
     private List<Item> holding(HeadItem head, Selection.Holding selection) {
-        long offset = selection.offset();
-        if (offset < 0) {
+        Index index = selection.finishedOnly() ? Index.FINISHED : Index.LIVE;
+        return overlapping(head, index, selection.offset(), selection.offset());
+    }
+
+    private List<Item> overlapping(HeadItem head, Index index, long firstOffset, long lastOffset) {
+        if (lastOffset < 0) {
             return List.of();
         }
-        Index index = selection.finishedOnly() ? Index.FINISHED : Index.LIVE;
-        String first = ItemKeys.before(offset - head.head().maxOffsetSpan());
+        String first = ItemKeys.before(Math.max(0, firstOffset) - head.head().maxOffsetSpan());
         Query query = new Query(partition)
                 .index(index)
-                .where("#" + index.sortKey + " BETWEEN ? AND ?", first, ItemKeys.after(offset))
-                .filter("#endOffset >= ?", offset);
+                .where("#" + index.sortKey + " BETWEEN ? AND ?", first, ItemKeys.after(lastOffset))
+                .filter("#endOffset >= ?", firstOffset);
         return call("read.holding").list(query);
     }
 

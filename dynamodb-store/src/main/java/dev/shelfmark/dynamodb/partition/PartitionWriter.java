@@ -10,6 +10,7 @@ import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.SegmentItem;
 import dev.shelfmark.dynamodb.items.Write;
+import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionHead;
@@ -133,8 +134,18 @@ public final class PartitionWriter {
 
         HeadItem next = HeadItem.after(commit, removed, commitId, highest.size() + marks);
         Write head = Write.put(next.toItem(partition));
-        writes.add(0, first ? head.ifAbsent() : head.onlyIf("#currentVersion = ?", commit.expectedVersion()));
+        writes.add(0, first ? head.ifAbsent() : onlyAt(commit.expected(), head));
         return writes;
+    }
+
+    private static Write onlyAt(CommitId expected, Write head) {
+        if (expected.stamp() == CommitId.NO_STAMP) {
+            return head.onlyIf("#currentVersion = ?", expected.version());
+        }
+        return head.onlyIf(
+                "#currentVersion = ? AND (attribute_not_exists(#stamp) OR #stamp = ?)",
+                expected.version(),
+                expected.stamp());
     }
 
     /**

@@ -35,7 +35,7 @@ public final class Database implements AutoCloseable {
     private final JdbcStoreConfig config;
     private final StoreContext context;
     private final CompletableFuture<Jdbi> jdbi;
-    private final VersionedStatements versioned = new VersionedStatements();
+    private final StampColumn stampColumn = new StampColumn();
     private @Nullable Database longTimeouts;
 
     /** How many changes may not be on the standby. Reading them back would not prove that they are. */
@@ -78,9 +78,9 @@ public final class Database implements AutoCloseable {
         return pool.servers();
     }
 
-    /** Returns what chooses the statements for the schema's version. */
-    public VersionedStatements versioned() {
-        return versioned;
+    /** Returns what knows whether the schema has a place for the stamps of commits. */
+    public StampColumn stampColumn() {
+        return stampColumn;
     }
 
     /** Opens connections outside the pool. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Commits to a partition. A commit is a single statement in autocommit mode: one round trip, applied completely or not
  * at all.
  *
- * <p>The statement's first part updates the head if the partition is at the expected version, and waits for the row
+ * <p>The statement's first part updates the head if the partition is at the expected commit, and waits for the row
  * lock of a concurrent commit. The other parts use the id that the first one returns, so without it they do nothing.
  *
  * <p>At READ COMMITTED, the first part sees what the concurrent commit wrote, while the other parts see the snapshot
@@ -65,9 +65,10 @@ public final class CommitDao {
     static final String COMMIT = """
             with updated as (
               update <schema>.topic_partition
-              set version = :version, topic_name = :topicName, live_segments = :liveSegments,
+              set version = :version, stamp = :stamp, topic_name = :topicName, live_segments = :liveSegments,
                   max_offset_span = :maxOffsetSpan, deletion = cast(:deletionCode as smallint)
               where cluster_id = :clusterId and topic_id = :topicId and partition = :partition and version = :expectedVersion
+                and (:expectedStamp = 0 or stamp in (0, :expectedStamp))
                 and not exists (
                   select from unnest(:newSegments) as taken (segment_id)
                   where (
@@ -77,8 +78,8 @@ public final class CommitDao {
               returning partition_id as id
             ), created as (
               insert into <schema>.topic_partition (
-                cluster_id, topic_id, partition, topic_name, version, live_segments, max_offset_span, deletion)
-              select :clusterId, :topicId, :partition, :topicName, :version, :liveSegments, :maxOffsetSpan,
+                cluster_id, topic_id, partition, topic_name, version, stamp, live_segments, max_offset_span, deletion)
+              select :clusterId, :topicId, :partition, :topicName, :version, :stamp, :liveSegments, :maxOffsetSpan,
                      cast(:deletionCode as smallint)
               where :expectedVersion = 0
               on conflict (cluster_id, topic_id, partition) do nothing
@@ -133,9 +134,10 @@ public final class CommitDao {
     static final String COMMIT_ONE = """
             with head as (
               update <schema>.topic_partition
-              set version = :version, topic_name = :topicName, live_segments = :liveSegments,
+              set version = :version, stamp = :stamp, topic_name = :topicName, live_segments = :liveSegments,
                   max_offset_span = :maxOffsetSpan, deletion = cast(:deletionCode as smallint)
               where cluster_id = :clusterId and topic_id = :topicId and partition = :partition and version = :expectedVersion
+                and (:expectedStamp = 0 or stamp in (0, :expectedStamp))
                 and (not :isNew or (
                   select true from <schema>.segment s
                   where s.partition_id = topic_partition.partition_id and s.segment_id = :segmentId
@@ -165,6 +167,13 @@ public final class CommitDao {
             )
             select exists (select from head)""";
 
+    private static final Statements WITH_STAMP = new Statements(COMMIT_ONE, COMMIT);
+
+    /** For schema version 2. */
+    private static final Statements WITHOUT_STAMP = new Statements(withoutStamp(COMMIT_ONE), withoutStamp(COMMIT));
+
+    private record Statements(String forOneChange, String forAnyCommit) {}
+
     private final Database database;
     private final long historyMillis;
 
@@ -178,19 +187,18 @@ public final class CommitDao {
         this.historyMillis = historyMillis;
     }
 
-    /** Applies a commit of at most {@link #MAX_SEGMENTS} segments, if the partition is at the expected version. */
+    /** Applies a commit of at most {@link #MAX_SEGMENTS} segments, if the partition is at the expected commit. */
     public CommitResult commit(PartitionKey key, PartitionCommit commit) {
         int segments = commit.segments().size();
         commit.requireAtMost(MAX_SEGMENTS, key);
         int history = commit.changes().isEmpty() || historyMillis == 0 ? 0 : 1;
         long rows = 1L + segments + commit.head().storedOffsets().size() + history;
         return database.run(Request.change("commit", key), session -> {
-            Query statement = statementWithRows(session, key, commit).bind("historyMillis", historyMillis);
-            bindHead(statement, commit);
-            boolean applied = statement
-                    .addCustomizer(Replication.CHECK)
-                    .map((row, context) -> row.getBoolean(1))
-                    .one();
+            boolean applied = database.stampColumn()
+                    .run(
+                            session,
+                            same -> run(same, WITH_STAMP, key, commit),
+                            same -> run(same, WITHOUT_STAMP, key, commit));
             if (!applied) {
                 return new CommitResult.VersionConflict();
             }
@@ -199,15 +207,34 @@ public final class CommitDao {
         });
     }
 
+    private static String withoutStamp(String statement) {
+        return statement
+                .replace("and (:expectedStamp = 0 or stamp in (0, :expectedStamp))", "")
+                .replace(" stamp = :stamp,", "")
+                .replace(" :stamp,", "")
+                .replace(" stamp,", "");
+    }
+
+    /** Returns whether the commit was applied. */
+    private boolean run(Session session, Statements statements, PartitionKey key, PartitionCommit commit) {
+        Query statement = statementWithRows(session, statements, key, commit).bind("historyMillis", historyMillis);
+        bindHead(statement, commit);
+        return statement
+                .addCustomizer(Replication.CHECK)
+                .map((row, context) -> row.getBoolean(1))
+                .one();
+    }
+
     /** Chooses the statement, and binds the segments and their changes. */
-    private static Query statementWithRows(Session session, PartitionKey key, PartitionCommit commit) {
+    private static Query statementWithRows(
+            Session session, Statements statements, PartitionKey key, PartitionCommit commit) {
         if (isSingleChange(commit)) {
-            Query statement = session.query(COMMIT_ONE, key);
+            Query statement = session.query(statements.forOneChange(), key);
             bindSegments(Columns.values(statement, commit.segments().get(0)));
             bindChanges(Columns.values(statement, commit.changes().get(0)));
             return statement;
         }
-        Query statement = session.query(COMMIT, key);
+        Query statement = session.query(statements.forAnyCommit(), key);
         bindSegments(Columns.arrays(statement, commit.segments()));
         bindChanges(Columns.arrays(statement, commit.changes()));
         return statement;
@@ -226,6 +253,8 @@ public final class CommitDao {
         UUID[] newSegments = commit.newSegments().toArray(UUID[]::new);
         statement
                 .bind("expectedVersion", commit.expectedVersion())
+                .bind("expectedStamp", commit.expected().stamp())
+                .bind("stamp", head.stamp())
                 .bind("newSegments", newSegments)
                 .bind("isNew", newSegments.length > 0)
                 .bind("version", head.version())

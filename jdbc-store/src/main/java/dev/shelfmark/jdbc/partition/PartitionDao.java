@@ -4,6 +4,8 @@ import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.connection.RowReader;
 import dev.shelfmark.jdbc.connection.Session;
+import dev.shelfmark.jdbc.connection.StampColumn;
+import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -30,7 +32,9 @@ public final class PartitionDao {
     public static final String HEAD = """
             with head as materialized (
               select p.partition_id as id, p.version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
-                     highest.epochs, highest.offsets
+                     highest.epochs, highest.offsets,
+            """ + StampColumn.SELECTED + """
+
               from <schema>.topic_partition p
               cross join lateral (
                 select array_agg(e.leader_epoch) as epochs, array_agg(e.highest_offset) as offsets
@@ -39,7 +43,7 @@ public final class PartitionDao {
               ) highest
               where p.cluster_id = :clusterId and p.topic_id = :topicId and p.partition = :partition
             )
-            select h.version as head_version, h.topic_name, h.live_segments, h.max_offset_span, h.deletion,
+            select h.version as head_version, h.stamp, h.topic_name, h.live_segments, h.max_offset_span, h.deletion,
                    array_send(h.epochs) as highest_epochs, array_send(h.offsets) as highest_offsets,
             """ + SegmentColumns.SELECTED + """
             from head h
@@ -48,7 +52,7 @@ public final class PartitionDao {
 
     private static final String SEGMENTS = """
             union all
-            select null, null, null, null, null, null, null,
+            select null, null, null, null, null, null, null, null,
             """ + SegmentColumns.SELECTED + """
             from head h
             """;
@@ -80,7 +84,7 @@ public final class PartitionDao {
             """;
 
     private static final String LIVE_HOLDING = LIVE + """
-            and s.start_offset between :offset - (select max_offset_span from head) and :offset and s.end_offset >= :offset
+            and s.start_offset between :offset - (select max_offset_span from head) and :lastOffset and s.end_offset >= :offset
             """;
 
     public static final String FINISHED_HOLDING = HEAD + LIVE_HOLDING + "and s.state = 1 ";
@@ -102,14 +106,16 @@ public final class PartitionDao {
 
     /** The versions of many partitions. Probes the unique key once for each, for the same reason as {@link #BY_ID}. */
     public static final String VERSIONS = """
-            select wanted.ordinal, p.version
+            select wanted.ordinal, found.version, found.stamp
             from unnest(:topicIds, :partitions) with ordinality as wanted (topic_id, partition, ordinal)
             cross join lateral (
-              select t.version
-              from <schema>.topic_partition t
-              where t.cluster_id = :clusterId and t.topic_id = wanted.topic_id and t.partition = wanted.partition
+              select p.version,
+            """ + StampColumn.SELECTED + """
+
+              from <schema>.topic_partition p
+              where p.cluster_id = :clusterId and p.topic_id = wanted.topic_id and p.partition = wanted.partition
               limit 1
-            ) p
+            ) found
             """;
 
     /** Rows per round trip within a transaction. In autocommit mode, the driver fetches all rows at once. */
@@ -142,7 +148,13 @@ public final class PartitionDao {
         } else if (selection instanceof Selection.Holding holding) {
             long offset = Math.max(-1, holding.offset());
             return new Select(
-                    "read.holding", holding.finishedOnly() ? FINISHED_HOLDING : HOLDING, Map.of("offset", offset));
+                    "read.holding",
+                    holding.finishedOnly() ? FINISHED_HOLDING : HOLDING,
+                    Map.of("offset", offset, "lastOffset", offset));
+        } else if (selection instanceof Selection.Overlapping range) {
+            Map<String, Object> values =
+                    Map.of("offset", Math.max(-1, range.firstOffset()), "lastOffset", range.lastOffset());
+            return new Select("read.overlapping", FINISHED_HOLDING, values);
         } else if (selection instanceof Selection.WithTxnIndex page) {
             Selection.Position after = page.after() == null ? START : page.after();
             Map<String, Object> values = Map.of(
@@ -166,7 +178,8 @@ public final class PartitionDao {
                 .reduceResultSet(PartitionHead.NEW, (head, row, context) -> {
                     session.countRows(1);
                     if (row.getObject("head_version") != null) {
-                        return checked(row, Rows::head);
+                        return checked(row, Rows::head)
+                                .withStamp(database.stampColumn().read(row));
                     }
                     segments.accept(checked(row, SegmentColumns::read));
                     return head;
@@ -184,14 +197,16 @@ public final class PartitionDao {
         }
     }
 
-    /** Returns the versions of those partitions that have a head. */
-    public Map<PartitionKey, Long> versions(String clusterId, List<PartitionKey> keys) {
+    /** Returns the last commits of those partitions that have a head. */
+    public Map<PartitionKey, CommitId> versions(String clusterId, List<PartitionKey> keys) {
         return database.run(Request.read("read.versions", clusterId), session -> {
             Query query = session.query(VERSIONS).bind("clusterId", clusterId);
             Columns.arrays(query, keys)
                     .ids("topicIds", PartitionKey::topicId)
                     .ints("partitions", PartitionKey::partition);
-            return query.map(session.counting(row -> Map.entry(keys.get(row.getInt(1) - 1), row.getLong(2))))
+            return query.map(session.counting(row -> Map.entry(
+                            keys.get(row.getInt(1) - 1),
+                            new CommitId(row.getLong(2), database.stampColumn().read(row)))))
                     .collectToMap(Map.Entry::getKey, Map.Entry::getValue);
         });
     }

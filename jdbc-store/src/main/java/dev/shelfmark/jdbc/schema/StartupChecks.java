@@ -86,7 +86,7 @@ public final class StartupChecks {
     public void requireVersion() {
         int found = database.run(VERIFY, StartupChecks::version);
         SchemaVersion.CURRENT.require(found, schema);
-        database.versioned().assumeVersion(found);
+        database.stampColumn().onSchemaVersion(found);
     }
 
     /** Throws if only an earlier release can upgrade the schema. */

@@ -11,6 +11,7 @@ import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
 import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentState;
@@ -138,13 +139,14 @@ final class FencedServerTest {
         try (CatalogueStore store = store();
                 CatalogueListing listing = new JdbcStoreProvider().open(context).listing()) {
             BatchVersionReader versions = (BatchVersionReader) store;
-            assertThat(versions.versions(key.clusterId(), List.of(key))).isEqualTo(Map.of(key, 1L));
+            assertThat(versions.versions(key.clusterId(), List.of(key)))
+                    .isEqualTo(Map.of(key, new CommitId(1, CommitId.NO_STAMP)));
             assertThat(listing.segments(key, CatalogueListing.Kept.LIVE, null, 10)
                             .items())
                     .isEmpty();
             switchOver();
-            afterTwoFailuresAtMost(() ->
-                    assertThat(versions.versions(key.clusterId(), List.of(key))).isEqualTo(Map.of(key, 2L)));
+            afterTwoFailuresAtMost(() -> assertThat(versions.versions(key.clusterId(), List.of(key)))
+                    .isEqualTo(Map.of(key, new CommitId(2, CommitId.NO_STAMP))));
             afterTwoFailuresAtMost(() -> assertThat(listing.segments(key, CatalogueListing.Kept.LIVE, null, 10)
                             .items())
                     .hasSize(1));

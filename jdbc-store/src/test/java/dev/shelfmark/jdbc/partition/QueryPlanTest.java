@@ -123,6 +123,8 @@ final class QueryPlanTest {
                 Map.entry("clusterId", "'c'::text"),
                 Map.entry("topicId", "'00000000-0000-0000-0000-000000000001'::uuid"),
                 Map.entry("partition", "0::int"),
+                Map.entry("stamp", "1::bigint"),
+                Map.entry("expectedStamp", "1::bigint"),
                 Map.entry("since", "0::bigint"),
                 Map.entry("segmentIds", "array[]::uuid[]"),
                 Map.entry("topicIds", "array[]::uuid[]"),
@@ -135,6 +137,7 @@ final class QueryPlanTest {
         for (int i = 0; i < more.length; i += 2) {
             values.put(more[i], more[i + 1]);
         }
+        values.put("lastOffset", values.get("offset"));
         return values;
     }
 

@@ -7,6 +7,7 @@ import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
 import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
@@ -68,11 +69,12 @@ final class RoundTripTest {
         PartitionKey unheard = Fixtures.partition();
         PartitionKey elsewhere = new PartitionKey("another-cluster", first.topicId(), first.partition());
         Fixtures.commit(store, first, 0, Fixtures.segment(0, SegmentState.COPY_SEGMENT_STARTED, 1));
-        store.commit(second, new PartitionCommit(0, Fixtures.head(7), List.of(), List.of()));
+        store.commit(second, new PartitionCommit(0, Fixtures.head(7).withStamp(42), List.of(), List.of()));
         store.commit(elsewhere, new PartitionCommit(0, Fixtures.head(9), List.of(), List.of()));
 
         assertThat(((BatchVersionReader) store).versions(first.clusterId(), List.of(second, unheard, first)))
-                .containsExactlyInAnyOrderEntriesOf(Map.of(first, 1L, second, 7L));
+                .containsExactlyInAnyOrderEntriesOf(
+                        Map.of(first, new CommitId(1, CommitId.NO_STAMP), second, new CommitId(7, 42)));
         assertThat(((BatchVersionReader) store).versions(first.clusterId(), List.of()))
                 .isEmpty();
     }

@@ -43,8 +43,11 @@ import org.junit.jupiter.api.Test;
 /** The schema comes to be, stays, and is refused when it is not ours. */
 final class MigrationTest {
 
-    private static final List<String> STEPS =
-            List.of("schema version 1: catalogue", "schema version 2: typed reports", "audit views");
+    private static final List<String> STEPS = List.of(
+            "schema version 1: catalogue",
+            "schema version 2: typed reports",
+            "schema version 3: commit stamps",
+            "audit views");
 
     @Test
     void migratingTwiceDoesNothingTheSecondTime() {

@@ -401,6 +401,7 @@ final class PrivilegesTest {
                     .containsExactly(
                             "schema version 1: catalogue",
                             "schema version 2: typed reports",
+                            "schema version 3: commit stamps",
                             "audit views",
                             "privileges of a broker: shelfmark_broker",
                             "privileges of an auditor: shelfmark_auditor");

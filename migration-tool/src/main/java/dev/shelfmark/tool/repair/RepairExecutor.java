@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -99,8 +100,8 @@ final class RepairExecutor {
     private boolean putHead(PartitionKey key, Finding.PutHead put) {
         PartitionHead head = put.head();
         retry(() -> {
-            store.commit(key, new PartitionCommit(put.expectedVersion(), head, List.of(), List.of()));
-            store.commit(key, advance(head, Map.of()));
+            send(key, new PartitionCommit(put.expectedVersion(), head, List.of(), List.of()));
+            send(key, advance(head, Map.of()));
         });
         try {
             return store.listing().head(key).version() > head.version();
@@ -125,7 +126,7 @@ final class RepairExecutor {
                 proved.deletion(),
                 Collections.emptyNavigableMap());
         // A conflict may be that of a repeated attempt, so the read decides.
-        retry(() -> store.commit(place.key(), new PartitionCommit(proved.version(), next, List.of(), List.of())));
+        retry(() -> send(place.key(), new PartitionCommit(proved.lastCommit(), next, List.of(), List.of())));
         return store.listing().head(place.key()).version() >= version;
     }
 
@@ -138,7 +139,7 @@ final class RepairExecutor {
 
     private static PartitionCommit advance(PartitionHead head, Map<Integer, Long> raised) {
         PartitionHead next = head.with(head.version() + 1, new TreeMap<>(raised));
-        return new PartitionCommit(head.version(), next, List.of(), List.of());
+        return new PartitionCommit(head.lastCommit(), next, List.of(), List.of());
     }
 
     private void putRows(List<Finding> batch, Set<Finding> failed) {
@@ -224,15 +225,19 @@ final class RepairExecutor {
                 changes.add(change);
             }
         }
-        return new PartitionCommit(commit.expectedVersion(), commit.head(), commit.segments(), changes);
+        return new PartitionCommit(commit.expected(), commit.head(), commit.segments(), changes);
     }
 
     /** Makes {@link #retry} try again after a conflict. */
     private void commit(PartitionKey key, PartitionCommit commit) {
-        if (!(store.commit(key, commit) instanceof CommitResult.Committed)) {
+        if (!(send(key, commit) instanceof CommitResult.Committed)) {
             throw new StoreException.Unavailable(
                     "partition " + key + " keeps changing; run the same command again", null);
         }
+    }
+
+    private CommitResult send(PartitionKey key, PartitionCommit commit) {
+        return store.commit(key, commit.stamped(ThreadLocalRandom.current()));
     }
 
     private void retry(Runnable attempt) {

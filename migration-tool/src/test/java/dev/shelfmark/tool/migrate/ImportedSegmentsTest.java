@@ -54,8 +54,8 @@ class ImportedSegmentsTest {
         BatchVersionReader versions = (clusterId, keys) -> keys.stream()
                 .map(key -> Map.entry(
                         key,
-                        store.read(key, new Selection.HeadOnly(), unused -> {}).version()))
-                .filter(version -> version.getValue() > 0)
+                        store.read(key, new Selection.HeadOnly(), unused -> {}).lastCommit()))
+                .filter(commit -> commit.getValue().version() > 0)
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
         return (CatalogueStore) Proxy.newProxyInstance(
                 CatalogueStore.class.getClassLoader(),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.compat.store.TestPartition.Snapshot;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
@@ -56,6 +57,36 @@ public abstract class CommittingContract extends StoreContract {
             assertThat(partition.read(new Selection.ChangedSince(0))).isEqualTo(before);
         }
         partition.apply(next);
+    }
+
+    @Test
+    @DisplayName("A commit that was decided on another commit with the same version changes nothing")
+    void wrongStamp() {
+        partition.apply(stamped(partition.next(Map.of(1, 9L), Segments.finished(0, 9)), CommitId.NO_STAMP, 7));
+        Snapshot before = partition.read(new Selection.All());
+        assertThat(before.head().stamp()).isEqualTo(7);
+        PartitionCommit next = partition.next(Map.of(1, 19L), Segments.finished(10, 19));
+
+        assertThat(partition.commit(stamped(next, 8, 9))).isEqualTo(CONFLICT);
+        assertThat(partition.read(new Selection.All())).isEqualTo(before);
+
+        partition.apply(stamped(next, 7, Long.MAX_VALUE - 1));
+        assertThat(partition.read(new Selection.ChangedSince(2)).head().stamp()).isEqualTo(Long.MAX_VALUE - 1);
+    }
+
+    @Test
+    @DisplayName("Where the head or the commit has no stamp, the version decides")
+    void noStamp() {
+        partition.putOne(Segments.finished(0, 9));
+        partition.apply(stamped(partition.next(Map.of(), Segments.finished(10, 19)), 7, 8));
+        partition.apply(stamped(partition.next(Map.of(), Segments.finished(20, 29)), CommitId.NO_STAMP, 9));
+
+        assertThat(partition.head().lastCommit()).isEqualTo(new CommitId(3, 9));
+    }
+
+    private static PartitionCommit stamped(PartitionCommit commit, long expectedStamp, long stamp) {
+        CommitId expected = new CommitId(commit.expectedVersion(), expectedStamp);
+        return new PartitionCommit(expected, commit.head().withStamp(stamp), commit.segments(), commit.changes());
     }
 
     /** Returns the same commit with another expected version. */

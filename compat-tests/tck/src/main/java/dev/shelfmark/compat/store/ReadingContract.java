@@ -50,6 +50,7 @@ public abstract class ReadingContract extends StoreContract {
                 new Selection.ChangedSince(0),
                 new Selection.ById(Set.of(id)),
                 new Selection.Holding(5),
+                new Selection.Overlapping(0, 5),
                 new Selection.WithTxnIndex(5, 10, null));
     }
 
@@ -135,6 +136,12 @@ public abstract class ReadingContract extends StoreContract {
                     .as("holding " + offset)
                     .containsExactlyInAnyOrderElementsOf(live.stream()
                             .filter(segment -> segment.holds(sought))
+                            .toList());
+            assertThat(partition.select(new Selection.Overlapping(offset, offset + 12)))
+                    .as("overlapping 13 offsets from " + offset)
+                    .containsExactlyInAnyOrderElementsOf(live.stream()
+                            .filter(segment -> segment.finished() && segment.endOffset() >= sought)
+                            .filter(segment -> segment.startOffset() <= sought + 12)
                             .toList());
         }
         assertThat(partition.select(new Selection.Holding(Long.MAX_VALUE))).isEmpty();

@@ -1,0 +1,29 @@
+package dev.shelfmark.store;
+
+import java.util.random.RandomGenerator;
+
+/**
+ * Names the last commit of a partition. The version alone does not: after the database has lost commits, other commits can
+ * reach the same version. So each commit also has a random stamp.
+ *
+ * @param version the version that the commit made; 0 if the partition was never written
+ * @param stamp the commit's stamp, or {@link #NO_STAMP}
+ */
+public record CommitId(long version, long stamp) {
+
+    /** The stamp of what was imported, written by release 0.2, or stored in a schema that has no place for a stamp. */
+    public static final long NO_STAMP = 0;
+
+    /** Of a partition that was never written. */
+    public static final CommitId NONE = new CommitId(0, NO_STAMP);
+
+    /** Returns a stamp for a new commit. */
+    public static long newStamp(RandomGenerator random) {
+        return random.nextLong(NO_STAMP + 1, Long.MAX_VALUE);
+    }
+
+    /** Whether both name the same commit. If one has no stamp, only the versions can tell. */
+    public boolean matches(CommitId other) {
+        return version == other.version && (stamp == other.stamp || stamp == NO_STAMP || other.stamp == NO_STAMP);
+    }
+}
