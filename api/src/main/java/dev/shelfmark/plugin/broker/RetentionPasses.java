@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A pass of retention lists the partition, adds up the sizes, walks the lists of the epochs up to the first segment to
  * keep, moves the log start offset, and then deletes one segment after the other. Segments below the log start offset
  * count towards the size, but their deletion does not lower it. So a pass that meets some gives up as many records again.
- * It meets some after a deletion has failed, after another leader was interrupted, and when deleted rows come back.
+ * It meets some after a deletion has failed, after another leader was interrupted, when deleted rows come back, and after
+ * the deletion of a segment within which another one lies.
  *
  * <p>Kafka does not tell the log start offset. So <b>a pass may count tiered segments only if it finds those that this
  * leader's last pass has left</b>, and newer ones. Any other pass sees them {@link Uncounted}, and removes only what lies
@@ -132,6 +133,11 @@ public final class RetentionPasses {
         /** What it has found, without what it has deleted; null unless it has found what it may. */
         private volatile @Nullable SegmentDigest remaining;
 
+        /** Whether one segment lies within another, as after a leader change. Deleting the outer one may leave the inner one behind. */
+        private boolean hasNestedSegments;
+
+        private @Nullable RemoteLogSegmentMetadata withHighestEnd;
+
         Pass(TopicIdPartition partition, Term term) {
             this.partition = partition;
             this.term = term;
@@ -157,10 +163,22 @@ public final class RetentionPasses {
                 public RemoteLogSegmentMetadata next() {
                     RemoteLogSegmentMetadata segment = segments.next();
                     found.add(segment);
+                    noteNesting(segment);
                     return segment;
                 }
             };
             return expected == null ? Uncounted.ofPartition(digested) : digested;
+        }
+
+        /** Finds all nesting in a list that is ordered by start offset, as the catalogue's is. */
+        private void noteNesting(RemoteLogSegmentMetadata segment) {
+            RemoteLogSegmentMetadata outer = withHighestEnd;
+            if (outer == null || segment.endOffset() > outer.endOffset()) {
+                withHighestEnd = segment;
+            } else if (segment.startOffset() >= outer.startOffset()
+                    && segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
+                hasNestedSegments = true;
+            }
         }
 
         private void onListed() {
@@ -187,7 +205,7 @@ public final class RetentionPasses {
             // If the remote storage fails to delete, no further update comes.
             term.left = null;
             return write.thenRun(() -> {
-                SegmentDigest before = remaining;
+                SegmentDigest before = hasNestedSegments ? null : remaining;
                 if (before != null && update.state() == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED) {
                     remaining = before.without(update.remoteLogSegmentId());
                     term.left = remaining;

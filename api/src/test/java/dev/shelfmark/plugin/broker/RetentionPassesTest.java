@@ -134,6 +134,29 @@ final class RetentionPassesTest {
     }
 
     @Test
+    void aSegmentWithinADeletedOneCostsNoRecord() {
+        // It holds the offsets 0 to 2, and has the size of any other.
+        RemoteLogSegmentMetadata outer = new RemoteLogSegmentMetadata(
+                RemoteLogSegmentId.generateNew(ORDERS),
+                0,
+                2,
+                0,
+                1,
+                0,
+                BYTES,
+                Optional.empty(),
+                COPY_SEGMENT_FINISHED,
+                Map.of(0, 0L));
+        rows.set(0, outer);
+        // The model reverses the rows again, so it lists them in order, as the catalogue does.
+        Collections.reverse(rows);
+        limit = 9 * BYTES;
+
+        assertThat(run(5)).isEqualTo(3);
+        assertThat(rows).hasSize(7);
+    }
+
+    @Test
     void failingDeletionsCostNoRecord() {
         deletionsUntilFailure = 1;
         assertThat(run(5)).isEqualTo(4);
