@@ -24,6 +24,13 @@ groups:
         annotations:
           summary: "Broker {{ $labels.broker }}: the catalogue does not answer"
           description: "Nothing tiered can be read or uploaded. The broker's log names the reason after 'the catalogue is not ready'."
+      - alert: ShelfmarkJournalNotWritable
+        expr: shelfmark_journal_writable == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Broker {{ $labels.broker }} cannot write its journal"
+          description: "If the broker stops and the database then loses commits, records can be lost. Its log names the file and the cause."
       - alert: ShelfmarkPartitionsQuarantined
         expr: shelfmark_quarantined_partitions > 0
         for: 2m

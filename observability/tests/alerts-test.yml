@@ -162,6 +162,21 @@ tests:
             exp_annotations:
               summary: "No check of the catalogue has ended for three hours"
               description: "'shelfmark check --metrics' fails or does not run: its output says why."
+  - name: a journal that cannot be written, and one that can again at its next try
+    interval: 1m
+    input_series:
+      - series: shelfmark_journal_writable{broker="1"}
+        values: 1 0x5
+      - series: shelfmark_journal_writable{broker="2"}
+        values: 1 1 1 0 1 1
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: ShelfmarkJournalNotWritable
+        exp_alerts:
+          - exp_labels: {severity: critical, broker: "1"}
+            exp_annotations:
+              summary: "Broker 1 cannot write its journal"
+              description: "If the broker stops and the database then loses commits, records can be lost. Its log names the file and the cause."
   - name: a quarantine that lasts, and one that a leader ends by itself
     interval: 1m
     input_series:
@@ -183,7 +198,7 @@ tests:
     input_series:
       - series: shelfmark_anomalies{cluster="c",kind="ORPHAN"}
         values: 7x4
-      - series: shelfmark_anomalies{cluster="c",kind="HEALING"}
+      - series: shelfmark_anomalies{cluster="c",kind="EXPIRED_ROW"}
         values: 1x4
       - series: shelfmark_anomalies{cluster="c",kind="ONLY_LOCAL"}
         values: _ _ 1x2

@@ -124,8 +124,16 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
             TopicIdPartition partition, int epoch, long offset) throws RemoteStorageException {
         return read(
                 "lookup",
-                catalogue -> catalogue.lookup(key(partition), epoch, offset, toKafka(partition)),
+                catalogue -> lookup(catalogue, key(partition), epoch, offset).map(toKafka(partition)),
                 topic -> topic.remoteLogSegmentMetadata(partition, epoch, offset));
+    }
+
+    /** A consumer's lookup drops no local data. Any other may be the one with which a replica starts its log. */
+    private Optional<SegmentRecord> lookup(SegmentCatalogue catalogue, PartitionKey key, int epoch, long offset) {
+        Optional<SegmentRecord> found = catalogue.lookup(key, epoch, offset, Function.identity());
+        return BrokerThread.current() == BrokerThread.REMOTE_READER
+                ? found
+                : plugin().failover().journalled(key, found);
     }
 
     @Override
@@ -141,9 +149,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     public Optional<Long> highestOffsetForEpoch(TopicIdPartition partition, int epoch) throws RemoteStorageException {
         Optional<Long> highest = read(
                 "highest-offset",
-                catalogue -> BrokerThread.current() == BrokerThread.FOLLOWER
-                        ? polls.highestOffset(catalogue, key(partition), epoch)
-                        : catalogue.highestOffset(key(partition), epoch),
+                catalogue -> highestOffset(catalogue, key(partition), epoch),
                 topic -> topic.highestOffsetForEpoch(partition, epoch));
         // An answer from the topic counts too: Kafka does not ask again after a cutover.
         if (highest.isPresent() && BrokerThread.current() == BrokerThread.FOLLOWER) {
@@ -152,6 +158,13 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
             retentionGuard.onHighestOffsetKnown(partition);
         }
         return highest;
+    }
+
+    private Optional<Long> highestOffset(SegmentCatalogue catalogue, PartitionKey key, int epoch) {
+        Optional<Long> highest = BrokerThread.current() == BrokerThread.FOLLOWER
+                ? polls.highestOffset(catalogue, key, epoch)
+                : catalogue.highestOffset(key, epoch);
+        return plugin().failover().journalled(key, epoch, highest);
     }
 
     @Override

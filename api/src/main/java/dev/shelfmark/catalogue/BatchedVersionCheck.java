@@ -69,10 +69,9 @@ final class BatchedVersionCheck {
                 List<PartitionKey> keys = List.copyOf(partitions.keySet());
                 Map<PartitionKey, CommitId> versions = reads.call(
                         "the versions of " + keys.size() + " partitions",
-                        () -> reads.versions.trust().read(() -> store.versions(clusterId, keys)),
+                        () -> reads.trust.read(() -> store.versions(clusterId, keys)),
                         idleTimeout.toNanos());
-                // After the store was rolled back, an equal version proves nothing.
-                partitions.keySet().removeIf(reads.versions::isRefused);
+
                 partitions.forEach(
                         (key, partition) -> partition.confirmVersion(versions.getOrDefault(key, CommitId.NONE), began));
             }

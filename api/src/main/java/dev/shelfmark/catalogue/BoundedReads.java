@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class BoundedReads {
 
     final CatalogueStore store;
-    final SeenVersions versions;
+    final StoreTrust trust;
     final Ticker ticker;
     final Supplier<ReadPolicy> readPolicy;
     private final Executor threads;
@@ -32,35 +32,44 @@ public final class BoundedReads {
     /**
      * Creates reads that use the system clock. Does not close the store.
      *
-     * @param versions what this broker has seen, also before its last start
+     * @param trust whether the store may be used
      * @param threads run the reads. With {@code Runnable::run} the caller waits as long as the store does
      * @param readPolicy returns how long the calling thread may wait
      */
-    public BoundedReads(
-            CatalogueStore store, SeenVersions versions, Executor threads, Supplier<ReadPolicy> readPolicy) {
-        this(store, versions, threads, readPolicy, Ticker.SYSTEM);
+    public BoundedReads(CatalogueStore store, StoreTrust trust, Executor threads, Supplier<ReadPolicy> readPolicy) {
+        this(store, trust, threads, readPolicy, Ticker.SYSTEM);
     }
 
     /** Creates reads with a clock, which the catalogue that is built on them uses too. */
     public BoundedReads(
-            CatalogueStore store,
-            SeenVersions versions,
-            Executor threads,
-            Supplier<ReadPolicy> readPolicy,
-            Ticker ticker) {
+            CatalogueStore store, StoreTrust trust, Executor threads, Supplier<ReadPolicy> readPolicy, Ticker ticker) {
         this.store = store;
-        this.versions = versions;
+        this.trust = trust;
         this.ticker = ticker;
         this.threads = threads;
         this.readPolicy = readPolicy;
+    }
+
+    /** Returns the store. */
+    public CatalogueStore store() {
+        return store;
+    }
+
+    /** Returns whether the store may be used. */
+    public StoreTrust trust() {
+        return trust;
+    }
+
+    /** Same as {@link CatalogueStore#read}, but gives up if the store is silent for longer than the calling thread may wait. */
+    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+        return read(key, selection, segments, readPolicy.get().idleTimeout().toNanos());
     }
 
     /**
      * Same as {@link CatalogueStore#read}, but gives up if the store is silent.
      *
      * @param idleTimeoutNanos how long the store may return nothing, including the time until a thread is free for the read
-     * @throws StoreException.Corrupt also if the store was rolled back to an earlier version: see {@link SeenVersions}
-     * @throws StoreException.Unavailable also if the store was silent for that time
+     * @throws StoreException.Unavailable also if the store is not trusted, or was silent for that time
      * @throws CatalogueException.Busy if most of that time passed before a thread was free
      */
     PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments, long idleTimeoutNanos) {
@@ -69,7 +78,17 @@ public final class BoundedReads {
             attempt.recordRow();
             segments.accept(segment);
         };
-        return attempt.run("partition " + key, () -> versions.read(store, key, selection, watched), idleTimeoutNanos);
+        return attempt.run("partition " + key, () -> readOnThisThread(key, selection, watched), idleTimeoutNanos);
+    }
+
+    /** Reads for a caller that may wait as long as the store takes. */
+    PartitionHead readOnThisThread(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+        PartitionHead head = trust.read(() -> store.read(key, selection, segments));
+        if (head.version() == 0 && !head.storedOffsets().isEmpty()) {
+            throw new StoreException.Corrupt(
+                    "partition " + key + " has records, but no head; run 'shelfmark repair'", null);
+        }
+        return head;
     }
 
     /** Runs any other read of the store, and gives up if it takes longer than {@code idleTimeoutNanos}. */

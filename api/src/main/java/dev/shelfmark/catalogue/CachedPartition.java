@@ -93,7 +93,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
      *
      * @param waitNanos how long to wait for another thread, and how long the store may be silent
      * @throws CatalogueException.TimedOut if another thread holds the lock for too long
-     * @throws StoreException if the store cannot be read, or was rolled back to an earlier version
+     * @throws StoreException if the store cannot be read
      */
     PartitionIndex refresh(long checkedAtOrAfterNanos, long waitNanos) {
         PartitionIndex known = checkedSince(checkedAtOrAfterNanos);
@@ -197,7 +197,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     /**
      * Decides on events from the cached partition, without reading the store.
      *
-     * @return the result, or empty if nothing is cached or another thread holds the lock
+     * @return the result, or empty if nothing is cached, it has expired, or another thread holds the lock
      */
     Optional<PartitionUpdate> prepareUpdate(String topicName, List<MetadataEvent> events) {
         if (!lock.tryLock()) {
@@ -205,7 +205,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
         }
         try {
             View current = view;
-            if (current == null) {
+            if (current == null || !current.isCheckedSince(notBeforeNanos)) {
                 return Optional.empty();
             }
             PartitionUpdate update = new PartitionUpdate(

@@ -39,20 +39,20 @@ public final class CommitLoop {
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(5), Duration.ofSeconds(1));
 
     private final CatalogueStore store;
-    private final SeenVersions versions;
-    private final CommitJournal journal;
+    private final BoundedReads reads;
+    private final PartitionGuard guard;
     private final Ticker ticker;
     private final Cache<PartitionKey, CachedPartition> cache;
     private final CatalogueListener listener;
 
     CommitLoop(
             BoundedReads reads,
-            CommitJournal journal,
+            PartitionGuard guard,
             Cache<PartitionKey, CachedPartition> cache,
             CatalogueListener listener) {
-        this.journal = journal;
+        this.guard = guard;
         this.store = reads.store;
-        this.versions = reads.versions;
+        this.reads = reads;
         this.ticker = reads.ticker;
         this.cache = cache;
         this.listener = listener;
@@ -83,26 +83,28 @@ public final class CommitLoop {
 
     private List<WriteOutcome> writeBatch(
             PartitionKey key, String topicName, List<MetadataEvent> events, Deadline deadline) {
-        // A commit on top of an older catalogue would make it diverge from the remote storage permanently.
-        versions.requireUsable(key);
+
         Optional<PartitionUpdate> fromMemory = prepareFromCache(key, topicName, events);
         PartitionUpdate unanswered = null;
         for (int attempt = 1; ; attempt++) {
             StoreException failure;
             try {
+                PartitionGuard.Check check = guard.beforeRead(key);
                 PartitionUpdate update = fromMemory.isPresent()
                         ? fromMemory.get()
                         : prepareFromStore(key, topicName, events, attempt == 1);
                 fromMemory = Optional.empty();
+                // A commit on top of a loss would hide it.
+                check.requireComplete(update.base());
                 if (unanswered != null && unanswered.isFoundBy(update)) {
                     // Deciding again on the result would refuse the first of several steps of a segment.
-                    return unanswered.outcomes();
+                    return acknowledge(key, unanswered);
                 }
                 update.withdrawOffsetsIfTieringEnded();
                 Optional<PartitionCommit> commit = update.commit();
                 unanswered = commit.isPresent() ? update : unanswered;
                 if (commit.isEmpty() || commit(key, commit.get().stamped(ticker.jitter()), update.head())) {
-                    return update.outcomes();
+                    return acknowledge(key, update);
                 }
                 listener.conflicted();
                 failure = new StoreException.Unavailable(
@@ -117,6 +119,11 @@ public final class CommitLoop {
             }
             pause(attempt, deadline, failure);
         }
+    }
+
+    private List<WriteOutcome> acknowledge(PartitionKey key, PartitionUpdate update) {
+        guard.beforeAcknowledging(key, update);
+        return update.outcomes();
     }
 
     /**
@@ -153,8 +160,8 @@ public final class CommitLoop {
             }
         }
         Map<UUID, SegmentRecord> stored = new HashMap<>();
-        PartitionHead head =
-                versions.read(store, key, new Selection.ById(ids), segment -> stored.put(segment.segmentId(), segment));
+        PartitionHead head = reads.readOnThisThread(
+                key, new Selection.ById(ids), segment -> stored.put(segment.segmentId(), segment));
         // This broker's lists must show what it reports as done, even if an earlier attempt did it.
         ifCached(key).ifPresent(cached -> cached.expireUnlessAt(head.lastCommit()));
         PartitionUpdate update = new PartitionUpdate(head, stored::get);
@@ -168,11 +175,12 @@ public final class CommitLoop {
         ifCached(key).ifPresent(cached -> cached.onSending(commit));
         CommitResult result;
         try {
-            result = journal.commit(store, key, commit);
+            reads.trust.require();
+            result = store.commit(key, commit);
         } catch (RuntimeException | Error e) {
             // The commit may have been applied, so the cache may be outdated. A commit that only begins copies affects
             // no lookup; after it, readers need not wait for the store.
-            if (CommitJournal.mayBeApplied(e) && !beginsCopies(commit)) {
+            if (mayBeApplied(e) && !beginsCopies(commit)) {
                 ifCached(key).ifPresent(CachedPartition::expire);
             }
             throw e;
@@ -181,12 +189,17 @@ public final class CommitLoop {
             ifCached(key).ifPresent(CachedPartition::expire);
             return false;
         }
-        versions.recordVersion(key, after.version());
+
         // Get the cached partition only now: one that was loaded meanwhile may have been read before this commit.
         ifCached(key)
                 .ifPresent(cached ->
                         cached.applyCommit(commit, after.withStamp(commit.head().stamp()), sentAt));
         return true;
+    }
+
+    /** Any failure that the store did not report, for example an OutOfMemoryError, leaves the outcome unknown too. */
+    private static boolean mayBeApplied(Throwable failure) {
+        return failure instanceof StoreException.OutcomeUnknown || !(failure instanceof StoreException);
     }
 
     private static boolean beginsCopies(PartitionCommit commit) {

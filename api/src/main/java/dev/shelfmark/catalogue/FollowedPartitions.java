@@ -36,13 +36,13 @@ final class FollowedPartitions {
     private static final Duration MAX_AGE = Duration.ofMinutes(5);
 
     private final Map<PartitionKey, Followed> partitions = new ConcurrentHashMap<>();
-    private final SeenVersions versions;
+
     private final Ticker ticker;
     private final BatchedVersionCheck batchedCheck;
     private final boolean sharesChecks;
 
     FollowedPartitions(BoundedReads reads) {
-        this.versions = reads.versions;
+
         this.ticker = reads.ticker;
         this.batchedCheck = new BatchedVersionCheck(reads, MAX_AGE);
         this.sharesChecks = reads.store instanceof BatchVersionReader;
@@ -52,14 +52,17 @@ final class FollowedPartitions {
      * Returns a partition's highest offsets by epoch.
      *
      * @param idleTimeout how long a shared check may take
+     * @param check judges an answer that is repeated
      * @param read reads the partition's head from the store
      */
-    Map<Integer, Long> poll(PartitionKey key, Duration idleTimeout, Supplier<PartitionIndex> read) {
+    Map<Integer, Long> poll(
+            PartitionKey key, Duration idleTimeout, PartitionGuard.Check check, Supplier<PartitionIndex> read) {
         Followed last = partitions.get(key);
         if (last != null && sharesChecks && last.needsCheck()) {
             batchedCheck.check(key.clusterId(), () -> last.needsCheck() ? batchFor(key, last) : Map.of(), idleTimeout);
         }
-        if (last != null && versions.isLatest(key, last.head) && last.takeAnswer()) {
+        if (last != null && last.takeAnswer()) {
+            check.requireUnlocked(last.head);
             return last.highestOffsets;
         }
         long began = ticker.nanoTime();

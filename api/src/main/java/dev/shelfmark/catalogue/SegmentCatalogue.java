@@ -15,7 +15,6 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -47,6 +46,7 @@ public final class SegmentCatalogue {
     private static final Duration SHORT_WAIT = Duration.ofMillis(500);
 
     private final BoundedReads reads;
+    private final PartitionGuard guard;
     private final Ticker ticker;
     private final CatalogueSettings settings;
     private final CatalogueListener listener;
@@ -55,9 +55,6 @@ public final class SegmentCatalogue {
     private final CommitLoop writer;
     private final BatchedVersionCheck batchedCheck;
     private final FollowedPartitions followed;
-
-    /** The partitions that {@link #prefetchVersions} found without a head. Their polls see the first upload. */
-    private final Set<PartitionKey> unwritten = ConcurrentHashMap.newKeySet();
 
     /** The partitions that this broker leads, and since when by {@link Ticker#nanoTime()}. */
     private final Map<PartitionKey, Long> led = new ConcurrentHashMap<>();
@@ -71,7 +68,7 @@ public final class SegmentCatalogue {
         this(
                 new BoundedReads(
                         store,
-                        new SeenVersions(),
+                        StoreTrust.unconditional(),
                         Runnable::run,
                         () -> new ReadPolicy(settings.readTimeout(), Duration.ZERO, true)),
                 settings,
@@ -79,25 +76,26 @@ public final class SegmentCatalogue {
                 backgroundLoads);
     }
 
-    /** Creates a catalogue that limits how long each calling thread waits, and remembers none of its commits. */
+    /** Creates a catalogue that limits how long each calling thread waits, and trusts the store. */
     public SegmentCatalogue(
             BoundedReads reads, CatalogueSettings settings, CatalogueListener listener, Executor backgroundLoads) {
-        this(reads, new CommitJournal(reads.versions.trust(), reads.ticker, 0), settings, listener, backgroundLoads);
+        this(reads, PartitionGuard.NONE, settings, listener, backgroundLoads);
     }
 
     /**
      * Creates a broker's catalogue.
      *
-     * @param journal remembers the commits
+     * @param guard refuses what a store that has lost commits would make wrong
      * @param backgroundLoads loads partitions into the cache ahead of need; may reject tasks
      */
     public SegmentCatalogue(
             BoundedReads reads,
-            CommitJournal journal,
+            PartitionGuard guard,
             CatalogueSettings settings,
             CatalogueListener listener,
             Executor backgroundLoads) {
         this.reads = reads;
+        this.guard = guard;
         this.ticker = reads.ticker;
         this.settings = settings;
         this.listener = listener;
@@ -108,7 +106,7 @@ public final class SegmentCatalogue {
                 // The cache's maintenance is short. Without this it would use the common pool.
                 .executor(Runnable::run)
                 .build();
-        this.writer = new CommitLoop(reads, journal, cache, listener);
+        this.writer = new CommitLoop(reads, guard, cache, listener);
         this.batchedCheck = new BatchedVersionCheck(reads, settings.leaderMaxStaleness());
         this.followed = new FollowedPartitions(reads);
     }
@@ -120,13 +118,17 @@ public final class SegmentCatalogue {
 
     /** Finds the finished segment to read an offset of an epoch from. See {@link PartitionIndex#lookup}. */
     public <T> Optional<T> lookup(PartitionKey key, int epoch, long offset, Function<SegmentRecord, T> mapper) {
+        PartitionGuard.Check check = guard.beforeRead(key);
         PartitionIndex cached = cachedIndex(key);
-        if (cached != null) {
-            return cached.lookup(epoch, offset, mapper);
+        PartitionIndex index =
+                cached != null ? cached : partialIndex(key, new Selection.Holding(offset, true), unused -> {});
+        Optional<T> found = index.lookup(epoch, offset, mapper);
+        if (found.isPresent()) {
+            check.requireUnlocked(index.head());
+            return found;
         }
-        PartitionIndex holding = partialIndex(key, new Selection.Holding(offset, true), unused -> {});
-        Optional<T> found = holding.lookup(epoch, offset, mapper);
-        if (found.isPresent() || !mayHaveBeenTiered(holding.head(), epoch, offset)) {
+        check.requireComplete(index.head());
+        if (cached != null || !mayHaveBeenTiered(index.head(), epoch, offset)) {
             return found;
         }
         // The segment was deleted, or its record is lost. Only the whole partition tells: it is refused if it has other
@@ -137,9 +139,11 @@ public final class SegmentCatalogue {
     /** Finds the next segment that may have a transaction index. See {@link PartitionIndex#nextWithTxnIndex}. */
     public <T> Optional<T> nextWithTxnIndex(
             PartitionKey key, int epoch, long offset, Function<SegmentRecord, T> mapper) {
+        PartitionGuard.Check check = guard.beforeRead(key);
         // Passing over a lost row would show aborted records as committed.
         PartitionIndex cached = damaged.contains(key) ? fullIndex(key) : cachedIndex(key);
         if (cached != null) {
+            check.requireComplete(cached.head());
             return cached.nextWithTxnIndex(epoch, offset, mapper);
         }
         Selection.Position after = null;
@@ -149,6 +153,7 @@ public final class SegmentCatalogue {
                     key,
                     new Selection.WithTxnIndex(offset, TXN_INDEX_PAGE, after),
                     segment -> read.add(new Selection.Position(segment.startOffset(), segment.segmentId())));
+            check.requireComplete(page.head());
             Optional<T> found = page.nextWithTxnIndex(epoch, offset, mapper);
             if (found.isPresent() || read.isEmpty() || read.last().equals(after)) {
                 return found;
@@ -184,7 +189,8 @@ public final class SegmentCatalogue {
         if (led.containsKey(key)) {
             return highestOffsets(key);
         }
-        return followed.poll(key, reads.readPolicy.get().idleTimeout(), () -> indexWithHighestOffsets(key));
+        return followed.poll(
+                key, reads.readPolicy.get().idleTimeout(), guard.beforeRead(key), () -> indexWithHighestOffsets(key));
     }
 
     private PartitionIndex indexWithHighestOffsets(PartitionKey key) {
@@ -193,14 +199,16 @@ public final class SegmentCatalogue {
             // head alone. Its first retention pass loads the partition anyway.
             return fullIndex(key);
         }
-        PartitionIndex cached = cachedIndex(key);
-        if (cached != null) {
-            return cached;
+        PartitionGuard.Check check = guard.beforeRead(key);
+        PartitionIndex index = cachedIndex(key);
+        if (index == null) {
+            index = partialIndex(key, new Selection.HeadOnly(), unused -> {});
+            if (mayHaveLostHighestOffsets(index.head())) {
+                index = partialIndex(key, new Selection.All(), unused -> {});
+            }
         }
-        PartitionIndex index = partialIndex(key, new Selection.HeadOnly(), unused -> {});
-        if (mayHaveLostHighestOffsets(index.head())) {
-            index = partialIndex(key, new Selection.All(), unused -> {});
-        }
+        // With too low an offset, a follower only keeps more on its disk.
+        check.requireUnlocked(index.head());
         return index;
     }
 
@@ -224,21 +232,6 @@ public final class SegmentCatalogue {
         return fullIndex(key).sizeInBytes(epoch);
     }
 
-    /**
-     * Reads the versions of partitions that this broker follows and has seen nothing of yet. So it notices if the store
-     * loses their records before this broker leads them.
-     */
-    public void prefetchVersions(Collection<PartitionKey> partitions) {
-        for (PartitionKey key : partitions) {
-            if (reads.versions.knows(key) || led.containsKey(key) || unwritten.contains(key)) {
-                continue;
-            }
-            if (read(key, new Selection.HeadOnly(), unused -> {}).version() == 0) {
-                unwritten.add(key);
-            }
-        }
-    }
-
     /** Records that this broker leads these partitions from now on: it may have lost them in between. Never blocks. */
     public void onBecomeLeader(Set<PartitionKey> partitions) {
         partitions.forEach(key -> led.put(key, ticker.nanoTime()));
@@ -253,14 +246,14 @@ public final class SegmentCatalogue {
     /** Records that this broker no longer has these partitions, and removes them from the cache. Never blocks. */
     public void onStopPartitions(Set<PartitionKey> partitions) {
         onBecomeFollower(partitions);
-        reads.versions.forget(partitions);
+
         damaged.removeAll(partitions);
         followed.forget(partitions);
-        unwritten.removeAll(partitions);
+
         cache.invalidateAll(partitions);
     }
 
-    /** Drops what was read of a partition, because its quarantine begins or ends. */
+    /** Drops what was read of a partition, because it was replayed or repaired. */
     public void invalidate(PartitionKey key) {
         cache.invalidate(key);
         followed.forget(Set.of(key));
@@ -276,7 +269,6 @@ public final class SegmentCatalogue {
     public void invalidateCache() {
         cache.asMap().keySet().forEach(cache::invalidate);
         followed.clear();
-        unwritten.clear();
     }
 
     /** Records that the store answered, so that reads try it again at once. */
@@ -300,9 +292,12 @@ public final class SegmentCatalogue {
         return cached != null && cached.isLoaded() ? requireNotDeleted(key, currentIndex(key, cached)) : null;
     }
 
-    /** Returns a current index, and loads the partition if necessary. */
+    /** Returns a current and complete index, and loads the partition if necessary. */
     private PartitionIndex fullIndex(PartitionKey key) {
-        return requireNotDeleted(key, currentIndex(key, cacheEntry(key)));
+        PartitionGuard.Check check = guard.beforeRead(key);
+        PartitionIndex index = currentIndex(key, cacheEntry(key));
+        check.requireComplete(index.head());
+        return requireNotDeleted(key, index);
     }
 
     /**
@@ -383,9 +378,7 @@ public final class SegmentCatalogue {
             return index;
         } catch (StoreException.Corrupt e) {
             // Nothing may be answered from what was read before.
-            if (!reads.versions.isRefused(key)) {
-                damaged.add(key);
-            }
+            damaged.add(key);
             cache.invalidate(key);
             throw e;
         } catch (StoreException | CatalogueException.TimedOut e) {

@@ -76,14 +76,14 @@ public final class StoreTrust {
     }
 
     /** Throws {@link StoreException.Unavailable} unless the store is trusted now. */
-    void require() {
+    public void require() {
         require(grant);
     }
 
     private void require(@Nullable Grant candidate) {
         if (!isCurrent(candidate)) {
             throw new StoreException.Unavailable(
-                    "this broker has not yet made sure that the database has all of the catalogue", null);
+                    "this broker has not yet made sure that the database holds its catalogue", null);
         }
     }
 }

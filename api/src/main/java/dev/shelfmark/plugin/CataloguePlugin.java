@@ -3,6 +3,7 @@ package dev.shelfmark.plugin;
 import dev.shelfmark.catalogue.BoundedReads;
 import dev.shelfmark.catalogue.CatalogueException;
 import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.catalogue.StoreTrust;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.KafkaMapping;
@@ -14,9 +15,9 @@ import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterObserver;
 import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.config.RlmmConfig;
+import dev.shelfmark.plugin.failover.Failover;
+import dev.shelfmark.plugin.guard.BrokerIdentity;
 import dev.shelfmark.plugin.guard.CatalogueGuard;
-import dev.shelfmark.plugin.healing.BrokerIdentity;
-import dev.shelfmark.plugin.healing.BrokerMemory;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.plugin.writes.WriteQueues;
 import dev.shelfmark.plugin.writes.WriteRequest;
@@ -59,7 +60,6 @@ public final class CataloguePlugin {
 
     private static final Logger LOG = LoggerFactory.getLogger(CataloguePlugin.class);
     private static final long METRICS_AFTER_MS = 1_500;
-    private static final long PREFETCH_INTERVAL_MS = 60_000;
 
     private static final int PURGE_BATCH = 1_000;
     private static final int PURGE_BATCHES_AT_ONCE = 100;
@@ -73,7 +73,8 @@ public final class CataloguePlugin {
     private final RlmmMetrics metrics;
     private final CatalogueStore store;
     private final PluginEnvironment environment;
-    private final BrokerMemory memory;
+    private final StoreTrust trust;
+    private final Failover failover;
     private final CatalogueGuard guard;
     private final SegmentCatalogue catalogue;
     private final WriteQueues writes;
@@ -100,16 +101,25 @@ public final class CataloguePlugin {
         this.store = config.provider()
                 .open(new StoreContext(
                         config.storeValues(), config.retention(), StoreContext.BROKER + config.brokerId(), metrics));
-        this.memory = BrokerMemory.empty(store, ticker);
+        this.trust = new StoreTrust(store::serverChanges);
         this.loads = environment.pool(config.brokerId(), "loader", 1, MAX_QUEUED_LOADS);
         this.readers = environment.pool(config.brokerId(), "reader", READERS, Integer.MAX_VALUE);
         BoundedReads reads = new BoundedReads(
-                store, memory.versions(), readers, () -> BrokerThread.current().readPolicy(), ticker);
-        this.catalogue = new SegmentCatalogue(reads, memory.journal(), config.catalogueSettings(), metrics, loads);
+                store, trust, readers, () -> BrokerThread.current().readPolicy(), ticker);
+        this.failover = new Failover(
+                config.clusterId(),
+                config.brokerId(),
+                config.stateDirectory(),
+                reads,
+                this::mayWrite,
+                environment,
+                partitionGuard ->
+                        new SegmentCatalogue(reads, partitionGuard, config.catalogueSettings(), metrics, loads));
+        this.catalogue = failover.catalogue();
         String process = ManagementFactory.getRuntimeMXBean().getName() + "/" + UUID.randomUUID();
         BrokerIdentity broker =
                 new BrokerIdentity(config.clusterId(), config.brokerId(), process, config.clusterStatePoll());
-        this.guard = new CatalogueGuard(store, broker, memory, catalogue, config.stateDirectory(), environment);
+        this.guard = new CatalogueGuard(store, broker, trust, failover, config.stateDirectory(), environment);
         this.watch = new ClusterWatch(store, config, broker, guard, environment);
         this.deletions = new DeletionWrites(watch, store.maxSegmentsPerCommit(), ticker);
         this.writes = new WriteQueues(
@@ -154,11 +164,7 @@ public final class CataloguePlugin {
                 interval,
                 () -> purge(() -> store.purgeDeleted(config.clusterId(), PURGE_BATCH)));
         schedulePeriodic("removing history", first, interval, () -> purge(() -> store.purgeHistory(PURGE_BATCH)));
-        schedulePeriodic(
-                "reading the versions of partitions",
-                PREFETCH_INTERVAL_MS,
-                PREFETCH_INTERVAL_MS,
-                this::prefetchVersions);
+
         LOG.info(
                 "Shelfmark {}: catalogue of cluster {} in store '{}' for broker {}",
                 ClusterWatch.VERSION,
@@ -177,6 +183,11 @@ public final class CataloguePlugin {
         return watch;
     }
 
+    /** Returns the journal and its guard. */
+    public Failover failover() {
+        return failover;
+    }
+
     /** Returns the plugin's metrics. */
     public RlmmMetrics metrics() {
         return metrics;
@@ -190,13 +201,8 @@ public final class CataloguePlugin {
         metrics.gauge("led-partitions", "partitions that this broker leads", catalogue::ledPartitions);
         metrics.gauge("cached-segments", "segments held in memory", catalogue::cachedSegments);
         metrics.gauge("waiting-writes", "writes in progress", writes::waiting);
-        metrics.gauge("quarantined-partitions", "partitions that wait for a repair", guard::quarantinedPartitions);
-        metrics.gauge("healing-rounds-total", "failovers that this broker has examined", guard.healer()::rounds);
-        metrics.gauge(
-                "changes-written-again-total",
-                "changes of segments that a failover had lost",
-                guard.healer()::changesWrittenAgain);
-        metrics.gauge("journal-records", "records kept in memory to heal a failover", memory.journal()::records);
+        metrics.gauge("healing-rounds-total", "how often another database server has answered", store::serverChanges);
+        failover.addGauges(metrics);
     }
 
     private boolean isOpen() {
@@ -206,16 +212,16 @@ public final class CataloguePlugin {
     /** Returns why nothing is answered now. The gate follows the polls; a request may notice a failover before them. */
     private Optional<String> closedBecause(long nowNanos) {
         Optional<String> reason = gate.closedBecause(nowNanos);
-        if (reason.isPresent() || memory.trust().isGranted()) {
+        if (reason.isPresent() || trust.isGranted()) {
             return reason;
         }
         watch.pollIfServerChanged();
         return Optional.of("the database has changed, and this broker is examining it");
     }
 
-    /** Returns why a write is rejected. During a healing round it is not: it waits for the end. */
+    /** Returns why a write is rejected. While a new server is examined it is not: it waits for the result. */
     private Optional<String> rejectsWritesBecause(long nowNanos) {
-        return closedBecause(nowNanos).filter(reason -> !guard.isHealing());
+        return closedBecause(nowNanos).filter(reason -> !guard.awaitsExamination());
     }
 
     private boolean mayWrite() {
@@ -225,12 +231,12 @@ public final class CataloguePlugin {
 
     /** Whether Kafka's tasks may use the catalogue for a partition. Never blocks. */
     public boolean isReady(TopicIdPartition partition) {
-        return isOpen() && !memory.versions().isRefused(key(partition));
+        return isOpen() && !failover.isQuarantined(key(partition));
     }
 
     /** Says in the heartbeat how many partitions are quarantined; empty for none. */
     private String refused() {
-        int partitions = guard.quarantinedPartitions();
+        int partitions = failover.quarantinedPartitions().size();
         return partitions == 0 ? "" : "'shelfmark repair': " + partitions + " partitions are quarantined";
     }
 
@@ -321,29 +327,18 @@ public final class CataloguePlugin {
 
     /** Records which partitions this broker now leads and follows. Never blocks. */
     public void onLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
-        memory.assignments().onLeadershipChanges(topicNames(leaders), topicNames(followers));
+        failover.onLeadershipChanges(topicNames(leaders), topicNames(followers));
         metrics.led().onBecomeLeader(leaders);
         metrics.led().onResignation(followers);
         catalogue.onBecomeLeader(keys(leaders));
         catalogue.onBecomeFollower(keys(followers));
-        background.execute(this::prefetchVersions);
-    }
-
-    private void prefetchVersions() {
-        try {
-            if (isOpen()) {
-                catalogue.prefetchVersions(memory.assignments().assigned());
-            }
-        } catch (StoreException | CatalogueException e) {
-            LOG.debug("Cluster {}: the versions of partitions cannot be read yet", config.clusterId(), e);
-        }
     }
 
     /** Forgets partitions that this broker no longer has. Never blocks. */
     public void onStopPartitions(Set<TopicIdPartition> partitions) {
         metrics.led().onResignation(partitions);
         catalogue.onStopPartitions(keys(partitions));
-        memory.assignments().onStopPartitions(keys(partitions));
+        failover.onStopPartitions(keys(partitions));
     }
 
     private void purge(IntSupplier batch) {
@@ -382,6 +377,7 @@ public final class CataloguePlugin {
         gate.close();
         close("queues", () -> writes.close(deadline));
         close("watch", watch::close);
+        close("journal", failover::close);
         close("background work", background::shutdownNow);
         close("loader", loads::shutdownNow);
         close("readers", readers::shutdownNow);

@@ -124,8 +124,8 @@ public interface CatalogueStore extends AutoCloseable {
 
     /**
      * Replaces a broker's counter and status, unless the stored counter is higher; then this changes nothing. A write
-     * whose answer was lost may arrive after later ones, and a counter that falls would look like a database that was
-     * rolled back. Leaves the {@link BrokerProgress#registration} as it is. Idempotent.
+     * whose answer was lost may arrive after later ones, and must not undo them.
+     * Leaves the {@link BrokerProgress#registration} as it is. Idempotent.
      *
      * @throws StoreException.OutcomeUnknown if the progress may have been written, or may be written shortly
      */

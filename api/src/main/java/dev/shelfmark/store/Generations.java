@@ -1,34 +1,50 @@
 package dev.shelfmark.store;
 
+import java.time.Instant;
+
 /**
  * The generations of a partition, which are the leading digits of its version.
  *
- * <p>An ordinary commit raises the version by one for each change. Whoever has proved a partition complete begins a new
- * generation instead: the version jumps to a multiple of a billion. Ordinary commits never get there, so a database that
- * was rolled back cannot catch up with a proof. As every commit and every cache compares versions, they all notice a new
- * generation, and a store needs no rule for it.
+ * <p>An ordinary commit raises the version by one for each change. A repair, and the deletion of a partition's last segment
+ * with its tiering, begin a new generation instead: the version jumps to a multiple of a billion. Only these two may lower
+ * the highest offsets, so the jump tells brokers that what they have seen before no longer counts. As every commit and every
+ * cache compares versions, a store needs no rule for it.
  *
- * <p>In the version 3,001,000,000,017 the 3 is a healing round, the 001 counts the repairs since, and the 17 the changes.
+ * <p>A generation is numbered by the clock, so that one that a failover has lost is not used again. In the version
+ * 1,798,300,000,000,000,017 the first ten digits are seconds since 1970, and the 17 counts the changes since.
  */
 public final class Generations {
 
     private static final long VERSIONS_PER_GENERATION = 1_000_000_000L;
-    private static final long GENERATIONS_PER_ROUND = 1_000;
+
+    /** A clock beyond this, in the year 2255, is wrong. Its generation would leave no room for the next. */
+    private static final long MAX_SECONDS = 9_000_000_000L;
 
     private Generations() {}
 
-    /** Returns the generation of a version; 0 until the partition has been proved complete for the first time. */
+    /** Returns the generation of a version; 0 until the partition's first jump. */
     public static long of(long version) {
         return version / VERSIONS_PER_GENERATION;
     }
 
-    /** Returns the first version of the generation after that of this version. */
-    public static long firstVersionAfter(long version) {
-        return (of(version) + 1) * VERSIONS_PER_GENERATION;
+    /** Returns the first version of a generation. */
+    public static long firstVersion(long generation) {
+        return generation * VERSIONS_PER_GENERATION;
     }
 
-    /** Returns the version that a partition must reach to count as proved after a healing round. */
-    public static long firstVersionOfRound(long round) {
-        return round * GENERATIONS_PER_ROUND * VERSIONS_PER_GENERATION;
+    /** Returns the first version of this version's generation. */
+    public static long firstVersionOf(long version) {
+        return firstVersion(of(version));
+    }
+
+    /** Returns the lowest version that is in a later generation than this one. */
+    public static long firstVersionAfter(long version) {
+        return firstVersion(of(version) + 1);
+    }
+
+    /** Returns the version with which a new generation begins now, in a partition that is at this version. */
+    public static long begin(long version, Instant now) {
+        long seconds = Math.max(0, Math.min(now.getEpochSecond(), MAX_SECONDS));
+        return Math.max(firstVersionAfter(version), firstVersion(seconds));
     }
 }

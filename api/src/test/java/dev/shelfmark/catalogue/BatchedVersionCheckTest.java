@@ -82,7 +82,7 @@ class BatchedVersionCheckTest {
     void what_has_changed_is_read_and_nothing_else() {
         add(otherBroker, PARTITIONS.get(3), 2);
 
-assertThat(askedByListingAll()).containsExactly("versions of 5", "ChangedSince", "All");
+        assertThat(askedByListingAll()).containsExactly("versions of 5", "ChangedSince", "All");
         assertThat(list(PARTITIONS.get(3))).containsExactly(id(1), id(2));
     }
 
@@ -127,7 +127,7 @@ assertThat(askedByListingAll()).containsExactly("versions of 5", "ChangedSince",
     void a_thread_that_must_not_wait_asks_a_failing_store_once_and_then_for_its_partition_alone() {
         ReadPolicy hurried = new ReadPolicy(Duration.ofMillis(500), Duration.ZERO, true);
         SegmentCatalogue reader = new SegmentCatalogue(
-                new BoundedReads(store, new SeenVersions(), Runnable::run, () -> hurried),
+                new BoundedReads(store, StoreTrust.unconditional(), Runnable::run, () -> hurried),
                 PATIENT,
                 CatalogueListener.NONE,
                 unused -> {});

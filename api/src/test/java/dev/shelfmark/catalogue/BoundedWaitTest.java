@@ -40,7 +40,7 @@ class BoundedWaitTest {
         return new SegmentCatalogue(
                 new BoundedReads(
                         store,
-                        new SeenVersions(),
+                        StoreTrust.unconditional(),
                         threads,
                         () -> new ReadPolicy(Duration.ofMillis(100), retryAfter, true)),
                 new CatalogueSettings(1_000_000, Duration.ZERO, Duration.ZERO, HOUR, HOUR),

@@ -36,7 +36,7 @@ public class CachedPartitionLincheckTest {
             KEY,
             new BoundedReads(
                     store,
-                    new SeenVersions(),
+                    StoreTrust.unconditional(),
                     Runnable::run,
                     () -> new ReadPolicy(Duration.ZERO, Duration.ZERO, false)),
             CatalogueListener.NONE);

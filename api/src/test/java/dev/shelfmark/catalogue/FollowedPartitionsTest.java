@@ -3,13 +3,10 @@ package dev.shelfmark.catalogue;
 import static dev.shelfmark.catalogue.Segments.PARTITION;
 import static dev.shelfmark.catalogue.Segments.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +31,8 @@ class FollowedPartitionsTest {
     private SegmentCatalogue catalogue(WatchedStore store) {
         ReadPolicy policy = new ReadPolicy(LONG, Duration.ZERO, true);
         return new SegmentCatalogue(
-                new BoundedReads(store, new SeenVersions(), Runnable::run, () -> policy, clock::incrementAndGet),
+                new BoundedReads(
+                        store, StoreTrust.unconditional(), Runnable::run, () -> policy, clock::incrementAndGet),
                 CatalogueSettings.defaults(),
                 CatalogueListener.NONE,
                 Runnable::run);
@@ -104,35 +102,25 @@ class FollowedPartitionsTest {
     }
 
     @Test
-    void an_answer_is_not_repeated_after_five_minutes_or_once_the_broker_knows_better() {
+    void an_answer_is_not_repeated_after_five_minutes() {
         SegmentCatalogue follower = catalogue(single);
         poll(follower, List.of(PARTITION), 8);
         upload(PARTITION, 7);
         clock.addAndGet(Duration.ofMinutes(5).toNanos());
         assertThat(follower.pollHighestOffsets(PARTITION)).isEqualTo(Map.of(0, 7L));
-
-        poll(follower, List.of(PARTITION), 7);
-        upload(PARTITION, 8);
-        assertThat(follower.lookup(PARTITION, 0, 8, SegmentRecord::endOffset)).contains(8L);
-        assertThat(follower.pollHighestOffsets(PARTITION)).isEqualTo(Map.of(0, 8L));
     }
 
     @Test
-    void a_poll_notices_that_the_store_was_rolled_back() {
+    void a_poll_notices_that_other_commits_have_reached_a_lost_version() {
         SegmentCatalogue follower = catalogue(batching);
         upload(PARTITION, 7);
         poll(follower, partitions(5), 2);
         batching.reference = new WatchedStore(WatchedStore.database(), LONG).reference;
 
-        assertThatThrownBy(() -> poll(follower, partitions(5), 1)).isInstanceOf(StoreException.Corrupt.class);
-    }
+        catalogue(batching)
+                .writer()
+                .write(PARTITION, TOPIC, List.of(Segments.add(3, 3, 3), Segments.finish(3)), Deadline.in(LONG));
 
-    @Test
-    void leader_changes_read_a_partition_without_uploads_only_once() {
-        SegmentCatalogue follower = catalogue(single);
-        for (int change = 0; change <= 30; change++) {
-            follower.prefetchVersions(partitions(100));
-        }
-        assertThat(single.asked).hasSize(100);
+        assertThat(follower.pollHighestOffsets(PARTITION)).isEqualTo(Map.of(0, 3L));
     }
 }

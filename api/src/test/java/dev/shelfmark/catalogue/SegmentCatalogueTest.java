@@ -211,7 +211,8 @@ class SegmentCatalogueTest {
             write(otherBroker, finish(2));
             write(otherBroker, to(1, SegmentState.DELETE_SEGMENT_STARTED), to(1, SegmentState.DELETE_SEGMENT_FINISHED));
 
-            assertThat(askedBy(() -> assertThat(list(strict)).containsExactly(id(2)))).containsExactly("ChangedSince", "All");
+            assertThat(askedBy(() -> assertThat(list(strict)).containsExactly(id(2))))
+                    .containsExactly("ChangedSince", "All");
             assertThat(lookup(strict, 0, 5)).isEmpty();
             assertThat(lookup(strict, 0, 15)).contains(id(2));
         }
@@ -252,7 +253,8 @@ class SegmentCatalogueTest {
 
             broker.onBecomeLeader(Set.of(PARTITION));
 
-            assertThat(askedBy(() -> assertThat(lookup(broker, 0, 15)).contains(id(2)))).containsExactly("ChangedSince", "All");
+            assertThat(askedBy(() -> assertThat(lookup(broker, 0, 15)).contains(id(2))))
+                    .containsExactly("ChangedSince", "All");
         }
 
         @Test
@@ -619,53 +621,6 @@ class SegmentCatalogueTest {
                     .containsExactly("commit of 1", "ById of 1");
             assertThat(list(broker)).containsExactly(id(1), id(7));
         }
-
-        @Test
-        void fails_when_the_store_was_rolled_back() {
-            SegmentCatalogue strict = strict();
-
-            store.reference = new WatchedStore(WatchedStore.database(), LONG);
-
-            assertThatThrownBy(() -> list(strict))
-                    .isInstanceOf(StoreException.Corrupt.class)
-                    .hasMessageContaining("was rolled back from version 3 to 0")
-                    .hasMessageContaining("shelfmark repair");
-        }
-
-        @Test
-        void goes_on_failing_when_the_store_that_was_rolled_back_has_caught_up() {
-            SegmentCatalogue strict = strict();
-
-            InMemoryCatalogueStore.Database restored = WatchedStore.database();
-            store.reference = new WatchedStore(restored, LONG);
-            assertThatThrownBy(() -> list(strict)).isInstanceOf(StoreException.Corrupt.class);
-            write(catalogue(new WatchedStore(restored, LONG), PATIENT), add(5, 0, 9), finish(5), add(6, 10, 19));
-
-            assertThatThrownBy(() -> list(strict))
-                    .isInstanceOf(StoreException.Corrupt.class)
-                    .hasMessageContaining("was rolled back from version 3 to 0");
-            strict.invalidateCache();
-            assertThatThrownBy(() -> list(strict)).isInstanceOf(StoreException.Corrupt.class);
-        }
-
-        @Test
-        void takes_no_writes_once_the_store_was_rolled_back() {
-            SegmentCatalogue strict = strict();
-
-            WatchedStore restored = new WatchedStore(WatchedStore.database(), LONG);
-            store.reference = restored;
-            assertThatThrownBy(() -> write(strict, add(5, 20, 29)))
-                    .isInstanceOf(StoreException.Corrupt.class)
-                    .hasMessageContaining("was rolled back from version 3 to 0");
-            assertThat(restored.read(PARTITION, new Selection.HeadOnly(), unused -> {}))
-                    .isEqualTo(PartitionHead.NEW);
-
-            write(catalogue(restored, PATIENT), add(5, 0, 9), finish(5), add(6, 10, 19));
-            assertThatThrownBy(() -> write(strict, finish(6))).isInstanceOf(StoreException.Corrupt.class);
-            assertThatThrownBy(() -> list(strict))
-                    .isInstanceOf(StoreException.Corrupt.class)
-                    .hasMessageContaining("was rolled back from version 3 to 0");
-        }
     }
 
     @Nested
@@ -716,7 +671,8 @@ class SegmentCatalogueTest {
 
             write(otherBroker, add(2, 10, 19), finish(2));
 
-            assertThat(askedBy(() -> assertThat(lookup(broker, 0, 15)).contains(id(2)))).containsExactly("ChangedSince", "All");
+            assertThat(askedBy(() -> assertThat(lookup(broker, 0, 15)).contains(id(2))))
+                    .containsExactly("ChangedSince", "All");
         }
 
         @ParameterizedTest
@@ -794,7 +750,10 @@ class SegmentCatalogueTest {
 
                     assertThat(store.fates).isEmpty();
                     assertThat(broker.lookup(key, 0, 5, SegmentRecord::version)).contains(2L);
-                    assertThat(store.reference.read(key, new Selection.HeadOnly(), segment -> {}).withStamp(0)).isEqualTo(head(2, 1, 9, Map.of(0, 9L)));
+                    assertThat(store.reference
+                                    .read(key, new Selection.HeadOnly(), segment -> {})
+                                    .withStamp(0))
+                            .isEqualTo(head(2, 1, 9, Map.of(0, 9L)));
                 }
             }
         }

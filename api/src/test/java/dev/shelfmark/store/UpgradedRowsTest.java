@@ -44,7 +44,7 @@ final class UpgradedRowsTest {
                         .about("first")
                         .quarantine()
                         .partitions())
-                .containsExactly(
-                        new QuarantinedPartition(new PartitionKey("c", topic, 3), "", Quarantine.rolledBack(9, 4)));
+                .containsExactly(new QuarantinedPartition(
+                        new PartitionKey("c", topic, 3), "", Quarantine.rolledBack(1_000_000_000)));
     }
 }

@@ -11,6 +11,7 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
@@ -46,6 +47,8 @@ public final class MemoryStoreProvider implements StoreProvider {
 
     /** Runs before the command writes a cluster's record. */
     public volatile Consumer<ClusterRecord> beforeRecord = next -> {};
+    /** The server that answers. Another one stands for a failover. */
+    public volatile DatabaseServer server = new DatabaseServer("primary", false);
 
     public final Database database = new Database(new DatabaseClock());
     public volatile int schemaVersion;
@@ -197,7 +200,9 @@ public final class MemoryStoreProvider implements StoreProvider {
             if (hasUnreadableProgress) {
                 throw new StoreException.Corrupt("the row of broker 2 cannot be read", null);
             }
-            return super.progress(clusterId);
+            return super.progress(clusterId)
+                    .map(found -> new CatalogueProgress(
+                            found.catalogueId(), found.replaces(), found.brokers(), found.fence(), server));
         }
 
         @Override

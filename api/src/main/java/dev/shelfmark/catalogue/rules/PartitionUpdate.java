@@ -4,6 +4,7 @@ import dev.shelfmark.catalogue.rules.MetadataEvent.AddSegment;
 import dev.shelfmark.catalogue.rules.MetadataEvent.DeletePartition;
 import dev.shelfmark.catalogue.rules.MetadataEvent.UpdateSegment;
 import dev.shelfmark.catalogue.rules.SegmentLifecycle.Decision;
+import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
@@ -11,11 +12,13 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StateChangeReason;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -34,6 +37,8 @@ public final class PartitionUpdate {
     private final RaisedOffsets raised;
     private final List<WriteOutcome> outcomes = new ArrayList<>();
     private final List<StateChange> changes = new ArrayList<>();
+    private final List<SegmentRecord> finishedUploads = new ArrayList<>();
+    private final List<SegmentRecord> partitionDeletions = new ArrayList<>();
     private String topicName;
     private long version;
     private long liveSegments;
@@ -66,6 +71,9 @@ public final class PartitionUpdate {
             outcome = add(add);
         } else if (event instanceof UpdateSegment update) {
             outcome = put(SegmentLifecycle.decide(current(update.segmentId()), update, version + 1), update.reason());
+            if (outcome instanceof WriteOutcome.Done) {
+                noteDone(update);
+            }
         } else {
             outcome = delete((DeletePartition) event);
         }
@@ -74,6 +82,15 @@ public final class PartitionUpdate {
         }
         outcomes.add(outcome);
         return outcome;
+    }
+
+    private void noteDone(UpdateSegment update) {
+        SegmentRecord segment = Objects.requireNonNull(current(update.segmentId()));
+        if (segment.finished()) {
+            finishedUploads.add(segment);
+        } else if (update.reason() == StateChangeReason.TOPIC_DELETION) {
+            partitionDeletions.add(segment);
+        }
     }
 
     private WriteOutcome add(AddSegment add) {
@@ -133,8 +150,26 @@ public final class PartitionUpdate {
                 && !changes.isEmpty()
                 && changes.get(changes.size() - 1) instanceof StateChange.OfSegment last
                 && last.reason() == StateChangeReason.TOPIC_DELETION) {
-            raised.withdrawAll();
+            // Rounded up, so that the generation is later than an upload in the same second.
+            Instant now = Instant.ofEpochMilli(last.eventTimestampMs()).plusSeconds(1);
+            withdrawOffsets(Generations.begin(version, now));
         }
+    }
+
+    /** Withdraws the highest offsets, and makes the version jump to the first of a later generation. */
+    public void withdrawOffsets(long firstVersion) {
+        raised.withdrawAll();
+        version = firstVersion;
+    }
+
+    /** Raises highest offsets that no segment of this update accounts for. Those that are higher already stay. */
+    public void raiseHighestOffsets(String topic, Map<Integer, Long> offsetsByEpoch) {
+        offsetsByEpoch.forEach((epoch, offset) -> {
+            if (raised.raise(epoch, offset)) {
+                version++;
+                topicName = topic;
+            }
+        });
     }
 
     /**
@@ -149,6 +184,21 @@ public final class PartitionUpdate {
     private @Nullable SegmentRecord current(UUID segmentId) {
         SegmentRecord overlay = changed.get(segmentId);
         return overlay != null ? overlay : stored.apply(segmentId);
+    }
+
+    /** Returns the head that the update started from. */
+    public PartitionHead base() {
+        return base;
+    }
+
+    /** Returns the segments whose finished upload the events have reported, in order, also if that was no news. */
+    public List<SegmentRecord> finishedUploads() {
+        return List.copyOf(finishedUploads);
+    }
+
+    /** Returns the segments whose deletion with their whole partition the events have reported, also if that was no news. */
+    public List<SegmentRecord> partitionDeletions() {
+        return List.copyOf(partitionDeletions);
     }
 
     /** Returns the outcomes of the events so far, in order. */

@@ -21,13 +21,18 @@ final class RaisedOffsets {
     void raiseTo(SegmentRecord finished) {
         LeaderEpochs epochs = finished.leaderEpochs();
         for (int i = 0; i < epochs.size(); i++) {
-            int epoch = epochs.epoch(i);
-            long end = epochs.endOffset(i, finished.endOffset());
-            Long highest = raised.getOrDefault(epoch, base.storedOffsets().get(epoch));
-            if (highest == null || end > highest) {
-                raised.put(epoch, end);
-            }
+            raise(epochs.epoch(i), epochs.endOffset(i, finished.endOffset()));
         }
+    }
+
+    /** Raises an epoch's highest offset. Returns false if it is that high already. */
+    boolean raise(int epoch, long offset) {
+        Long highest = raised.getOrDefault(epoch, base.storedOffsets().get(epoch));
+        boolean isHigher = highest == null || offset > highest;
+        if (isHigher) {
+            raised.put(epoch, offset);
+        }
+        return isHigher;
     }
 
     /** Withdraws the highest offset of every epoch. A segment that finishes later raises them again. */

@@ -2,9 +2,9 @@ package dev.shelfmark.plugin.cluster;
 
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.config.RlmmConfig;
+import dev.shelfmark.plugin.guard.BrokerIdentity;
 import dev.shelfmark.plugin.guard.CatalogueGuard;
 import dev.shelfmark.plugin.guard.Verdict;
-import dev.shelfmark.plugin.healing.BrokerIdentity;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;
@@ -38,8 +38,6 @@ public final class ClusterWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
     private static final Duration WHILE_CLOSED = Duration.ofSeconds(1);
     private static final Duration LEAVING = Duration.ofSeconds(1);
-    private static final String HEALING = "the database has failed over, and brokers are making sure that it has all of"
-            + " their changes; this takes seconds";
 
     private final CatalogueStore store;
     private final String clusterId;
@@ -180,7 +178,7 @@ public final class ClusterWatch implements AutoCloseable {
     private void pollLater() {
         boolean known =
                 failure == null && (snapshot.state() == ClusterState.READY || (bridge && snapshot.state() != null));
-        boolean isCalm = known && !guard.isHealing() && !guard.isContested() && !guard.expectsReleases();
+        boolean isCalm = known && !guard.awaitsExamination() && !guard.isContested();
         Duration next = isCalm || poll.compareTo(WHILE_CLOSED) < 0 ? poll : WHILE_CLOSED;
         // Jitter, so that brokers that were started together do not poll together.
         long nanos = (long) (next.toNanos() * ticker.jitter().nextDouble(0.8, 1.0));
@@ -301,7 +299,7 @@ public final class ClusterWatch implements AutoCloseable {
         if (cluster != null && verdict instanceof Verdict.Open) {
             return new Examination(new ClusterSnapshot(cluster.state(), "", cluster.revision(), began), verdict);
         }
-        String reason = verdict instanceof Verdict.Closed closed ? closed.reason() : HEALING;
+        String reason = ((Verdict.Closed) verdict).reason();
         return new Examination(new ClusterSnapshot(null, reason, 0, began), verdict);
     }
 
@@ -336,7 +334,7 @@ public final class ClusterWatch implements AutoCloseable {
     private void leave() {
         try {
             thread.submit(() -> {
-                        // A failover since the last poll may have lost commits, which a counter must not hide.
+                        // Since the last poll, another process may have taken the place.
                         if (examine(ticker.nanoTime()).verdict() instanceof Verdict.Open open) {
                             guard.publishProgress(open);
                             guard.leave();
@@ -357,7 +355,7 @@ public final class ClusterWatch implements AutoCloseable {
             leave();
         }
         thread.shutdownNow();
-        guard.close();
+
         // This poll fails at once, which tells those who wait that the plugin is closed.
         pollForThoseWhoAsked();
     }

@@ -1,8 +1,14 @@
 package dev.shelfmark.plugin.config;
 
+import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -33,7 +39,13 @@ final class DiskStateDirectory implements StateDirectory {
     @Override
     public Optional<List<String>> read(String name) throws IOException {
         Path file = path.resolve(name);
-        return !exists || Files.notExists(file) ? Optional.empty() : Optional.of(Files.readAllLines(file));
+        if (!exists || Files.notExists(file)) {
+            return Optional.empty();
+        }
+        // Unlike Files.readAllLines, this tolerates the bytes that a torn write leaves.
+        return Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                .lines()
+                .toList());
     }
 
     @Override
@@ -42,11 +54,38 @@ final class DiskStateDirectory implements StateDirectory {
             return;
         }
         Path next = path.resolve(name + ".tmp");
-        Files.write(next, lines);
-        try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
-            channel.force(true);
+        try {
+            writeAndSync(
+                    next,
+                    lines,
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    StandardOpenOption.WRITE);
+        } catch (IOException e) {
+            // On a full disk, the part that was written would take the last space from Kafka.
+            Files.deleteIfExists(next);
+            throw e;
         }
         // Also flushes the directory, without which a power failure could undo the move.
         Utils.atomicMoveWithFallback(next, path.resolve(name));
+    }
+
+    @Override
+    public void append(String name, List<String> lines) throws IOException {
+        if (exists) {
+            writeAndSync(path.resolve(name), lines, StandardOpenOption.APPEND);
+        }
+    }
+
+    private static void writeAndSync(Path file, List<String> lines, OpenOption... options) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, options);
+                Writer writer = new BufferedWriter(
+                        new OutputStreamWriter(Channels.newOutputStream(channel), StandardCharsets.UTF_8))) {
+            for (String line : lines) {
+                writer.append(line).append('\n');
+            }
+            writer.flush();
+            channel.force(false);
+        }
     }
 }

@@ -197,9 +197,8 @@ public final class RlmmConfig {
                         STRING,
                         "",
                         LOW,
-                        "A directory of this broker alone, where it keeps a small file that says how far it has "
-                                + "seen the catalogue, so that it notices after a restart if the database was "
-                                + "restored to an earlier state. Empty: the broker's first log directory.")
+                        "A directory of this broker alone, on a disk that outlives it. It holds the journal, from which the broker replays "
+                                + "what the database has lost: up to 32 MiB. Empty: the broker's first log directory.")
                 .define(
                         MIGRATION_MODE,
                         STRING,

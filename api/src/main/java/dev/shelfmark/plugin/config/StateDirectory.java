@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The small text files that a broker keeps across restarts. */
+/** The text files that a broker keeps across restarts. */
 public interface StateDirectory {
 
     /** Returns where the files are. */
@@ -19,4 +19,7 @@ public interface StateDirectory {
 
     /** Replaces a file atomically and durably, so a crash leaves the old or the new one. */
     void write(String name, List<String> lines) throws IOException;
+
+    /** Appends lines to a file that exists, and syncs it. A crash may leave any part of them. */
+    void append(String name, List<String> lines) throws IOException;
 }

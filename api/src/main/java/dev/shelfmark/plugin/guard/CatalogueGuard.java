@@ -1,34 +1,23 @@
 package dev.shelfmark.plugin.guard;
 
-import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.catalogue.StoreTrust;
 import dev.shelfmark.plugin.config.PluginEnvironment;
+import dev.shelfmark.plugin.failover.Failover;
 import dev.shelfmark.plugin.guard.AdmissionRules.Admission;
 import dev.shelfmark.plugin.guard.Checkpoints.UnusableFileException;
-import dev.shelfmark.plugin.healing.BrokerIdentity;
-import dev.shelfmark.plugin.healing.BrokerMemory;
-import dev.shelfmark.plugin.healing.Healer;
-import dev.shelfmark.plugin.healing.ProgressWriter;
-import dev.shelfmark.plugin.healing.QuarantineKeeper;
-import dev.shelfmark.plugin.healing.RoundHistory;
-import dev.shelfmark.plugin.healing.SilentBrokers;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.Doubt;
-import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.Refusal;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -38,20 +27,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides with each poll whether this broker may use the database. It asks four questions, in this order:
+ * Decides with each poll whether this broker may use the database. It asks two questions, in this order:
  *
  * <ol>
  *   <li>Is this the catalogue that the broker knows? ({@link AdmissionRules})
  *   <li>Is this process the broker? ({@link DuplicateBrokerGuard})
- *   <li>Has the database failed over? ({@link Healer})
- *   <li>Which partitions must wait all the same? ({@link QuarantineKeeper})
  * </ol>
  *
- * <p>A partition waits if it is <em>suspect</em>, because a read has found too low a version, or if a failover has left a
- * <em>doubt</em>, because some broker could not write its lost commits again.
+ * <p>Whether the catalogue has lost commits is a question for each partition, and {@link Failover} answers it.
  *
- * <p>The answer is a {@link Verdict}; docs/ARCHITECTURE.md has the diagram. Only the polling thread calls it, except where
- * a method says otherwise.
+ * <p>The answer is a {@link Verdict}. Only the polling thread calls it, except where a method says otherwise.
  */
 public final class CatalogueGuard {
 
@@ -59,17 +44,18 @@ public final class CatalogueGuard {
 
     private final CatalogueStore store;
     private final BrokerIdentity broker;
-    private final BrokerMemory memory;
-    private final SegmentCatalogue catalogue;
+    private final StoreTrust trust;
+    private final Failover failover;
     private final Clock clock;
     private final Checkpoints checkpoints;
     private final DuplicateBrokerGuard duplicates;
     private final ProgressWriter writer;
-    private final QuarantineKeeper quarantines;
-    private final Healer healer;
+
     private final SilentBrokers silentBrokers;
     private boolean hasCheckedDisks;
-    private long trustedServerChanges;
+
+    /** The catalogue that the journal is about; null before the first. */
+    private @Nullable String journalledCatalogue;
 
     /** The checkpoint that was found to be an older copy. It stays one, even if a failover lowers the counter again. */
     private @Nullable CatalogueCheckpoint olderCheckpoint;
@@ -79,27 +65,25 @@ public final class CatalogueGuard {
     /**
      * Creates a guard that has seen no poll.
      *
-     * @param catalogue its cache is dropped when what it holds may no longer be true
+     * @param trust is granted while the verdict is open
      * @param stateDirectory where the checkpoints are kept; it may not exist
      */
     public CatalogueGuard(
             CatalogueStore store,
             BrokerIdentity broker,
-            BrokerMemory memory,
-            SegmentCatalogue catalogue,
+            StoreTrust trust,
+            Failover failover,
             Path stateDirectory,
             PluginEnvironment environment) {
         Ticker ticker = environment.ticker();
         this.store = store;
         this.broker = broker;
-        this.memory = memory;
-        this.catalogue = catalogue;
+        this.trust = trust;
+        this.failover = failover;
         this.clock = environment.clock();
-        this.checkpoints = new Checkpoints(broker, memory, environment.stateDirectory(stateDirectory), ticker);
-        this.duplicates = new DuplicateBrokerGuard(store, broker, memory.assignments()::hasBegun, ticker);
-        this.writer = new ProgressWriter(store, broker, memory, ticker);
-        this.quarantines = new QuarantineKeeper(store, broker, memory, catalogue, ticker);
-        this.healer = new Healer(store, broker, memory, writer, quarantines, ticker);
+        this.checkpoints = new Checkpoints(broker, environment.stateDirectory(stateDirectory));
+        this.duplicates = new DuplicateBrokerGuard(store, broker, failover::hasAssignments, ticker);
+        this.writer = new ProgressWriter(store, broker, checkpoints, ticker);
         this.silentBrokers = new SilentBrokers(ticker);
     }
 
@@ -119,7 +103,7 @@ public final class CatalogueGuard {
             next = new Verdict.Closed(String.valueOf(e.getMessage()));
         }
         if (!(next instanceof Verdict.Open)) {
-            memory.trust().revoke();
+            trust.revoke();
             silentBrokers.reset();
         }
         verdict = next;
@@ -137,44 +121,19 @@ public final class CatalogueGuard {
 
     private Verdict check(@Nullable CatalogueCheckpoint seen, ClusterRecord cluster, long serverChanges)
             throws UnusableFileException {
-        // Before the read: a partition that becomes suspect later may be the first sign of a later failover.
-        Set<PartitionKey> suspects =
-                new HashSet<>(memory.versions().suspects().all().keySet());
         Observation now = observe(cluster, serverChanges);
-        long seenCounter = seen != null && seen.isAbout(now.progress()) ? seen.counterOf(broker.brokerId()) : 0;
         duplicates.observe(now.progress());
-        healer.notePredecessor(now.progress(), seen == null ? "" : seen.process(), seenCounter);
-
         Admission admission =
                 checkpoints.isNewcomer() ? AdmissionRules.admitNewcomer(seen, now) : AdmissionRules.admit(seen, now);
         if (!(admission instanceof Admission.Admit)) {
             return refuse(admission, now);
         }
-
-        RoundHistory history = checkpoints.roundsOf(now.progress());
-        Healer.Poll poll = new Healer.Poll(
-                now.progress(),
-                serverChanges,
-                AdmissionRules.evidence(seen, now, trustedServerChanges),
-                history,
-                seenCounter);
-        boolean needsRound = AdmissionRules.holdsRounds(seen, now) && healer.needsRound(poll);
-        if (needsRound) {
-            // At once, because any of the requests below may fail.
-            memory.trust().revoke();
-        }
-
         Optional<Refusal> notThisBroker = proveIdentity(seen, now);
         if (notThisBroker.isPresent()) {
             return refuseAlone(notThisBroker.get(), now);
         }
-
-        checkpoints.switchCatalogue(now);
-        if (needsRound) {
-            return heal(poll, now);
-        }
-        quarantines.confirmSuspects(suspects);
-        return open(now, now.progress(), history);
+        useCatalogue(AdmissionRules.isAuthoritative(seen, now) ? now.progress().catalogueId() : Failover.NO_CATALOGUE);
+        return open(now);
     }
 
     private Observation observe(ClusterRecord cluster, long serverChanges) {
@@ -197,7 +156,7 @@ public final class CatalogueGuard {
     }
 
     private Verdict refuse(Admission admission, Observation now) {
-        memory.trust().revoke();
+        trust.revoke();
         if (admission instanceof Admission.RefuseAlone alone) {
             return refuseAlone(alone.refusal(), now);
         }
@@ -208,7 +167,7 @@ public final class CatalogueGuard {
     }
 
     private Verdict refuseAlone(Refusal refusal, Observation now) {
-        memory.trust().revoke();
+        trust.revoke();
         tellOthers(() -> duplicates.publishRefusal(refusal, now));
         return new Verdict.Closed(refusal.reason());
     }
@@ -226,7 +185,7 @@ public final class CatalogueGuard {
         if (duplicates.register(checkpoints.directoryId()).isPresent()) {
             duplicates.publishRefusal(refusal(Refusal.Kind.STRANGER, progress, refusal.reason()), now);
         } else if (duplicates.isRegistered()) {
-            writer.writeStatus(progress, progress.statusOf(broker.brokerId()).withClosure(refusal));
+            writer.writeClosure(progress, refusal);
         }
     }
 
@@ -280,7 +239,7 @@ public final class CatalogueGuard {
             checkpoints.unload();
             return Optional.of(
                     "broker " + id + " has committed changes that these disks do not know (its counter is "
-                            + stored + ", and the file " + checkpoints.path() + " says " + seen.counterOf(id)
+                            + stored + ", and the file " + checkpoints.path() + " says " + seen.counter()
                             + "): another process runs as broker " + id + " of cluster " + broker.clusterId()
                             + ", or the disks"
                             + " are an older copy. If this is a copy for tests, give it a catalogue and a bucket or prefix of its"
@@ -290,7 +249,7 @@ public final class CatalogueGuard {
             LOG.warn(
                     "Cluster {}: the database knows broker {}, but its checkpoint is not in the state directory. That is"
                             + " normal for new disks. Otherwise check the order of log.dirs, and run 'shelfmark check' with"
-                            + " the brokers and the bucket: this broker cannot tell whether the database was rolled back",
+                            + " the brokers and the bucket: this broker may not notice that the database was rolled back",
                     broker.clusterId(),
                     id);
         }
@@ -302,44 +261,29 @@ public final class CatalogueGuard {
         return new Refusal(kind, progress.catalogueId(), Set.of(), reason);
     }
 
-    private Verdict heal(Healer.Poll poll, Observation now) {
-        if (!duplicates.isRegistered()) {
-            // Registrations are rolled back too. The process that this database names has yet to fail to answer.
-            return new Verdict.Healing();
+    private void useCatalogue(String catalogueId) throws UnusableFileException {
+        if (catalogueId.equals(journalledCatalogue)) {
+            return;
         }
-        Healer.Step step = healer.advance(poll, history -> checkpoints.saveRound(now, history));
-        if (step instanceof Healer.Step.Healed healed) {
-            return open(now, healed.progress(), healed.history());
+        trust.revoke();
+        try {
+            failover.useCatalogue(catalogueId);
+        } catch (IOException | RuntimeException e) {
+            throw new UnusableFileException(failover.journalPath(), e);
         }
-        if (step instanceof Healer.Step.Stuck stuck) {
-            return refuseAlone(refusal(Refusal.Kind.CANNOT_HEAL, now.progress(), stuck.reason()), now);
-        }
-        return new Verdict.Healing();
+        journalledCatalogue = catalogueId;
     }
 
-    private Verdict open(Observation now, CatalogueProgress progress, RoundHistory history) {
-        Doubt doubt = progress.doubt();
-        // A broker with new disks skips this: its partitions may be younger than the failover, and their other
-        // replicas quarantine those that are not.
-        if (doubt.round() > history.doubt().round() && checkpoints.hasOpenedBefore()) {
-            quarantines.apply(doubt);
+    private Verdict open(Observation now) {
+        checkpoints.saveTrusted(now);
+        failover.onPoll(now.cluster().state(), now.progress().fence());
+        if (!trust.isGranted()) {
+            failover.onServerChanged();
+            trust.grant(now.serverChanges());
         }
-        quarantines.adoptNotices(progress);
-        TrustedPoll trusted = new TrustedPoll(now, progress, history.withDoubt(doubt));
-        checkpoints.saveTrusted(now, progress, trusted.history());
-        healer.onTrustedPoll(progress);
-
-        trustedServerChanges = now.serverChanges();
-        if (!memory.trust().isGranted()) {
-            catalogue.invalidateCache();
-            memory.trust().grant(trustedServerChanges);
-        }
-        quarantines.release();
-        if (now.cluster().state() == ClusterState.READY && duplicates.isRegistered()) {
-            quarantines.prove(progress);
-        }
+        failover.afterPoll();
         tellOthers(duplicates::onAdmitted);
-        return new Verdict.Open(trusted);
+        return new Verdict.Open(now.progress());
     }
 
     /**
@@ -350,35 +294,14 @@ public final class CatalogueGuard {
      * @throws StoreException if they could not be written; the next poll tries again
      */
     public void publishProgress(Verdict.Open open) {
-        TrustedPoll poll = open.poll();
-        QuarantineNotice notice = quarantines.notice();
-        if (!mayWrite()) {
-            return;
+        if (mayWrite()) {
+            CatalogueProgress progress = open.progress();
+            writer.writeProgress(
+                    progress,
+                    QuarantineNotice.of(
+                            failover.quarantinedPartitions(), progress.fence().revision()));
+            silentBrokers.observe(progress).forEach(this::markStopped);
         }
-        CatalogueProgress written = writer.writeProgress(poll.progress(), status(poll, notice));
-        if (!written.equals(poll.progress())) {
-            checkpoints.saveTrusted(poll.observation(), written, poll.history());
-        }
-        silentBrokers.observe(written).forEach(this::markStopped);
-    }
-
-    private BrokerStatus status(TrustedPoll poll, QuarantineNotice notice) {
-        CatalogueProgress progress = poll.progress();
-        BrokerStatus status = progress.statusOf(broker.brokerId())
-                .withDoubt(poll.history().doubt())
-                .withQuarantine(notice);
-        long lost = notice.partitions().stream()
-                .filter(partition -> partition.quarantine().cause() == Quarantine.Cause.ROLLED_BACK)
-                .count();
-        // A new replica would not learn of a lost partition that the notice has no room for.
-        boolean namesAllLost = lost < QuarantineNotice.MAX_NAMED || notice.omitted() == 0;
-        if (namesAllLost) {
-            return status;
-        }
-        return status.withClosure(refusal(
-                Refusal.Kind.OLDER_CATALOGUE,
-                progress,
-                "records of at least " + lost + " partitions are lost; follow docs/restore.md"));
     }
 
     private void markStopped(BrokerProgress silent) {
@@ -394,23 +317,15 @@ public final class CatalogueGuard {
     /** Takes note of a poll that has failed. The other brokers may not have reached the store either. */
     public void onStoreFailure() {
         duplicates.restartWait();
-        healer.onStoreFailure();
+
         silentBrokers.reset();
     }
 
-    /**
-     * Ends this broker's registration, after its last commits were counted. The database then has all of them, so no
-     * healing round waits for this broker. One that is not open stays registered: the database may lack its commits.
-     */
+    /** Ends this broker's registration, so that its next process need not ask for this one. */
     public void leave() {
-        if (verdict instanceof Verdict.Open && mayWrite()) {
+        if (mayWrite()) {
             duplicates.leave();
         }
-    }
-
-    /** Saves what was seen, for the broker's next start. May be called by another thread, once polls have ended. */
-    public void close() {
-        checkpoints.close();
     }
 
     /** Records that this broker has committed something, so that its counter is raised. Thread-safe. */
@@ -420,33 +335,16 @@ public final class CatalogueGuard {
 
     /** Whether commits may begin: the store is trusted, and no other process can be working as this broker. Thread-safe. */
     public boolean mayWrite() {
-        return duplicates.isRegistered() && memory.trust().isGranted();
+        return duplicates.isRegistered() && trust.isGranted();
     }
 
-    /** Whether the broker pauses for a failover, or is about to. Thread-safe. */
-    public boolean isHealing() {
-        Verdict last = verdict;
-        return last instanceof Verdict.Healing
-                || (last instanceof Verdict.Open && !memory.trust().isGranted());
+    /** Whether a request has found another server, which the next poll examines. Thread-safe. */
+    public boolean awaitsExamination() {
+        return verdict instanceof Verdict.Open && !trust.isGranted();
     }
 
     /** Whether another process may be working as this broker, so that this one must not write its heartbeat. */
     public boolean isContested() {
         return duplicates.isContested();
-    }
-
-    /** Whether the next poll should come soon, because quarantines are about to end. */
-    public boolean expectsReleases() {
-        return quarantines.expectsReleases();
-    }
-
-    /** Returns the healer, whose counts of rounds any thread may read. */
-    public Healer healer() {
-        return healer;
-    }
-
-    /** Returns how many partitions this broker has named as quarantined. Thread-safe. */
-    public int quarantinedPartitions() {
-        return quarantines.count();
     }
 }

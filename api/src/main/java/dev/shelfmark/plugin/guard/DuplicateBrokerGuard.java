@@ -1,6 +1,5 @@
 package dev.shelfmark.plugin.guard;
 
-import dev.shelfmark.plugin.healing.BrokerIdentity;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;

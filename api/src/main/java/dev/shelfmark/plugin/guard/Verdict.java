@@ -1,13 +1,12 @@
 package dev.shelfmark.plugin.guard;
 
+import dev.shelfmark.store.cluster.CatalogueProgress;
+
 /** What a poll has found out about the database. These are the states of the {@link CatalogueGuard}. */
 public sealed interface Verdict {
 
     /** The database has this broker's catalogue. The cluster's state says what it may be used for. */
-    record Open(TrustedPoll poll) implements Verdict {}
-
-    /** The database has failed over, and brokers are writing again what it has lost. Writes wait for the end. */
-    record Healing() implements Verdict {}
+    record Open(CatalogueProgress progress) implements Verdict {}
 
     /**
      * The database must not be used.

@@ -1,11 +1,11 @@
 package dev.shelfmark.store.cluster;
 
 /**
- * What a catalogue keeps about one broker, so that brokers notice a database that was rolled back, and can heal it.
+ * What a catalogue keeps about one broker, so that a copy of the broker is noticed, and the command sees what the broker refuses.
  *
  * @param brokerId Kafka's broker id
- * @param counter raised by the broker after it has committed something. It never falls unless the database was rolled
- *     back
+ * @param counter raised by the broker after it has committed something. Disks that know a lower one are an
+ *     older copy
  * @param status what the broker tells the others. It is written together with the counter, and only by that broker
  * @param registration the process that works as this broker. It is written separately, also by other processes
  */

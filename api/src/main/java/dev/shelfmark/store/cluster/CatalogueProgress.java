@@ -68,51 +68,6 @@ public record CatalogueProgress(
         return statuses;
     }
 
-    /** Returns the number of the latest healing round, on whichever server; 0 if there was none. */
-    public long latestRound() {
-        long latest = 0;
-        for (BrokerProgress broker : brokers) {
-            latest = Math.max(latest, broker.status().report().round());
-        }
-        return latest;
-    }
-
-    /** Returns the reports that brokers have written for a round on this server, by broker id. */
-    public Map<Integer, RoundReport> reportsOf(long round) {
-        Map<Integer, RoundReport> reports = new TreeMap<>();
-        for (BrokerProgress broker : brokers) {
-            RoundReport report = broker.status().about(catalogueId).report();
-            if (round > 0 && report.round() == round && report.serverId().equals(server.id())) {
-                reports.put(broker.brokerId(), report);
-            }
-        }
-        return reports;
-    }
-
-    /** Whether a healing round has begun on this server, and has ended for no broker yet. */
-    public boolean isHealing() {
-        Map<Integer, RoundReport> reports = reportsOf(latestRound());
-        return !reports.isEmpty() && reports.values().stream().noneMatch(RoundReport::concluded);
-    }
-
-    /** Returns the latest healing round that left partitions unproved, or {@link Doubt#NONE}. */
-    public Doubt doubt() {
-        Doubt latest = Doubt.NONE;
-        for (BrokerProgress broker : brokers) {
-            latest = latest.merge(broker.status().about(catalogueId).doubt());
-        }
-        return latest;
-    }
-
-    /** Returns the partitions that brokers or the fence name. One may occur several times. */
-    public List<QuarantinedPartition> quarantinedPartitions() {
-        List<QuarantinedPartition> named = new ArrayList<>(fence.partitions());
-        for (BrokerProgress broker : brokers) {
-            named.addAll(broker.status().about(catalogueId).quarantine().partitions());
-        }
-        return named;
-    }
-
     /** Returns this progress after a broker's record was replaced. */
     public CatalogueProgress with(BrokerProgress next) {
         List<BrokerProgress> all = new ArrayList<>(brokers);

@@ -12,9 +12,9 @@ public record DatabaseServer(String id, boolean synchronous) {
     /** For a store that has no failovers, or cannot see them. */
     public static final DatabaseServer UNKNOWN = new DatabaseServer("", true);
 
-    /** Whether both are known, and are the same. */
-    public boolean isSameAs(DatabaseServer other) {
-        return !id.isEmpty() && id.equals(other.id);
+    /** Whether this server is known, and has that id. */
+    public boolean hasId(String otherId) {
+        return !id.isEmpty() && id.equals(otherId);
     }
 
     /** Whether both are known, and differ. */

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The partitions that one broker refuses.
  *
- * @param partitions at most {@link #MAX_NAMED} entries; a partition has one for each of its quarantines
+ * @param partitions at most {@link #MAX_NAMED} entries
  * @param omitted how many further entries there are. The broker names them as the first ones end
  * @param acknowledgedFence the {@link RepairFence#revision} whose partitions the broker refuses too
  */
@@ -19,5 +19,11 @@ public record QuarantineNotice(List<QuarantinedPartition> partitions, int omitte
 
     public QuarantineNotice {
         partitions = List.copyOf(partitions);
+    }
+
+    /** Returns the notice that names the first of these partitions, as far as it has room. */
+    public static QuarantineNotice of(List<QuarantinedPartition> all, long acknowledgedFence) {
+        int named = Math.min(all.size(), MAX_NAMED);
+        return new QuarantineNotice(all.subList(0, named), all.size() - named, acknowledgedFence);
     }
 }

@@ -18,13 +18,13 @@ public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String
 
     /** What is wrong. Stores keep the names. */
     public enum Kind {
-        /** The database has an earlier state of the broker's catalogue, and brokers cannot heal that. */
+        /** The database has an earlier id of the broker's catalogue, or an earlier state of its cluster. */
         OLDER_CATALOGUE,
 
         /** The broker has never worked with this catalogue, nor with one that it replaces. */
         OTHER_CATALOGUE,
 
-        /** A healing round cannot end: too few brokers answer, or none remembers what was lost. */
+        /** Only release 0.2 writes it: after a failover, too few brokers answer, or none remembers what was lost. */
         CANNOT_HEAL,
 
         /** Another process works as this broker. */

@@ -1,5 +1,6 @@
 package dev.shelfmark.store.cluster;
 
+import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import java.util.List;
@@ -70,7 +71,7 @@ public final class UpgradedRows {
         return new QuarantinedPartition(
                 new PartitionKey(clusterId, TextualId.parse(words[0]), Integer.parseInt(words[1])),
                 "",
-                Quarantine.rolledBack(Long.parseLong(words[2]), Long.parseLong(words[3])));
+                Quarantine.rolledBack(Generations.firstVersionAfter(Long.parseLong(words[2]))));
     }
 
     /**

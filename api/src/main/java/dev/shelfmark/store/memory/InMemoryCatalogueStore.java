@@ -90,11 +90,6 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
             return List.copyOf(of(clusterId).heartbeats.values());
         }
 
-        /** Removes a broker's progress, as the restore of a backup from before its first change does. */
-        public void forgetProgress(String clusterId, int brokerId) {
-            of(clusterId).brokers.remove(brokerId);
-        }
-
         /** Puts an earlier record of a cluster back, as a failover does that loses the later ones. */
         public void setBack(ClusterRecord earlier) {
             synchronized (of(earlier.clusterId())) {

@@ -2,18 +2,16 @@ package dev.shelfmark.plugin.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.catalogue.BoundedReads;
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
+import dev.shelfmark.catalogue.StoreTrust;
 import dev.shelfmark.plugin.config.PluginEnvironment;
-import dev.shelfmark.plugin.healing.BrokerIdentity;
-import dev.shelfmark.plugin.healing.BrokerMemory;
+import dev.shelfmark.plugin.failover.Failover;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.Generations;
-import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
-import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.cluster.BrokerProgress;
@@ -22,10 +20,7 @@ import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.Doubt;
 import dev.shelfmark.store.cluster.ProcessRefusal;
-import dev.shelfmark.store.cluster.Quarantine;
-import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.io.ByteArrayOutputStream;
@@ -35,11 +30,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,7 +41,6 @@ class ReturningBrokerTest {
 
     private final InMemoryCatalogueStore store = new InMemoryCatalogueStore(
             new InMemoryCatalogueStore.Database(Clock.systemUTC()), Retention.NONE, StoreListener.NONE);
-    private final BrokerMemory memory = BrokerMemory.empty(store, Ticker.SYSTEM);
 
     ReturningBrokerTest() {
         store.initCatalogueId("c", "catalogue");
@@ -65,45 +55,19 @@ class ReturningBrokerTest {
     }
 
     private CatalogueGuard guard(CatalogueStore on, Path directory) {
-        SegmentCatalogue catalogue =
-                new SegmentCatalogue(on, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run);
-        return new CatalogueGuard(on, broker(1), memory, catalogue, directory, PluginEnvironment.SYSTEM);
-    }
-
-    private Verdict pollTwiceAfterLosing(int partitions, CatalogueGuard guard) {
-        assertThat(guard.check(READY, 0)).isInstanceOf(Verdict.Open.class);
-        for (int partition = 0; partition < partitions; partition++) {
-            PartitionKey key = new PartitionKey("c", new UUID(1, 1), partition);
-            memory.assignments().onLeadershipChanges(Map.of(key, "orders"), Map.of());
-            memory.versions().suspects().add(key, Quarantine.rolledBack(2, 0));
-        }
-        guard.publishProgress((Verdict.Open) guard.check(READY, 0));
-        return guard.check(READY, 0);
-    }
-
-    @Test
-    void aThousandLostPartitionsAreNamed(@TempDir Path directory) {
-        assertThat(pollTwiceAfterLosing(1_000, guard(store, directory))).isInstanceOf(Verdict.Open.class);
-        assertThat(progress().quarantinedPartitions()).hasSize(1_000);
-    }
-
-    @Test
-    void tooManyLostPartitionsToNameCloseTheCatalogue(@TempDir Path directory) {
-        assertThat(pollTwiceAfterLosing(1_001, guard(store, directory))).isInstanceOf(Verdict.Closed.class);
-    }
-
-    @Test
-    void aNewReplicaDoubtsItsPartitionsWhileNotAllUnprovedOnesAreNamed(@TempDir Path directory) {
-        BrokerStatus full = BrokerStatus.of("catalogue")
-                .withDoubt(new Doubt(1, Set.of(3)))
-                .withQuarantine(new QuarantineNotice(List.of(), 333, 0));
-        store.putProgress("c", new BrokerProgress(2, 0, full));
-        PartitionKey key = new PartitionKey("c", new UUID(1, 1), 0);
-        memory.assignments().onLeadershipChanges(Map.of(), Map.of(key, "orders"));
-
-        guard(store, directory).check(READY, 0);
-
-        assertThat(memory.versions().isRefused(key)).isTrue();
+        StoreTrust trust = new StoreTrust(() -> 0);
+        BoundedReads reads = new BoundedReads(
+                on, trust, Runnable::run, () -> new ReadPolicy(Duration.ofSeconds(5), Duration.ZERO, true));
+        Failover failover = new Failover(
+                "c",
+                1,
+                Path.of("no-such-directory"),
+                reads,
+                () -> false,
+                PluginEnvironment.SYSTEM,
+                partitionGuard -> new SegmentCatalogue(
+                        reads, partitionGuard, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run));
+        return new CatalogueGuard(on, broker(1), trust, failover, directory, PluginEnvironment.SYSTEM);
     }
 
     @Test
@@ -116,22 +80,6 @@ class ReturningBrokerTest {
                 "c", 2, BrokerRegistration.NONE.withRefusal(new ProcessRefusal("2@host", Instant.now(), refusal)));
 
         assertThat(guard.check(READY, 0)).isEqualTo(new Verdict.Closed("broker 2 reports: it is another one"));
-    }
-
-    @Test
-    void onlyANewGenerationEndsAQuarantine(@TempDir Path directory) {
-        CatalogueGuard guard = guard(store, directory);
-        pollTwiceAfterLosing(1, guard);
-        PartitionKey key = new PartitionKey("c", new UUID(1, 1), 0);
-
-        store.commit(key, new PartitionCommit(0, PartitionHead.NEW.with(50, new TreeMap<>()), List.of(), List.of()));
-        guard.check(READY, 0);
-        assertThat(memory.versions().isRefused(key)).isTrue();
-
-        PartitionHead proved = PartitionHead.NEW.with(Generations.firstVersionAfter(50), new TreeMap<>());
-        store.commit(key, new PartitionCommit(50, proved, List.of(), List.of()));
-        guard.check(READY, 0);
-        assertThat(memory.versions().isRefused(key)).isFalse();
     }
 
     @Test

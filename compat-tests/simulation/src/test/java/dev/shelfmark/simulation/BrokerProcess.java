@@ -3,6 +3,7 @@ package dev.shelfmark.simulation;
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.SimulatedPlugins;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** One start of a broker, with a real plugin at its default settings. */
 final class BrokerProcess {
@@ -11,11 +12,17 @@ final class BrokerProcess {
     final Disk disk;
     final SimulatedStore store;
     final CatalogueRemoteLogMetadataManager plugin;
+
+    /** Completes when the process ends. Its own futures never do then. */
+    final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    private final EventLoop loop;
     private final SimulatedEnvironment environment;
 
     BrokerProcess(int id, Disk disk, Database database, EventLoop loop) {
         this.id = id;
         this.disk = disk;
+        this.loop = loop;
         this.environment = new SimulatedEnvironment(loop, disk);
         this.store = new SimulatedStore(database, loop, environment);
         this.plugin = SimulatedPlugins.in(environment);
@@ -38,12 +45,30 @@ final class BrokerProcess {
         return !environment.hasEnded();
     }
 
+    /** Runs the writes that are queued, now. */
+    void runWriters() {
+        environment.runWriters();
+    }
+
+    /** Whether it is open, and reaches the primary. */
+    boolean isWell(Partition partition) {
+        return plugin.isReady(partition.id) && store.reachesPrimary();
+    }
+
+    /** Records a broken promise. A process that was killed during the call has answered nobody. */
+    void violate(String what) {
+        if (isRunning()) {
+            loop.violate("broker " + id + " " + what);
+        }
+    }
+
     void kill() {
         environment.end();
+        ended.complete(null);
     }
 
     void stop() {
         plugin.close();
-        environment.end();
+        kill();
     }
 }

@@ -6,21 +6,20 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.ReplicaNotAvailableException;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
+import org.jspecify.annotations.Nullable;
 
-/** A model of a Kafka cluster: its controller, its replicas, and the tasks that call the plugins. */
+/** A model of a Kafka cluster: its controller, its replication, and the schedule of the tasks that call the plugins. */
 final class Cluster {
 
     static final List<Integer> BROKERS = List.of(1, 2, 3);
-
-    private static final String COPY_THREAD = "kafka-rlm-copy-thread-pool-0";
-    private static final String FOLLOWER_THREAD = "kafka-rlm-follower-thread-pool-0";
-    private static final String RETENTION_THREAD = "kafka-rlm-expiration-thread-pool-0";
 
     /** How long a broker needs to start, before the controller gives it partitions. */
     private static final Duration START = Duration.ofSeconds(6);
@@ -32,9 +31,8 @@ final class Cluster {
     private final List<Partition> partitions = new ArrayList<>();
     private int topics;
 
-    private interface Task {
-        void run() throws RemoteStorageException;
-    }
+    /** Whether producers write. Otherwise all partitions are idle. */
+    boolean isProducing = true;
 
     Cluster(EventLoop loop, Database database) {
         this.loop = loop;
@@ -53,12 +51,22 @@ final class Cluster {
         return partitions;
     }
 
-    private boolean isUp(int broker) {
+    boolean isUp(int broker) {
         return process(broker).isRunning() && registered.contains(process(broker));
+    }
+
+    private Stream<Replica> replicasOn(int broker) {
+        return partitions.stream()
+                .map(partition -> partition.replicas.get(broker))
+                .filter(Objects::nonNull);
     }
 
     void start(int broker, Disk disk) {
         loop.note("broker " + broker + " starts");
+        replicasOn(broker).forEach(replica -> {
+            replica.logStart = replica.savedLogStart;
+            replica.highestTiered = -1;
+        });
         BrokerProcess process = new BrokerProcess(broker, disk, database, loop);
         processes.put(broker, process);
         loop.schedule(START, () -> {
@@ -66,7 +74,7 @@ final class Cluster {
                 registered.add(process);
                 Set<TopicIdPartition> followed = new HashSet<>();
                 partitions.stream()
-                        .filter(partition -> partition.replicas.contains(broker))
+                        .filter(partition -> partition.isTiered && partition.replicas.containsKey(broker))
                         .forEach(partition -> followed.add(partition.id));
                 process.plugin.onPartitionLeadershipChanges(Set.of(), followed);
                 electWhereNeeded();
@@ -85,14 +93,26 @@ final class Cluster {
         loop.note("broker " + process.id + " stops");
         registered.remove(process);
         electWhereNeeded();
+        replicasOn(process.id).forEach(replica -> replica.savedLogStart = replica.logStart);
         process.stop();
     }
 
-    /** Its replicas must catch up before they can lead again. */
+    /** Its replicas must catch up before they can lead again. A partition without another one in sync is lost. */
     void loseDisk(int broker) {
         loop.note("broker " + broker + " loses its disk");
-        partitions.forEach(partition -> partition.inSync.remove(broker));
-        partitions.removeIf(partition -> partition.inSync.isEmpty());
+        partitions.forEach(partition -> partition.replicas.computeIfPresent(broker, (id, old) -> new Replica(id)));
+        partitions.removeIf(partition -> partition.inSync().isEmpty());
+    }
+
+    /** Moves a follower's replica away, and gives it an empty one again. */
+    void reassign(Partition partition, int broker) {
+        Leadership leadership = leadershipOf(partition);
+        if (leadership != null && leadership.broker.id != broker && isUp(broker) && partition.isTiered) {
+            loop.note("broker " + broker + " gets a new replica of " + partition);
+            process(broker).plugin.onStopPartitions(Set.of(partition.id));
+            partition.replicas.put(broker, new Replica(broker));
+            process(broker).plugin.onPartitionLeadershipChanges(Set.of(), Set.of(partition.id));
+        }
     }
 
     void createTopic(List<Integer> replicas) {
@@ -104,47 +124,108 @@ final class Cluster {
         }
         partitions.add(partition);
         elect(partition, loop.oneOf(up));
-        loop.schedule(loop.seconds(0, 1), () -> runTasksAgainAndAgain(partition));
+        loop.schedule(loop.seconds(0, 1), () -> runAgainAndAgain(partition));
     }
 
     void deleteTopic(Partition partition) {
-        Leadership leadership = partition.leadership;
-        if (leadership == null || !leadership.broker.isRunning()) {
-            return;
+        if (leadershipOf(partition) != null && partition.isTiered) {
+            loop.note(partition + " is deleted");
+            partitions.remove(partition);
+            deleteAllSegments(partition);
         }
-        loop.note(partition + " is deleted");
-        partitions.remove(partition);
-        Runnable stop = () -> partition.replicas.stream()
-                .filter(this::isUp)
-                .forEach(broker -> process(broker).plugin.onStopPartitions(Set.of(partition.id)));
-        if (!run(COPY_THREAD, () -> leadership.deleteAll(stop))) {
+    }
+
+    /** With {@code remote.log.delete.on.disable}, the log then starts at its first local record. Returns false without a leader. */
+    boolean turnTieringOff(Partition partition) {
+        if (leadershipOf(partition) == null || !partition.isTiered) {
+            return false;
+        }
+        loop.note("the tiering of " + partition + " is turned off");
+        partition.isTiered = false;
+        partition
+                .replicas
+                .values()
+                .forEach(replica -> partition.retainedFrom = Math.max(partition.retainedFrom, replica.localStart()));
+        for (Replica replica : partition.replicas.values()) {
+            replica.logStart = Math.min(partition.retainedFrom, replica.logEnd);
+            replica.savedLogStart = replica.logStart;
+            replica.highestTiered = -1;
+        }
+        deleteAllSegments(partition);
+        return true;
+    }
+
+    private void deleteAllSegments(Partition partition) {
+        partition.isBeingDeleted = true;
+        Leadership leadership = Objects.requireNonNull(partition.leadership);
+        leadership.cancelTasks();
+        Runnable stop = () -> {
+            partition.replicas.keySet().stream()
+                    .filter(this::isUp)
+                    .forEach(broker -> process(broker).plugin.onStopPartitions(Set.of(partition.id)));
+            partition.isBeingDeleted = false;
+        };
+        if (!KafkaThread.METADATA.run(loop, () -> leadership.deleteAll(stop))) {
             stop.run();
         }
     }
 
+    /** Kafka starts the tasks of all replicas at once. */
+    void turnTieringOn(Partition partition) {
+        loop.note("the tiering of " + partition + " is turned on");
+        partition.isTiered = true;
+        Leadership leadership = Objects.requireNonNull(partition.leadership);
+        elect(partition, leadership.broker.id);
+        runLeadersTasks(partition);
+        partition.replicas.values().forEach(replica -> runFollowersTasks(partition, replica));
+    }
+
+    /** Returns null if the leader is down. */
+    @Nullable
+    Leadership leadershipOf(Partition partition) {
+        Leadership leadership = partition.leadership;
+        return leadership != null && leadership.broker.isRunning() && registered.contains(leadership.broker)
+                ? leadership
+                : null;
+    }
+
     void moveLeader(Partition partition) {
-        List<Integer> candidates = partition.inSync.stream().filter(this::isUp).toList();
+        List<Replica> candidates = partition.inSync().stream()
+                .filter(replica -> isUp(replica.broker))
+                .toList();
         if (!candidates.isEmpty()) {
-            elect(partition, loop.oneOf(candidates));
+            elect(partition, loop.oneOf(candidates).broker);
+        }
+    }
+
+    /** Lets a replica lead that lacks records. Kafka cannot go on if all of its records have expired. */
+    void electUncleanly(Partition partition, int broker) {
+        Replica replica = partition.replica(broker);
+        if (isUp(broker) && partition.isTiered && replica.logEnd > partition.retainedFrom) {
+            loop.note("an unclean election ends " + partition + " at offset " + replica.logEnd);
+            partition.replicas.values().forEach(other -> other.isInSync = other == replica);
+            elect(partition, broker);
         }
     }
 
     private void electWhereNeeded() {
-        for (Partition partition : partitions) {
-            Leadership leadership = partition.leadership;
-            if (leadership == null || !leadership.broker.isRunning() || !registered.contains(leadership.broker)) {
-                partition.leadership = null;
-                moveLeader(partition);
-            }
-        }
+        partitions.stream()
+                .filter(partition -> leadershipOf(partition) == null)
+                .toList()
+                .forEach(this::moveLeader);
     }
 
     void elect(Partition partition, int leader) {
         loop.note("broker " + leader + " leads " + partition);
-        Leadership leadership = new Leadership(process(leader), partition, loop);
-        partition.leadership = leadership;
-        partition.leaders.add(leader);
-        for (int broker : partition.replicas) {
+        if (partition.leadership != null) {
+            partition.leadership.cancelTasks();
+        }
+        partition.leadership = new Leadership(process(leader), partition, loop);
+        partition.leaderEpoch++;
+        if (!partition.isTiered) {
+            return;
+        }
+        for (int broker : partition.replicas.keySet()) {
             if (broker == leader) {
                 process(broker).plugin.onPartitionLeadershipChanges(Set.of(partition.id), Set.of());
             } else if (isUp(broker)) {
@@ -155,73 +236,103 @@ final class Cluster {
         loop.schedule(Duration.ZERO, () -> runLeadersTasks(partition));
     }
 
-    private void runTasksAgainAndAgain(Partition partition) {
+    private void runAgainAndAgain(Partition partition) {
         if (partitions.contains(partition)) {
+            replicate(partition);
             runLeadersTasks(partition);
-            int broker = loop.oneOf(partition.replicas);
-            Leadership leadership = partition.leadership;
-            if (isUp(broker) && leadership != null && leadership.broker.id != broker) {
-                run(FOLLOWER_THREAD, () -> follow(process(broker), partition, leadership));
-            }
-            loop.schedule(loop.seconds(1, 8), () -> runTasksAgainAndAgain(partition));
+            runFollowersTasks(partition, loop.oneOf(List.copyOf(partition.replicas.values())));
+            loop.schedule(loop.seconds(1, 8), () -> runAgainAndAgain(partition));
         }
+    }
+
+    /** Producers write, and followers fetch. Each replica rolls its segments at offsets of its own. */
+    private void replicate(Partition partition) {
+        Leadership leadership = leadershipOf(partition);
+        if (leadership == null) {
+            return;
+        }
+        Replica leader = leadership.log;
+        if (isProducing) {
+            leader.epochs.putIfAbsent(partition.leaderEpoch, leader.logEnd);
+            leader.logEnd += loop.jitter().nextInt(2, 5);
+        }
+        for (Replica replica : List.copyOf(partition.replicas.values())) {
+            if (replica != leader) {
+                replica.isInSync = false;
+                if (isUp(replica.broker) && !replica.isLagging) {
+                    KafkaThread.FETCHER.run(loop, () -> fetch(partition, replica, leader));
+                }
+            }
+            if (replica.isInSync && loop.chance(75)) {
+                replica.segments.add(replica.logEnd);
+            }
+            if (isUp(replica.broker) && loop.chance(7)) {
+                replica.savedLogStart = replica.logStart;
+            }
+        }
+    }
+
+    /** If neither its own disk nor the leader's has what a follower needs next, it starts over behind a tiered segment. */
+    private void fetch(Partition partition, Replica follower, Replica leader) throws RemoteStorageException {
+        long common = follower.divergenceFrom(leader);
+        long firstLocal = Math.max(leader.localStart(), leader.logStart);
+        if (common >= firstLocal && common >= follower.localStart()) {
+            follower.truncateTo(common);
+        } else if (firstLocal == leader.logStart) {
+            follower.restartAt(firstLocal, leader);
+        } else {
+            BrokerProcess process = process(follower.broker);
+            Optional<RemoteLogSegmentMetadata> before = partition.isTiered && process.plugin.isReady(partition.id)
+                    ? process.plugin.remoteLogSegmentMetadata(
+                            partition.id, leader.epochAt(firstLocal - 1), firstLocal - 1)
+                    : Optional.empty();
+            if (before.isEmpty() || !process.isRunning()) {
+                return;
+            }
+            // A segment of a lost lineage is only good as far as the leader's log agrees with it.
+            follower.restartAt(leader.hasRecordsOf(before.get()) ? before.get().endOffset() + 1 : firstLocal, leader);
+        }
+        follower.epochs.putAll(leader.epochs);
+        follower.logEnd = leader.logEnd;
+        follower.logStart = Math.max(follower.logStart, leader.logStart);
+        follower.isInSync = true;
     }
 
     private void runLeadersTasks(Partition partition) {
-        Leadership leadership = partition.leadership;
-        if (leadership == null || !partitions.contains(partition)) {
-            return;
-        }
-        if (leadership.broker.isRunning()) {
-            run(COPY_THREAD, leadership::copy);
-        }
-        if (leadership.broker.isRunning() && leadership.broker.plugin.isReady(partition.id)) {
-            // Consumers do not ask whether the plugin is ready, but they wait for a moment after each refusal.
-            run(COPY_THREAD, leadership::consume);
-            run(RETENTION_THREAD, leadership::applyRetention);
-        } else if (leadership.broker.isRunning() && loop.chance(25)) {
-            run(COPY_THREAD, leadership::consume);
+        Leadership leadership = leadershipOf(partition);
+        if (leadership != null && partition.isTiered && partitions.contains(partition)) {
+            KafkaThread.COPY.run(loop, leadership::copy);
+            KafkaThread.RETENTION.run(loop, leadership::applyRetention);
+            consume(partition, leadership.log);
         }
     }
 
-    /** A follower learns what it may delete. One with a new disk first needs the segment before the leader's own. */
-    private void follow(BrokerProcess follower, Partition partition, Leadership leadership)
-            throws RemoteStorageException {
-        if (!follower.plugin.isReady(partition.id)) {
+    private void runFollowersTasks(Partition partition, Replica follower) {
+        BrokerProcess process = process(follower.broker);
+        boolean isLeader = partition.leadership != null && partition.leadership.broker == process;
+        if (isLeader || !isUp(follower.broker) || !partition.isTiered) {
             return;
         }
-        if (!partition.inSync.contains(follower.id)) {
-            long from = partition.localStartOf(leadership.broker.id);
-            if (leadership.broker.isRunning()
-                    && (from == partition.logStart
-                            || follower.plugin
-                                    .remoteLogSegmentMetadata(partition.id, 0, from - 1)
-                                    .isPresent())) {
-                partition.localStart.put(follower.id, from);
-                partition.inSync.add(follower.id);
-            }
-            return;
+        if (process.plugin.isReady(partition.id)) {
+            KafkaThread.FOLLOWER.run(loop, () -> {
+                long highest = follower.askForHighestTiered(process.plugin, partition.id);
+                if (process.isRunning()) {
+                    partition.onTold(follower, highest);
+                }
+            });
         }
-        long highest = follower.plugin.highestOffsetForEpoch(partition.id, 0).orElse(-1L);
-        if (highest > partition.highestUploaded) {
-            loop.violate("broker " + follower.id + " is told that " + partition + " is tiered up to " + highest);
+        if (follower.isInSync) {
+            consume(partition, follower);
         }
-        partition.deleteLocalSegments(follower.id, highest);
     }
 
-    /** Runs a task under the name of Kafka's thread. Returns false if the plugin could not answer. */
-    private boolean run(String thread, Task task) {
-        if (!Thread.currentThread().getName().equals(thread)) {
-            Thread.currentThread().setName(thread);
-        }
-        try {
-            task.run();
-            return true;
-        } catch (ReplicaNotAvailableException retriable) {
-            return false;
-        } catch (RemoteStorageException | RuntimeException e) {
-            loop.violate("the plugin has thrown what Kafka does not retry quietly: " + e);
-            return false;
-        }
+    /** Consumers do not ask whether the plugin is ready. On their own threads, each refusal would really sleep. */
+    private void consume(Partition partition, Replica replica) {
+        TieredReads reads = new TieredReads(process(replica.broker), partition, replica);
+        KafkaThread.COPY.run(loop, reads::readTieredRecords);
+        KafkaThread.COPY.run(
+                loop,
+                () -> reads.findAbortedTransaction(
+                        replica.localStart() - loop.jitter().nextInt(20)));
     }
 }

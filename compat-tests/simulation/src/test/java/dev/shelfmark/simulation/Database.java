@@ -16,35 +16,34 @@ final class Database {
     /** What the settings of a broker that starts now say. */
     String address = "primary";
 
+    /** A pooler hides the new connection after a failover, so only the next poll sees the new server. */
+    boolean isBehindPooler;
+
     private final EventLoop loop;
-    private final boolean synchronous;
+
     private Server primary;
     private @Nullable Server oldPrimary;
     private int timeline = 1;
     private long downUntilNanos;
     private long lossyUntilNanos;
 
-    /** What an operator has written is never lost. */
-    private long durableUntilNanos;
-
     private int requestsUntilFault;
     private @Nullable Runnable fault;
 
-    /** @param synchronous whether commits wait for the standby, so that failovers lose nothing */
-    Database(EventLoop loop, boolean synchronous) {
+    Database(EventLoop loop) {
         this.loop = loop;
-        this.synchronous = synchronous;
+
         this.primary = new Server(identity());
         ClusterRecord ready = new ClusterRecord(CLUSTER, ClusterState.READY, 1, Instant.EPOCH, "init", "");
-        primary.write(0, store -> store.administration().putCluster(ready));
-        primary.write(0, store -> {
+        primary.write(Long.MIN_VALUE, store -> store.administration().putCluster(ready));
+        primary.write(Long.MIN_VALUE, store -> {
             store.initCatalogueId(CLUSTER, "first");
             return true;
         });
     }
 
     private DatabaseServer identity() {
-        return new DatabaseServer("timeline-" + timeline, synchronous);
+        return new DatabaseServer("timeline-" + timeline, false);
     }
 
     Server primary() {
@@ -60,34 +59,30 @@ final class Database {
         return primary.progress(CLUSTER).orElseThrow();
     }
 
-    boolean hasFailedOver() {
-        return timeline > 1;
-    }
-
     boolean isUp() {
         return loop.nanoTime() > downUntilNanos;
     }
 
     /** Promotes a standby that lacks the writes of the given time. */
     void failOver(Duration lag, Duration outage) {
-        long lost = synchronous ? 0 : lag.toNanos();
+        long lost = lag.toNanos();
         timeline++;
         loop.note("failover to timeline " + timeline + " loses " + lost / 1_000_000 + " ms, and takes "
                 + outage.toMillis() + " ms");
         oldPrimary = primary;
-        primary = primary.copyAsOf(Math.max(durableUntilNanos, loop.nanoTime() - lost), identity());
+        primary = primary.copyAsOf(loop.nanoTime() - lost, identity());
         downUntilNanos = loop.nanoTime() + outage.toNanos();
     }
 
     /** Returns a second primary beside the first, which continues. */
     Server promoteAnotherStandby(Duration lag) {
-        DatabaseServer identity = new DatabaseServer("stray-" + loop.nanoTime(), synchronous);
-        return primary.copyAsOf(Math.max(durableUntilNanos, loop.nanoTime() - lag.toNanos()), identity);
+        DatabaseServer identity = new DatabaseServer("stray-" + loop.nanoTime(), false);
+        return primary.copyAsOf(loop.nanoTime() - lag.toNanos(), identity);
     }
 
     /** Returns the same server as it was some time ago, as after the restore of a snapshot of its disks. */
     Server snapshot(Duration age) {
-        return primary.copyAsOf(Math.max(durableUntilNanos, loop.nanoTime() - age.toNanos()), primary.identity);
+        return primary.copyAsOf(loop.nanoTime() - age.toNanos(), primary.identity);
     }
 
     void restore(Server snapshot) {
@@ -96,8 +91,9 @@ final class Database {
         oldPrimary = null;
     }
 
-    void makeDurable() {
-        durableUntilNanos = loop.nanoTime();
+    void purgeDeletedRows() {
+        loop.note("deleted rows are purged");
+        primary.write(loop.nanoTime(), store -> store.purgeDeleted(CLUSTER, Integer.MAX_VALUE));
     }
 
     void loseMessagesFor(Duration duration) {

@@ -49,6 +49,11 @@ final class EventLoop implements Ticker {
         return random;
     }
 
+    /** Returns the time since the start, which is also the time since 1970. */
+    long millis() {
+        return nowNanos / 1_000_000;
+    }
+
     void schedule(Duration delay, Runnable action) {
         events.add(new Event(nowNanos + delay.toNanos(), sequence++, action));
     }

@@ -1,41 +1,32 @@
 package dev.shelfmark.simulation;
 
-import dev.shelfmark.store.cluster.BrokerStatus;
-import dev.shelfmark.store.cluster.CatalogueProgress;
-import dev.shelfmark.store.cluster.JournalMark;
-import dev.shelfmark.store.cluster.Quarantine;
-import dev.shelfmark.store.cluster.QuarantinedPartition;
+import dev.shelfmark.retry.Deadline;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * One run of the simulation: some random faults under load, and then calm. {@link Leadership} checks the safety of every
- * answer. This class checks liveness:
+ * One run of the simulation: some random faults under load, and then calm. {@link TieredReads}, {@link Leadership} and
+ * {@link RetentionPass} check the safety of every answer. This class checks liveness:
  *
  * <ul>
- *   <li>If no broker has ended or missed a round, all partitions work again within 30 s, without an operator.
- *   <li>Otherwise those do that only a surviving broker has led, and one repair brings back the rest. If a broker has
- *       ended, that may take 60 s.
+ *   <li>Within 90 s every partition is tiered again without an operator, and no replica's disk keeps filling.
+ *   <li>Only after a fault that {@link #MAY_NEED_A_REPAIR} a partition may be quarantined instead. One repair ends that.
  * </ul>
  */
 final class History {
 
-    private static final Duration HEALING_TIME = Duration.ofSeconds(30);
+    private static final Duration HEALING_TIME = Duration.ofSeconds(90);
 
-    /**
-     * If a failover has lost a restart, the waits add up: the new process asks for the old one, and then brokers wait in
-     * vain for the old one's commits.
-     */
-    private static final Duration HEALING_TIME_AFTER_RESTART = Duration.ofSeconds(60);
+    /** Followers poll by chance here, and the plugin answers some polls of an idle partition from the last one. */
+    private static final Duration DRAINING_TIME = Duration.ofMinutes(10);
 
     private static final Duration MAX_FAULT_TIME = Duration.ofMinutes(10);
 
@@ -46,9 +37,10 @@ final class History {
         FAILOVER_AND_LEADER_MOVE,
         OLD_PRIMARY_RETURNS,
         ANOTHER_STANDBY_IS_PROMOTED,
-        SNAPSHOT_IS_RESTORED,
+        SAME_SERVER_GOES_BACK,
         BROKER_IS_CUT_OFF,
         MESSAGES_ARE_LOST,
+        DELETED_ROWS_ARE_PURGED,
         LEADER_MOVES,
         TOPIC_IS_CREATED,
         TOPIC_IS_DELETED,
@@ -56,31 +48,36 @@ final class History {
         BROKER_RESTARTS,
         BROKER_IS_KILLED,
         FAILOVER_AND_KILL,
-        DISK_IS_LOST
+        POWER_FAILS_IN_A_SYNC,
+        POWER_FAILS_EVERYWHERE,
+        DISK_IS_LOST,
+        REPLICA_IS_REASSIGNED,
+        UNCLEAN_ELECTION,
+        TIERING_IS_TURNED_OFF_AND_ON,
+        OPERATOR_REPAIRS
     }
 
+    /** After these a journal may lack what a later loss takes. */
+    private static final Set<Fault> MAY_NEED_A_REPAIR = EnumSet.range(Fault.DISK_IS_LOST, Fault.OPERATOR_REPAIRS);
+
     private static final List<Fault> ALL_FAULTS = List.of(Fault.values());
-    private static final List<Fault> WHILE_BROKERS_LIVE =
-            List.copyOf(EnumSet.range(Fault.FAILOVER, Fault.COPY_OF_A_BROKER_STARTS));
+    private static final List<Fault> ALWAYS_HEALED =
+            List.copyOf(EnumSet.complementOf(EnumSet.copyOf(MAY_NEED_A_REPAIR)));
 
     private final EventLoop loop;
     private final Database database;
     private final Cluster cluster;
-    private final Set<Integer> ended = new TreeSet<>();
-
-    /** The brokers that could not always reach the primary while it was up. */
-    private final Set<Integer> disturbed = new TreeSet<>();
-
-    private final Set<Partition> createdAfterFailover = new HashSet<>();
-    private int lostDisks;
-    private boolean hasCopy;
+    private final Operator operator;
+    private final Set<Fault> caused = EnumSet.noneOf(Fault.class);
     private long faultsEndAtNanos;
     private boolean neededRepair;
 
     History(long seed) {
         this.loop = new EventLoop(seed);
-        this.database = new Database(loop, loop.chance(10));
+        this.database = new Database(loop);
         this.cluster = new Cluster(loop, database);
+        this.operator = new Operator(loop, database, cluster);
+        database.isBehindPooler = loop.chance(40);
     }
 
     List<String> notes() {
@@ -98,17 +95,19 @@ final class History {
         cluster.createTopic(Cluster.BROKERS);
         cluster.createTopic(Cluster.BROKERS);
         cluster.createTopic(List.of(loop.oneOf(Cluster.BROKERS)));
-        loop.runFor(loop.seconds(12, 25));
-
-        List<Fault> faults = loop.chance(50) ? WHILE_BROKERS_LIVE : ALL_FAULTS;
-        for (int left = loop.jitter().nextInt(2, 7); left > 0; left--) {
-            cause(loop.oneOf(faults));
+        loop.runFor(loop.seconds(12, 130));
+        List<Fault> faults = loop.chance(50) ? ALWAYS_HEALED : ALL_FAULTS;
+        for (int left = loop.jitter().nextInt(2, 9); left > 0; left--) {
+            Fault fault = loop.oneOf(faults);
+            cause(fault);
+            caused.add(fault);
             loop.runFor(loop.chance(50) ? loop.seconds(0, 3) : loop.seconds(0, 20));
         }
         awaitEndOfFaults();
-
         checkHealing();
-        checkThatTieringContinues();
+        // New leaders show what the catalogue has, and not what a cache remembers.
+        cluster.partitions().forEach(cluster::moveLeader);
+        checkHealing();
     }
 
     private void cause(Fault fault) {
@@ -120,52 +119,53 @@ final class History {
             }
             case FAILOVER_AND_LEADER_MOVE -> {
                 failOver();
-                moveALeader();
+                withAPartition(cluster::moveLeader);
             }
             case OLD_PRIMARY_RETURNS -> bringOldPrimaryBack();
-            case ANOTHER_STANDBY_IS_PROMOTED -> promoteAnotherStandby();
-            case SNAPSHOT_IS_RESTORED -> restoreSnapshot();
-            case BROKER_IS_CUT_OFF -> cutOff();
-            case MESSAGES_ARE_LOST -> {
-                Duration duration = loop.seconds(1, 20);
-                database.loseMessagesFor(duration);
-                disturbed.addAll(Cluster.BROKERS);
-                after(duration, () -> {});
-            }
-            case LEADER_MOVES -> moveALeader();
-            case TOPIC_IS_CREATED -> createATopic();
-            case TOPIC_IS_DELETED -> {
-                if (cluster.partitions().size() > 1) {
-                    cluster.deleteTopic(loop.oneOf(cluster.partitions()));
-                }
-            }
+            case ANOTHER_STANDBY_IS_PROMOTED ->
+                withARunningBroker(process -> divert(process, database.promoteAnotherStandby(loop.seconds(0, 5))));
+            case SAME_SERVER_GOES_BACK -> soon(() -> database.restore(database.snapshot(lostTime())));
+            case BROKER_IS_CUT_OFF -> withARunningBroker(this::cutOff);
+            case MESSAGES_ARE_LOST -> loseMessages();
+            case DELETED_ROWS_ARE_PURGED -> database.purgeDeletedRows();
+            case LEADER_MOVES -> withAPartition(cluster::moveLeader);
+            case TOPIC_IS_CREATED -> cluster.createTopic(Cluster.BROKERS);
+            case TOPIC_IS_DELETED -> withAPartition(cluster::deleteTopic);
             case COPY_OF_A_BROKER_STARTS -> startCopy();
             case BROKER_RESTARTS ->
                 withARunningBroker(process -> {
                     cluster.stop(process);
                     startLater(process.id, process.disk);
                 });
-            case BROKER_IS_KILLED -> soon(this::killABroker);
+            case BROKER_IS_KILLED -> soon(() -> withARunningBroker(this::kill));
             case FAILOVER_AND_KILL ->
                 soon(() -> {
-                    killABroker();
+                    withARunningBroker(this::kill);
                     failOver();
                 });
-            case DISK_IS_LOST -> loseADisk();
+            case POWER_FAILS_IN_A_SYNC -> withARunningBroker(this::killInItsNextSync);
+            case POWER_FAILS_EVERYWHERE ->
+                soon(() -> {
+                    cluster.running().forEach(this::kill);
+                    failOver();
+                });
+            case DISK_IS_LOST ->
+                withARunningBroker(process -> {
+                    cluster.kill(process);
+                    cluster.loseDisk(process.id);
+                    startLater(process.id, Disk.empty());
+                });
+            case REPLICA_IS_REASSIGNED ->
+                withAPartition(partition -> cluster.reassign(partition, aReplicaOf(partition).broker));
+            case UNCLEAN_ELECTION -> withAPartition(this::electUncleanly);
+            case TIERING_IS_TURNED_OFF_AND_ON ->
+                withAPartition(partition -> {
+                    if (cluster.turnTieringOff(partition)) {
+                        turnTieringOnSoon(partition);
+                    }
+                });
+            case OPERATOR_REPAIRS -> withAPartition(operator::repair);
         }
-    }
-
-    /** One broker keeps its disk. Without any checkpoint, nobody can notice a rollback of the same server. */
-    private void loseADisk() {
-        if (lostDisks == Cluster.BROKERS.size() - 1) {
-            return;
-        }
-        withARunningBroker(process -> {
-            lostDisks++;
-            cluster.kill(process);
-            cluster.loseDisk(process.id);
-            after(loop.seconds(1, 35), () -> startWithNewDisk(process.id));
-        });
     }
 
     private void soon(Runnable fault) {
@@ -191,116 +191,83 @@ final class History {
         loop.note("the faults have ended");
     }
 
+    private void withAPartition(Consumer<Partition> action) {
+        if (!cluster.partitions().isEmpty()) {
+            action.accept(loop.oneOf(cluster.partitions()));
+        }
+    }
+
+    private Replica aReplicaOf(Partition partition) {
+        return loop.oneOf(List.copyOf(partition.replicas.values()));
+    }
+
+    private void withARunningBroker(Consumer<BrokerProcess> action) {
+        database.causePendingFault();
+        if (!cluster.running().isEmpty()) {
+            action.accept(loop.oneOf(cluster.running()));
+        }
+    }
+
+    private Duration lostTime() {
+        return loop.chance(50) ? loop.seconds(0, 3) : loop.seconds(0, 60);
+    }
+
     private void failOver() {
         Duration outage = loop.chance(50) ? Duration.ZERO : loop.seconds(0, 8);
-        database.failOver(loop.chance(50) ? loop.seconds(0, 3) : loop.seconds(0, 40), outage);
+        database.failOver(lostTime(), outage);
         after(outage, () -> {});
     }
 
-    private void createATopic() {
-        int before = cluster.partitions().size();
-        cluster.createTopic(Cluster.BROKERS);
-        if (database.hasFailedOver() && cluster.partitions().size() > before) {
-            createdAfterFailover.add(cluster.partitions().get(before));
-        }
-    }
-
-    private void moveALeader() {
-        if (!cluster.partitions().isEmpty()) {
-            cluster.moveLeader(loop.oneOf(cluster.partitions()));
-        }
-    }
-
-    /** Brokers that have never left an old primary cannot notice anything, so only the others are led back to it. */
+    /** The old primary still takes writes, and some brokers stay with it or go back to it. */
     private void bringOldPrimaryBack() {
         failOver();
-        loop.runFor(loop.seconds(0, 15));
+        loop.runFor(loop.chance(50) ? Duration.ZERO : loop.seconds(0, 15));
         Server old = database.oldPrimary();
         for (BrokerProcess process : cluster.running()) {
-            if (old != null && process.store.hasReached(database.primary()) && loop.chance(70)) {
-                loop.note("broker " + process.id + " reaches the old primary");
-                process.store.detour = old;
-                disturbed.add(process.id);
-                after(loop.seconds(1, 30), () -> {
-                    loop.note("broker " + process.id + " no longer reaches the old primary");
-                    process.store.detour = null;
-                });
+            if (old != null && loop.chance(70)) {
+                divert(process, old);
             }
         }
     }
 
-    /** One broker reaches a second primary, while the others stay. It must not work there alone. */
-    private void promoteAnotherStandby() {
-        awaitEndOfFaults();
-        if (database.primary().identity.synchronous() || !ended.isEmpty()) {
-            return;
-        }
-        BrokerProcess process = loop.oneOf(cluster.running());
-        loop.note("broker " + process.id + " reaches a second primary");
-        process.store.detour = database.promoteAnotherStandby(loop.seconds(0, 5));
-        disturbed.add(process.id);
-        loop.runFor(loop.seconds(7, 30));
-        if (cluster.partitions().stream().anyMatch(partition -> process.plugin.isReady(partition.id))) {
-            loop.violate("broker " + process.id + " works alone on a second primary");
-        }
-        process.store.detour = null;
+    private void divert(BrokerProcess process, Server server) {
+        loop.note("broker " + process.id + " reaches the second primary " + server.identity.id());
+        process.store.detour = server;
+        after(loop.seconds(1, 30), () -> {
+            loop.note("broker " + process.id + " no longer reaches a second primary");
+            process.store.detour = null;
+        });
     }
 
-    /**
-     * On the same server only a lower counter shows a rollback, and only the next poll sees it. So this happens in a calm
-     * moment, and only if a counter is lost that every broker has seen.
-     */
-    private void restoreSnapshot() {
-        awaitEndOfFaults();
-        loop.runFor(HEALING_TIME);
-        Server snapshot = database.snapshot(loop.seconds(12, 25));
-        CatalogueProgress restored = snapshot.progress(Database.CLUSTER).orElseThrow();
-        CatalogueProgress seenByAll = database.snapshot(Duration.ofSeconds(6))
-                .progress(Database.CLUSTER)
-                .orElseThrow();
-        boolean everyLeaderLosesACount = cluster.partitions().stream()
-                .map(partition -> partition.leadership)
-                .allMatch(leadership -> leadership != null
-                        && restored.broker(leadership.broker.id).counter()
-                                < seenByAll.broker(leadership.broker.id).counter());
-        if (ended.isEmpty() && everyLeaderLosesACount) {
-            database.restore(snapshot);
-            loop.runFor(Duration.ofSeconds(6));
-        }
+    private void cutOff(BrokerProcess process) {
+        loop.note("broker " + process.id + " cannot reach the database");
+        process.store.isCutOff = true;
+        after(loop.seconds(1, 40), () -> {
+            loop.note("broker " + process.id + " reaches the database again");
+            process.store.isCutOff = false;
+        });
     }
 
-    private void cutOff() {
-        List<BrokerProcess> running = cluster.running();
-        if (!running.isEmpty()) {
-            BrokerProcess process = loop.oneOf(running);
-            loop.note("broker " + process.id + " cannot reach the database");
-            process.store.isCutOff = true;
-            disturbed.add(process.id);
-            after(loop.seconds(1, 40), () -> {
-                loop.note("broker " + process.id + " reaches the database again");
-                process.store.isCutOff = false;
-            });
-        }
+    private void loseMessages() {
+        Duration duration = loop.seconds(1, 20);
+        database.loseMessagesFor(duration);
+        after(duration, () -> {});
     }
 
     /** A staging cluster starts from a copy of a broker's disks, and runs until the history ends. */
     private void startCopy() {
-        if (hasCopy || cluster.partitions().isEmpty()) {
+        if (caused.contains(Fault.COPY_OF_A_BROKER_STARTS)
+                || cluster.partitions().isEmpty()) {
             return;
         }
         awaitEndOfFaults();
         BrokerProcess original = loop.oneOf(cluster.running());
         Disk disk = original.disk.copy();
         loop.runFor(loop.seconds(15, 25));
-        if (database.progress().isHealing()) {
-            // A copy without a checkpoint would wait for the repair before it asks for the original.
-            return;
-        }
         loop.note("a copy of broker " + original.id + " starts");
         BrokerProcess process = new BrokerProcess(original.id, disk, database, loop);
         TopicIdPartition partition = cluster.partitions().get(0).id;
         process.plugin.onPartitionLeadershipChanges(Set.of(partition), Set.of());
-        hasCopy = true;
         loop.runFor(Duration.ofSeconds(15));
         checkThatCopyStaysOut(process, partition);
     }
@@ -312,127 +279,101 @@ final class History {
         loop.schedule(Duration.ofSeconds(3), () -> checkThatCopyStaysOut(process, partition));
     }
 
-    private void killABroker() {
-        withARunningBroker(process -> {
-            cluster.kill(process);
-            startLater(process.id, process.disk);
-        });
+    private void kill(BrokerProcess process) {
+        cluster.kill(process);
+        startLater(process.id, process.disk);
     }
 
-    private void withARunningBroker(Consumer<BrokerProcess> ending) {
-        database.causePendingFault();
-        List<BrokerProcess> running = cluster.running();
-        if (!running.isEmpty()) {
-            BrokerProcess process = loop.oneOf(running);
-            ended.add(process.id);
-            ending.accept(process);
-        }
+    private void killInItsNextSync(BrokerProcess process) {
+        process.disk.powerFailure = () -> {
+            if (process.isRunning()) {
+                kill(process);
+            }
+            failOver();
+        };
+        after(Duration.ofSeconds(10), () -> process.disk.powerFailure = null);
     }
 
     private void startLater(int broker, Disk disk) {
         Duration down = loop.seconds(1, 35);
-        after(down, () -> cluster.start(broker, disk));
+        after(down, () -> {
+            disk.powerFailure = null;
+            cluster.start(broker, disk);
+        });
         // It has started once it has proved that its predecessor is gone.
         after(down.plusSeconds(12), () -> {});
     }
 
-    private void startWithNewDisk(int broker) {
-        if (isOldPrimaryAhead() || hasLostEveryMark()) {
-            after(Duration.ofSeconds(7), () -> startWithNewDisk(broker));
-        } else {
-            cluster.start(broker, Disk.empty());
-            after(Duration.ofSeconds(12), () -> {});
-        }
+    private void electUncleanly(Partition partition) {
+        Replica replica = aReplicaOf(partition);
+        replica.isLagging = true;
+        after(loop.seconds(3, 30), () -> {
+            replica.isLagging = false;
+            if (cluster.partitions().contains(partition) && partition.replicas.containsValue(replica)) {
+                cluster.electUncleanly(partition, replica.broker);
+            }
+        });
     }
 
-    /** In a cluster's first seconds, a failover can leave a database that looks as if no broker had ever used it. */
-    private boolean hasLostEveryMark() {
-        return database.hasFailedOver()
-                && database.progress().statuses().values().stream()
-                        .allMatch(status -> status.mark().equals(JournalMark.NONE)
-                                && status.report().round() == 0);
-    }
-
-    /**
-     * Whether all brokers have left the new primary, and healed the old one. Nothing in the new one shows that, so a broker
-     * without a checkpoint must not be the first to return to it.
-     */
-    private boolean isOldPrimaryAhead() {
-        Server old = database.oldPrimary();
-        return old != null
-                && old.progress(Database.CLUSTER).orElseThrow().statuses().values().stream()
-                        .map(BrokerStatus::report)
-                        .anyMatch(report -> report.concluded()
-                                && report.round() > database.progress().latestRound());
+    /** As the pages say, the operator turns tiering on again only when all brokers are well and no row is left. */
+    private void turnTieringOnSoon(Partition partition) {
+        after(loop.seconds(1, 15), () -> {
+            database.causePendingFault();
+            boolean areAllWell = partition.replicas.keySet().stream()
+                    .allMatch(broker ->
+                            cluster.isUp(broker) && cluster.process(broker).isWell(partition));
+            if (!cluster.partitions().contains(partition)) {
+                return;
+            }
+            if (!areAllWell || partition.isBeingDeleted || cluster.leadershipOf(partition) == null) {
+                turnTieringOnSoon(partition);
+                return;
+            }
+            if (operator.head(partition).liveSegments() > 0) {
+                operator.repair(partition);
+            }
+            cluster.turnTieringOn(partition);
+        });
     }
 
     private void checkHealing() {
-        loop.runFor(ended.isEmpty() ? HEALING_TIME : HEALING_TIME_AFTER_RESTART);
-        if (waitingPartitions().isEmpty()) {
+        List<Partition> stalled = stalledPartitions();
+        if (stalled.isEmpty()) {
             return;
         }
-        for (Partition partition : waitingPartitions()) {
-            if (mustHealByItself(partition)) {
-                throw new AssertionError(partition + " has not healed by itself: " + database.progress());
-            }
+        if (Collections.disjoint(caused, MAY_NEED_A_REPAIR)) {
+            throw new AssertionError(stalled + " have not healed by themselves: " + database.progress());
         }
         neededRepair = true;
-        new Operator(loop, database, cluster).repair();
-        loop.runFor(Duration.ofSeconds(15));
-        if (!waitingPartitions().isEmpty()) {
-            throw new AssertionError(waitingPartitions() + " still wait after a repair: " + database.progress());
+        operator.repairQuarantinedPartitions();
+        stalled = stalledPartitions();
+        if (!stalled.isEmpty()) {
+            throw new AssertionError(stalled + " still wait after a repair: " + database.progress());
         }
     }
 
-    private boolean mustHealByItself(Partition partition) {
-        CatalogueProgress progress = database.progress();
-        if (Operator.isRefused(progress)) {
-            return ended.isEmpty();
-        }
-        if (ended.isEmpty() && (disturbed.isEmpty() || progress.doubt().round() == 0)) {
-            return true;
-        }
-        if (createdAfterFailover.contains(partition) && waitsForAnEarlierDoubt(partition, progress)) {
-            return false;
-        }
-        int leader = partition.leaders.iterator().next();
-        return partition.leaders.size() == 1 && !ended.contains(leader);
+    /** Runs until every partition has tiered what it has now, and every replica has dropped it. Returns those that do not. */
+    private List<Partition> stalledPartitions() {
+        Map<Partition, Long> ends = new LinkedHashMap<>();
+        cluster.partitions()
+                .forEach(partition -> ends.put(partition, partition.inSync().get(0).logEnd));
+        List<Partition> stalled =
+                runUntil(HEALING_TIME, partition -> partition.highestAcknowledged >= ends.getOrDefault(partition, 0L));
+        return !stalled.isEmpty()
+                ? stalled
+                : runUntil(
+                        DRAINING_TIME,
+                        partition -> partition.replicas.values().stream()
+                                .allMatch(replica ->
+                                        replica.isInSync && replica.localStart() >= ends.getOrDefault(partition, 0L)));
     }
 
-    /** Who was missing in an earlier round is not kept, so a leader that came later cannot rule its doubt out. */
-    private static boolean waitsForAnEarlierDoubt(Partition partition, CatalogueProgress progress) {
-        Quarantine latest = Quarantine.unproved(progress.doubt());
-        return progress.statuses().values().stream()
-                .flatMap(status -> status.quarantine().partitions().stream())
-                .filter(named -> named.topicName().equals(partition.id.topic()))
-                .map(QuarantinedPartition::quarantine)
-                .anyMatch(reason -> reason.cause() == Quarantine.Cause.UNPROVED && !reason.equals(latest));
-    }
-
-    private List<Partition> waitingPartitions() {
-        List<Partition> waiting = new ArrayList<>();
-        for (Partition partition : cluster.partitions()) {
-            if (!partition.replicas.stream()
-                    .allMatch(broker -> cluster.process(broker).plugin.isReady(partition.id))) {
-                waiting.add(partition);
-            }
+    /** Returns the partitions for which a condition does not hold in time. */
+    private List<Partition> runUntil(Duration limit, Predicate<Partition> condition) {
+        Deadline deadline = Deadline.in(limit, loop);
+        while (!deadline.passed() && !cluster.partitions().stream().allMatch(condition)) {
+            loop.runFor(Duration.ofSeconds(2));
         }
-        return waiting;
-    }
-
-    /** New leaders show what the catalogue has, and not what a cache remembers. */
-    private void checkThatTieringContinues() {
-        Map<Partition, Leadership> leaderships = new HashMap<>();
-        for (Partition partition : cluster.partitions()) {
-            cluster.moveLeader(partition);
-            leaderships.put(partition, partition.leadership);
-        }
-        loop.runFor(Duration.ofSeconds(9));
-        for (Partition partition : cluster.partitions()) {
-            Leadership leadership = leaderships.get(partition);
-            if (leadership == null || leadership.uploads() == 0) {
-                throw new AssertionError(partition + " uploads nothing: " + database.progress());
-            }
-        }
+        return cluster.partitions().stream().filter(condition.negate()).toList();
     }
 }

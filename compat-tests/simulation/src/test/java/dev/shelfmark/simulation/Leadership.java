@@ -4,199 +4,195 @@ import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.C
 import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.DELETE_SEGMENT_FINISHED;
 import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.DELETE_SEGMENT_STARTED;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
+import org.jspecify.annotations.Nullable;
 
-/**
- * What Kafka does while one broker leads a partition: it copies, applies retention, and serves consumers. Every answer of
- * the plugin is compared with the truth. An answer may be refused, but never wrong.
- */
+/** What Kafka's tasks do while one broker leads a partition: they copy, and they delete. */
 final class Leadership {
 
-    private static final int RETAINED_SEGMENTS = 3;
-    private static final int EPOCH = 0;
-
     final BrokerProcess broker;
+    final Replica log;
     private final Partition partition;
     private final EventLoop loop;
+
     private boolean knowsCopiedOffset;
     private long copiedOffset;
-    private boolean isCopying;
+    private @Nullable Uuid uploading;
     private boolean isDeleting;
-    private int uploads;
+    private boolean isCancelled;
 
     Leadership(BrokerProcess broker, Partition partition, EventLoop loop) {
         this.broker = broker;
+        this.log = partition.replica(broker.id);
         this.partition = partition;
         this.loop = loop;
     }
 
-    int uploads() {
-        return uploads;
+    /** Kafka cancels its tasks when the leadership or the tiering ends. A report that is under way may still be written. */
+    void cancelTasks() {
+        isCancelled = true;
     }
 
-    /** Kafka's copy task. Producers never pause, so there is always another segment. */
+    private boolean isActive() {
+        return !isCancelled && broker.isRunning();
+    }
+
+    /** Kafka's copy task. It asks where to go on only once in a leadership. */
     void copy() throws RemoteStorageException {
-        if (isCopying || !broker.plugin.isReady(partition.id)) {
+        if (uploading != null || !isActive() || !broker.plugin.isReady(partition.id)) {
             return;
         }
         if (!knowsCopiedOffset) {
             findLogStartOffset();
-            copiedOffset = highestOffset();
+            copiedOffset = log.askForHighestTiered(broker.plugin, partition.id);
+            if (!isActive()) {
+                return;
+            }
             knowsCopiedOffset = true;
+            partition.onTold(log, copiedOffset);
         }
-        long start = Math.max(copiedOffset + 1, partition.localStartOf(broker.id));
-        if (start > Math.max(copiedOffset + 1, partition.logStart)) {
-            violate("would skip the offsets from " + (copiedOffset + 1) + ", which only the bucket has");
+        copyNextSegment();
+    }
+
+    /** Kafka takes the first listed segment for the start of the log, and no segment for the first local offset. */
+    private void findLogStartOffset() throws RemoteStorageException {
+        long found = log.localStart();
+        for (int epoch : log.retainedEpochs()) {
+            Iterator<RemoteLogSegmentMetadata> segments = broker.plugin.listRemoteLogSegments(partition.id, epoch);
+            if (segments.hasNext()) {
+                found = segments.next().startOffset();
+                break;
+            }
+        }
+        if (found > partition.retainedFrom) {
+            broker.violate("would move the log start offset of " + partition + " from " + partition.retainedFrom
+                    + " to " + found);
+        } else if (isActive()) {
+            log.logStart = Math.max(log.logStart, found);
+        }
+    }
+
+    private void copyNextSegment() {
+        Long next = log.segments.higher(Math.max(log.localStart(), Math.max(copiedOffset + 1, log.logStart)));
+        if (next == null) {
+            return;
+        }
+        long start = Objects.requireNonNull(log.segments.lower(next));
+        if (start > Math.max(copiedOffset + 1, partition.retainedFrom)) {
+            broker.violate("would skip the offsets of " + partition + " from " + (copiedOffset + 1));
         }
         Uuid id = new Uuid(loop.jitter().nextLong(), loop.jitter().nextLong());
         RemoteLogSegmentMetadata segment = new RemoteLogSegmentMetadata(
                 new RemoteLogSegmentId(partition.id, id),
                 start,
-                start + Partition.RECORDS_PER_SEGMENT - 1,
+                next - 1,
                 0,
                 broker.id,
-                0,
-                1,
-                Map.of(EPOCH, start));
-        isCopying = true;
-        after(broker.plugin.addRemoteLogSegmentMetadata(segment), () -> upload(segment), () -> isCopying = false);
-    }
-
-    /** Kafka takes the first listed segment for the start of the log, and no segment for the first local offset. */
-    private void findLogStartOffset() throws RemoteStorageException {
-        Iterator<RemoteLogSegmentMetadata> segments = broker.plugin.listRemoteLogSegments(partition.id, EPOCH);
-        long found = segments.hasNext() ? segments.next().startOffset() : partition.localStartOf(broker.id);
-        if (found > partition.logStart) {
-            violate("would move the log start offset from " + partition.logStart + " to " + found);
-        }
-    }
-
-    private long highestOffset() throws RemoteStorageException {
-        long highest = broker.plugin.highestOffsetForEpoch(partition.id, EPOCH).orElse(-1L);
-        if (highest < partition.highestAcknowledged || highest > partition.highestUploaded) {
-            violate("got the highest offset " + highest + ", but " + partition.highestAcknowledged
-                    + " was acknowledged");
-        }
-        partition.deleteLocalSegments(broker.id, highest);
-        return highest;
+                loop.millis(),
+                (int) (next - start),
+                log.epochsBetween(start, next - 1),
+                Partition.nextAbortMarker(start) >= next);
+        uploading = id;
+        after(broker.plugin.addRemoteLogSegmentMetadata(segment), () -> upload(segment), () -> uploading = null);
     }
 
     private void upload(RemoteLogSegmentMetadata segment) {
-        partition.bucket.put(idOf(segment), segment);
-        partition.highestUploaded = Math.max(partition.highestUploaded, segment.endOffset());
+        partition.bucket.put(segment.remoteLogSegmentId().id(), segment);
         Runnable finished = () -> {
-            partition.acknowledgedUploads.add(idOf(segment));
-            partition.highestAcknowledged = Math.max(partition.highestAcknowledged, segment.endOffset());
-            partition.deleteLocalSegments(broker.id, segment.endOffset());
+            partition.highestAcknowledged = segment.endOffset();
+            partition.onTold(log, segment.endOffset());
             copiedOffset = segment.endOffset();
-            uploads++;
-            isCopying = false;
+
+            uploading = null;
+            copyNextSegment();
         };
-        after(report(segment, COPY_SEGMENT_FINISHED), finished, () -> isCopying = false);
+        after(report(KafkaThread.COPY, segment, COPY_SEGMENT_FINISHED), finished, () -> uploading = null);
     }
 
-    /** Kafka's expiration task. It would count a segment that has come back, and delete too many others for it. */
+    /** Kafka's expiration task. It moves the log start offset first, and deletes afterwards. */
     void applyRetention() throws RemoteStorageException {
-        if (isDeleting || !knowsCopiedOffset || !broker.plugin.isReady(partition.id)) {
+        if (isDeleting || !knowsCopiedOffset || !isActive() || !broker.plugin.isReady(partition.id)) {
             return;
         }
-        List<RemoteLogSegmentMetadata> listed = list();
-        long retainedFrom = partition.highestAcknowledged + 1 - RETAINED_SEGMENTS * Partition.RECORDS_PER_SEGMENT;
-        // Kafka moves the log start offset first, and deletes afterwards.
-        partition.logStart = Math.max(partition.logStart, retainedFrom);
-        listed.removeIf(segment -> segment.endOffset() >= partition.logStart);
-        isDeleting = true;
-        delete(new ArrayDeque<>(listed), () -> isDeleting = false);
+        for (RemoteLogSegmentMetadata segment : new RetentionPass(broker, partition, log).run(uploading)) {
+            // Now and then the remote storage fails to delete, which ends the pass too.
+            if (!reportDeletion(segment, DELETE_SEGMENT_STARTED) || loop.chance(5)) {
+                return;
+            }
+            partition.bucket.remove(segment.remoteLogSegmentId().id());
+            if (!reportDeletion(segment, DELETE_SEGMENT_FINISHED)) {
+                return;
+            }
+        }
     }
 
-    /** Deletes all segments, as Kafka does for a deleted topic. It does not try again after a failure. */
+    /**
+     * Returns whether the report is recorded. A pass belongs to its thread, so nothing else may run in its middle. If the
+     * plugin holds the report back, the pass ends there, and the next one waits for the outcome.
+     */
+    private boolean reportDeletion(RemoteLogSegmentMetadata segment, RemoteLogSegmentState state) {
+        CompletableFuture<Void> report = report(KafkaThread.RETENTION, segment, state);
+        broker.runWriters();
+        if (!report.isDone()) {
+            isDeleting = true;
+            whenDone(report, unused -> isDeleting = false);
+        }
+        return report.isDone() && !report.isCompletedExceptionally() && isActive();
+    }
+
+    /** Deletes all segments, as Kafka does when a topic or its tiering ends. It does not try again after a failure. */
     void deleteAll(Runnable done) throws RemoteStorageException {
-        isCopying = true;
-        delete(new ArrayDeque<>(list()), done);
-    }
-
-    private List<RemoteLogSegmentMetadata> list() throws RemoteStorageException {
-        List<RemoteLogSegmentMetadata> listed = new ArrayList<>();
-        broker.plugin.listRemoteLogSegments(partition.id).forEachRemaining(listed::add);
-        List<Uuid> finished = new ArrayList<>();
-        for (RemoteLogSegmentMetadata segment : listed) {
-            // A pass of retention that must not count finished segments is shown them as being deleted.
-            if (segment.state() == COPY_SEGMENT_FINISHED || segment.state() == DELETE_SEGMENT_STARTED) {
-                finished.add(idOf(segment));
+        List<RemoteLogSegmentMetadata> all = new ArrayList<>();
+        broker.plugin.listRemoteLogSegments(partition.id).forEachRemaining(all::add);
+        whenDone(reportAll(all, DELETE_SEGMENT_STARTED), isRecorded -> {
+            if (isRecorded && broker.isRunning()) {
+                all.forEach(segment ->
+                        partition.bucket.remove(segment.remoteLogSegmentId().id()));
+                whenDone(reportAll(all, DELETE_SEGMENT_FINISHED), unused -> done.run());
+            } else {
+                done.run();
             }
-            if (segment.state() == COPY_SEGMENT_FINISHED && partition.acknowledgedDeletions.contains(idOf(segment))) {
-                violate("is shown the deleted segment at offset " + segment.startOffset());
-            }
-        }
-        if (!finished.containsAll(partition.acknowledgedUploads)) {
-            violate("is not shown a segment whose upload was acknowledged");
-        }
-        return listed;
+        });
     }
 
-    private void delete(Deque<RemoteLogSegmentMetadata> segments, Runnable done) {
-        RemoteLogSegmentMetadata segment = segments.poll();
-        if (segment == null) {
-            done.run();
-            return;
-        }
-        partition.acknowledgedUploads.remove(idOf(segment));
-        Runnable deleteObjects = () -> {
-            partition.acknowledgedDeletions.add(idOf(segment));
-            partition.bucket.remove(idOf(segment));
-            after(report(segment, DELETE_SEGMENT_FINISHED), () -> delete(segments, done), done);
-        };
-        after(report(segment, DELETE_SEGMENT_STARTED), deleteObjects, done);
+    private CompletableFuture<Void> reportAll(List<RemoteLogSegmentMetadata> segments, RemoteLogSegmentState state) {
+        return CompletableFuture.allOf(segments.stream()
+                .map(segment -> report(KafkaThread.METADATA, segment, state))
+                .toArray(CompletableFuture[]::new));
     }
 
-    /** A consumer reads every offset that the leader's disk no longer has. */
-    void consume() throws RemoteStorageException {
-        long localStart = partition.localStartOf(broker.id);
-        for (long offset = partition.logStart; offset < localStart; offset += Partition.RECORDS_PER_SEGMENT) {
-            Optional<RemoteLogSegmentMetadata> found =
-                    broker.plugin.remoteLogSegmentMetadata(partition.id, EPOCH, offset);
-            if (found.isEmpty() || !partition.bucket.containsKey(idOf(found.get()))) {
-                violate("cannot read offset " + offset + ": " + (found.isEmpty() ? "no segment" : "no object"));
-            }
-        }
-    }
-
-    private CompletableFuture<Void> report(RemoteLogSegmentMetadata segment, RemoteLogSegmentState state) {
+    private CompletableFuture<Void> report(
+            KafkaThread thread, RemoteLogSegmentMetadata segment, RemoteLogSegmentState state) {
+        thread.enter();
         return broker.plugin.updateRemoteLogSegmentMetadata(new RemoteLogSegmentMetadataUpdate(
-                segment.remoteLogSegmentId(), 0, Optional.empty(), state, broker.id));
+                segment.remoteLogSegmentId(), loop.millis(), Optional.empty(), state, broker.id));
     }
 
-    /** Kafka cancels its tasks when the leadership ends. A report that is under way may still be written. */
     private void after(CompletableFuture<Void> report, Runnable success, Runnable failure) {
-        CompletableFuture<Void> unused =
-                report.whenComplete((done, error) -> loop.schedule(loop.seconds(0, 0.1), () -> {
-                    if (partition.leadership == this && broker.isRunning()) {
-                        (error == null ? success : failure).run();
-                    }
-                }));
+        whenDone(report, isRecorded -> {
+            if (isActive()) {
+                (isRecorded ? success : failure).run();
+            }
+        });
     }
 
-    private static Uuid idOf(RemoteLogSegmentMetadata segment) {
-        return segment.remoteLogSegmentId().id();
-    }
-
-    private void violate(String what) {
-        // A process that was killed during the call has answered nobody.
-        if (broker.isRunning()) {
-            loop.violate("broker " + broker.id + ", the leader of " + partition + ", " + what);
-        }
+    private void whenDone(CompletableFuture<Void> report, Consumer<Boolean> next) {
+        CompletableFuture<Void> unused = CompletableFuture.anyOf(report, broker.ended)
+                .handle((done, error) -> {
+                    loop.schedule(loop.seconds(0, 0.1), () -> next.accept(error == null && report.isDone()));
+                    return null;
+                });
     }
 }

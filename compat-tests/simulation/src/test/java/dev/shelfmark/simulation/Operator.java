@@ -1,26 +1,25 @@
 package dev.shelfmark.simulation;
 
 import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
-import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Function;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
-/** A model of {@code shelfmark repair}. Like the command, it knows only the catalogue, the bucket and the logs. */
+/** A model of {@code shelfmark repair}. Like the command, it knows only the catalogue, the bucket and the leaders' logs. */
 final class Operator {
 
     private final EventLoop loop;
@@ -33,71 +32,71 @@ final class Operator {
         this.cluster = cluster;
     }
 
-    /** Recovers a catalogue that brokers refuse, or else repairs the partitions that they name. */
-    void repair() {
-        CatalogueProgress progress = database.progress();
-        if (isRefused(progress)) {
-            loop.note("the operator recovers the catalogue");
-            cluster.partitions().forEach(partition -> repair(partition, 0));
-            String id = progress.catalogueId();
-            write(store ->
-                    store.administration().replaceCatalogueId(Database.CLUSTER, Optional.of(id), "second", Set.of(id)));
-        } else {
-            for (Partition partition : cluster.partitions()) {
-                progress.quarantinedPartitions().stream()
-                        .filter(named -> named.key().equals(partition.key()))
-                        .map(QuarantinedPartition::quarantine)
-                        .filter(quarantine -> !quarantine.endsAt(head(partition).version()))
-                        .map(quarantine -> Math.max(
-                                quarantine.requiredVersion(), progress.doubt().requiredVersion()))
-                        .max(Long::compare)
-                        .ifPresent(required -> repair(partition, required));
-            }
-        }
-        database.makeDurable();
+    /** Repairs the partitions that brokers name. */
+    void repairQuarantinedPartitions() {
+        cluster.partitions().stream()
+                .filter(partition -> !quarantinesOf(partition).isEmpty())
+                .forEach(this::repair);
     }
 
-    static boolean isRefused(CatalogueProgress progress) {
-        return progress.brokers().stream()
-                .anyMatch(broker -> progress.statusOf(broker.brokerId()).closure() != null
-                        || broker.registration()
-                                .refusedBecause()
-                                .filter(notice -> notice.refusal().kind().blamesCatalogue())
-                                .filter(notice -> notice.refusal().catalogueId().equals(progress.catalogueId()))
-                                .isPresent());
+    /** Returns what {@code shelfmark state} shows of a partition. */
+    List<Quarantine> quarantinesOf(Partition partition) {
+        return database.progress().statuses().values().stream()
+                .flatMap(status -> status.quarantine().partitions().stream())
+                .filter(named -> named.key().equals(partition.key()))
+                .map(QuarantinedPartition::quarantine)
+                .filter(quarantine -> !quarantine.endsAt(head(partition).version()))
+                .toList();
     }
 
-    private PartitionHead head(Partition partition) {
+    PartitionHead head(Partition partition) {
         return database.primary().store.read(partition.key(), new Selection.HeadOnly(), unused -> {});
     }
 
-    /** Makes the rows those of the objects that the log needs, in a new generation. */
-    private void repair(Partition partition, long requiredVersion) {
+    /** Returns the live rows of a partition. */
+    List<SegmentRecord> rows(Partition partition) {
+        List<SegmentRecord> rows = new ArrayList<>();
+        database.primary().store.read(partition.key(), new Selection.All(), rows::add);
+        return rows;
+    }
+
+    /** Makes the rows those of the objects that the log needs, in a new generation. A partition without a leader is left. */
+    void repair(Partition partition) {
+        Leadership leadership = cluster.leadershipOf(partition);
+        if (leadership == null) {
+            return;
+        }
         loop.note("the operator repairs " + partition);
+        PartitionHead head = head(partition);
+        long required = quarantinesOf(partition).stream()
+                .mapToLong(Quarantine::requiredVersion)
+                .max()
+                .orElse(0);
+        long version = Math.max(required, Generations.begin(head.version(), Instant.ofEpochMilli(loop.millis())));
         Map<UUID, SegmentRecord> rows = new LinkedHashMap<>();
-        PartitionHead head = database.primary()
-                .store
-                .read(partition.key(), new Selection.All(), row -> rows.put(row.segmentId(), row));
-        long version = Math.max(requiredVersion, Generations.firstVersionAfter(head.version()));
-        rows.replaceAll((id, row) -> inState(row, SegmentState.DELETE_SEGMENT_FINISHED, version));
-        long live = 0;
+        rows(partition)
+                .forEach(row -> rows.put(row.segmentId(), inState(row, SegmentState.DELETE_SEGMENT_FINISHED, version)));
+        NavigableMap<Integer, Long> highest = new TreeMap<>(head.storedOffsets());
+        highest.replaceAll((epoch, offset) -> PartitionHead.WITHDRAWN);
+        long span = head.maxOffsetSpan();
         for (RemoteLogSegmentMetadata object : partition.bucket.values()) {
             SegmentRecord row = KafkaMapping.event(object).segment();
-            if (object.endOffset() >= partition.logStart) {
+            if (partition.isTiered && isNeeded(row, leadership.log)) {
                 rows.put(row.segmentId(), inState(row, SegmentState.COPY_SEGMENT_FINISHED, version));
-                live++;
-            } else {
-                partition.acknowledgedUploads.remove(object.remoteLogSegmentId().id());
+                row.epochRanges().forEach(range -> highest.merge(range.epoch(), range.end(), Math::max));
+                span = Math.max(span, row.endOffset() - row.startOffset());
             }
         }
-        TreeMap<Integer, Long> highest = new TreeMap<>();
-        if (partition.highestUploaded >= 0) {
-            highest.put(0, partition.highestUploaded);
-        }
-        PartitionHead repaired = new PartitionHead(
-                version, partition.id.topic(), live, Partition.RECORDS_PER_SEGMENT, head.deletion(), highest);
-        PartitionCommit commit = new PartitionCommit(head.version(), repaired, List.copyOf(rows.values()), List.of());
-        write(store -> store.commit(partition.key(), commit));
+        long live = rows.values().stream().filter(SegmentRecord::finished).count();
+        PartitionHead repaired = new PartitionHead(version, partition.id.topic(), live, span, head.deletion(), highest);
+        PartitionCommit commit = new PartitionCommit(head.lastCommit(), repaired, List.copyOf(rows.values()), List.of())
+                .stamped(loop.jitter());
+        database.primary().write(loop.nanoTime(), store -> store.commit(partition.key(), commit));
+    }
+
+    private static boolean isNeeded(SegmentRecord row, Replica log) {
+        return row.endOffset() >= log.logStart
+                && log.epochAt(row.startOffset()) == row.leaderEpochs().epoch(0);
     }
 
     private static SegmentRecord inState(SegmentRecord row, SegmentState state, long version) {
@@ -106,9 +105,5 @@ final class Operator {
                 .version(version)
                 .finishedVersion(version)
                 .build();
-    }
-
-    private void write(Function<CatalogueStore, ?> change) {
-        database.primary().write(loop.nanoTime(), change);
     }
 }

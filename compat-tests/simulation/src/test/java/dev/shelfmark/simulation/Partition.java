@@ -2,67 +2,70 @@ package dev.shelfmark.simulation;
 
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
-/** The truth about a partition: its log, its objects, and what leaders have been told is recorded. */
+/** The truth about a partition: its replicas, its objects, and which records have expired. */
 final class Partition {
 
-    static final int RECORDS_PER_SEGMENT = 10;
+    /** The topic's {@code retention.bytes}: about a minute and a half of records. */
+    static final long RETENTION_BYTES = 60;
 
     final TopicIdPartition id;
-    final List<Integer> replicas;
-    final Set<Integer> inSync;
-
-    /** By broker, the first offset that its disk still has. */
-    final Map<Integer, Long> localStart = new TreeMap<>();
-
+    final Map<Integer, Replica> replicas = new TreeMap<>();
     final Map<Uuid, RemoteLogSegmentMetadata> bucket = new LinkedHashMap<>();
 
-    /** Segments whose upload was acknowledged, and whose deletion nobody has begun. */
-    final Set<Uuid> acknowledgedUploads = new LinkedHashSet<>();
+    /** Every record from this offset on must stay readable. */
+    long retainedFrom;
 
-    /** Segments for which the beginning of the deletion was acknowledged. */
-    final Set<Uuid> acknowledgedDeletions = new HashSet<>();
-
-    /** Every broker that has ever led it. */
-    final Set<Integer> leaders = new TreeSet<>();
-
-    long logStart;
+    /** The end of the last upload that a leader has seen acknowledged. */
     long highestAcknowledged = -1;
-    long highestUploaded = -1;
+
+    int leaderEpoch = -1;
+    boolean isTiered = true;
+
+    /** Whether Kafka is deleting all of its segments. */
+    boolean isBeingDeleted;
 
     @Nullable
     Leadership leadership;
 
-    Partition(TopicIdPartition id, List<Integer> replicas) {
+    Partition(TopicIdPartition id, List<Integer> brokers) {
         this.id = id;
-        this.replicas = replicas;
-        this.inSync = new TreeSet<>(replicas);
-        replicas.forEach(broker -> localStart.put(broker, 0L));
+        for (int broker : brokers) {
+            replicas.put(broker, new Replica(broker));
+            replica(broker).isInSync = true;
+        }
+    }
+
+    /** Every seventh record is the marker of an aborted transaction. Returns the first at or after an offset. */
+    static long nextAbortMarker(long offset) {
+        return offset + Math.floorMod(-offset, 7);
     }
 
     PartitionKey key() {
         return KafkaMapping.key(Database.CLUSTER, id);
     }
 
-    long localStartOf(int broker) {
-        return Math.max(logStart, localStart.getOrDefault(broker, 0L));
+    Replica replica(int broker) {
+        return Objects.requireNonNull(replicas.get(broker));
     }
 
-    /** A broker deletes its local segments as soon as it believes them tiered. */
-    void deleteLocalSegments(int broker, long highestTiered) {
-        localStart.merge(broker, highestTiered + 1, Math::max);
+    List<Replica> inSync() {
+        return replicas.values().stream().filter(replica -> replica.isInSync).toList();
+    }
+
+    /** Kafka has learned how far a replica is tiered, and drops its local copies at once. */
+    void onTold(Replica replica, long highestTiered) {
+        replica.highestTiered = Math.max(replica.highestTiered, highestTiered);
+        replica.dropLocalSegments(replica.highestTiered);
     }
 
     @Override

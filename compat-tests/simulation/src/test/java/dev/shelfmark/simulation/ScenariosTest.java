@@ -2,49 +2,64 @@ package dev.shelfmark.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.store.cluster.BrokerStatus;
+import dev.shelfmark.store.cluster.Quarantine;
+import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.Refusal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Chosen histories, each with its expected outcome. {@link Leadership} checks the safety of every answer meanwhile. */
+/** Chosen histories, each with its expected outcome. The model of Kafka checks the safety of every answer meanwhile. */
 class ScenariosTest {
 
-    private static final Duration HEALING_TIME = Duration.ofSeconds(30);
+    private static final Duration A_MINUTE = Duration.ofMinutes(1);
 
     private final String threadName = Thread.currentThread().getName();
     private final EventLoop loop = new EventLoop(1);
-    private Database database = new Database(loop, false);
-    private Cluster cluster = new Cluster(loop, database);
+    private final Database database = new Database(loop);
+    private final Cluster cluster = new Cluster(loop, database);
+    private final Operator operator = new Operator(loop, database, cluster);
 
-    @AfterEach
-    void restoreThreadName() {
-        Thread.currentThread().setName(threadName);
-    }
-
-    /** Starts three brokers, each of which leads one partition. */
-    private void startCluster() {
+    /** Starts three brokers, each of which leads one partition, and runs until retention deletes segments. */
+    @BeforeEach
+    void startCluster() {
         Cluster.BROKERS.forEach(broker -> cluster.start(broker, Disk.empty()));
         run(7);
         for (int broker : Cluster.BROKERS) {
             cluster.createTopic(Cluster.BROKERS);
             cluster.elect(ledBy(broker), broker);
         }
-        run(60);
+        run(150);
+    }
+
+    @AfterEach
+    void restoreThreadName() {
+        Thread.currentThread().setName(threadName);
     }
 
     /** Returns the partition that this broker has led at the start. */
     private Partition ledBy(int broker) {
         return cluster.partitions().get(broker - 1);
+    }
+
+    private Partition createTopicWithOneReplica(int broker) {
+        cluster.createTopic(List.of(broker));
+        run(60);
+        return cluster.partitions().get(cluster.partitions().size() - 1);
     }
 
     private void run(int seconds) {
@@ -55,316 +70,341 @@ class ScenariosTest {
         database.failOver(lag, Duration.ZERO);
     }
 
-    private void assertTiering(Partition... partitions) {
-        List<Long> before = List.of(partitions).stream()
-                .map(partition -> partition.highestAcknowledged)
-                .toList();
-        run(9);
-        for (int i = 0; i < partitions.length; i++) {
-            assertThat(partitions[i].highestAcknowledged)
-                    .as("the uploads of %s", partitions[i])
-                    .isGreaterThan(before.get(i));
-        }
-    }
-
-    private void assertAllTiering() {
-        assertTiering(ledBy(1), ledBy(2), ledBy(3));
-    }
-
-    private void assertRefusedByAll(Partition partition) {
-        assertThat(cluster.running()).noneMatch(process -> process.plugin.isReady(partition.id));
-    }
-
-    private void repair() {
-        new Operator(loop, database, cluster).repair();
-        run(15);
+    private void startAgain(int broker) {
+        cluster.start(broker, cluster.process(broker).disk);
     }
 
     private void restart(int broker, Disk disk) {
         cluster.stop(cluster.process(broker));
         cluster.start(broker, disk);
-        run(15);
+        run(30);
     }
 
-    @Test
-    @DisplayName("Ten minutes of commits by changing leaders are written again within 30 s")
-    void tenMinutesAreLost() {
-        startCluster();
+    /** Within a minute, each partition has tiered all that it has now. Nobody repairs anything. */
+    private void assertTiering(Partition... partitions) {
+        List<Long> ends = Stream.of(partitions)
+                .map(partition -> partition.inSync().get(0).logEnd)
+                .toList();
+        loop.runFor(A_MINUTE);
+        for (int i = 0; i < partitions.length; i++) {
+            assertThat(partitions[i].highestAcknowledged)
+                    .as("the uploads of %s", partitions[i])
+                    .isGreaterThanOrEqualTo(ends.get(i));
+            assertThat(operator.quarantinesOf(partitions[i])).isEmpty();
+        }
+    }
+
+    private void assertAllTiering() {
+        assertTiering(cluster.partitions().toArray(Partition[]::new));
+    }
+
+    private void assertOneRepairEndsTheQuarantineOf(Partition partition) {
+        loop.runFor(A_MINUTE);
+        assertThat(operator.quarantinesOf(partition))
+                .extracting(Quarantine::cause)
+                .containsExactly(Quarantine.Cause.ROLLED_BACK);
+        assertThat(Objects.requireNonNull(partition.leadership).broker.plugin.isReady(partition.id))
+                .isFalse();
+        operator.repairQuarantinedPartitions();
+        assertAllTiering();
+    }
+
+    @ParameterizedTest(name = "behind a pooler: {0}")
+    @ValueSource(booleans = {false, true})
+    @DisplayName("Ten minutes of commits by changing leaders are lost")
+    void tenMinutesAreLost(boolean isBehindPooler) {
+        database.isBehindPooler = isBehindPooler;
         for (int minute = 0; minute < 10; minute++) {
             cluster.partitions().forEach(cluster::moveLeader);
             run(60);
         }
+
         failOverLosing(Duration.ofMinutes(10));
-        loop.runFor(HEALING_TIME.minusSeconds(9));
 
         assertAllTiering();
     }
 
     @Test
-    @DisplayName("Behind a pooler, a mark that reaches the new primary does not hide the commits that it lacks")
-    void aMarkOvertakesLostCommits() {
-        startCluster();
-        SimulatedStore store = cluster.process(1).store;
-        store.isBehindPooler = true;
-        store.beforeNextProgressWrite = () -> failOverLosing(Duration.ofSeconds(40));
-        loop.runFor(HEALING_TIME);
+    @DisplayName("The only replica dies with the primary, and starts with the standby's address")
+    void theStandbysAddress() {
+        Partition single = createTopicWithOneReplica(1);
+        cluster.running().forEach(cluster::kill);
+        failOverLosing(Duration.ofSeconds(30));
+        database.address = "standby";
 
-        assertThat(database.hasFailedOver()).isTrue();
+        Cluster.BROKERS.forEach(this::startAgain);
+        run(20);
+
+        assertTiering(single);
         assertAllTiering();
     }
 
     @Test
-    @DisplayName("The old loss of a quarantined partition casts no doubt on a later failover that loses nothing")
-    void anOldLossIsNoNewEvidence() {
-        database = new Database(loop, true);
-        cluster = new Cluster(loop, database);
-        startCluster();
-        // Only rows of partitions are lost, so no counter is lower, and no round begins.
-        Server older = database.snapshot(Duration.ofSeconds(40));
-        for (BrokerProgress broker : database.progress().brokers()) {
-            older.write(loop.nanoTime(), store -> {
-                store.putProgress(Database.CLUSTER, broker);
-                return true;
-            });
+    @DisplayName("A node drain stops the primary and all brokers in order, and nothing waits")
+    void aNodeDrain() {
+        cluster.isProducing = false;
+        run(30);
+        database.failOver(Duration.ZERO, Duration.ofSeconds(5));
+        cluster.running().forEach(cluster::stop);
+
+        Cluster.BROKERS.forEach(this::startAgain);
+        run(20);
+
+        for (BrokerProcess process : cluster.running()) {
+            assertThat(cluster.partitions()).allMatch(partition -> process.plugin.isReady(partition.id));
         }
-        database.restore(older);
-        run(60);
-        assertRefusedByAll(ledBy(1));
-
-        cluster.kill(cluster.process(3));
-        failOverLosing(Duration.ZERO);
-        run(60);
-
-        assertThat(database.progress().latestRound()).isOne();
-        assertThat(database.progress().doubt().round()).isZero();
-    }
-
-    @Test
-    @DisplayName("A backup that is older than the brokers' memory is refused until a repair")
-    void anOldBackup() {
-        startCluster();
-        loop.runFor(Duration.ofMinutes(20));
-        failOverLosing(Duration.ofMinutes(20));
-        run(120);
-
-        cluster.partitions().forEach(this::assertRefusedByAll);
-        assertThat(Operator.isRefused(database.progress())).isTrue();
-        repair();
+        cluster.isProducing = true;
         assertAllTiering();
     }
 
     @Test
     @DisplayName(
-            "Only the partition of a broker that dies in the failover waits, so its deleted segments never count again")
-    void aLeaderDiesWithItsLastDeletions() {
-        startCluster();
+            "A zone takes the primary and a broker with its disk. Other replicas go on, and an empty one joins them")
+    void aZoneOutage() {
         cluster.kill(cluster.process(1));
-        failOverLosing(Duration.ofSeconds(20));
-        loop.runFor(HEALING_TIME);
-
-        assertRefusedByAll(ledBy(1));
-        assertTiering(ledBy(2), ledBy(3));
-        repair();
+        cluster.loseDisk(1);
+        failOverLosing(Duration.ofSeconds(40));
         assertAllTiering();
-    }
 
-    @Test
-    @DisplayName("A quarantine outlasts restarts and a lost disk, and a failover that loses its repair")
-    void aQuarantineIsNotForgotten() {
-        startCluster();
-        cluster.kill(cluster.process(1));
-        failOverLosing(Duration.ofSeconds(20));
-        run(60);
-        restart(2, cluster.process(2).disk);
         cluster.start(1, Disk.empty());
-        run(20);
-        assertRefusedByAll(ledBy(1));
+        run(30);
 
-        Server beforeRepair = database.snapshot(Duration.ZERO);
-        repair();
-        database.restore(beforeRepair);
-        run(60);
-        assertRefusedByAll(ledBy(1));
+        assertThat(cluster.partitions()).allMatch(partition -> partition.replica(1).isInSync);
     }
 
     @Test
-    @DisplayName("A follower that was killed too does not trust the older version in its checkpoint")
-    void leaderAndFollowerDie() {
-        startCluster();
+    @DisplayName("A power loss sets the log start offsets back, and brings deleted rows back")
+    void aPowerLoss() {
+        cluster.running().forEach(cluster::kill);
+        cluster.partitions()
+                .forEach(partition -> partition.replicas.values().forEach(replica -> replica.savedLogStart = 0));
+        failOverLosing(A_MINUTE);
+
+        Cluster.BROKERS.forEach(this::startAgain);
+        run(20);
+
+        assertAllTiering();
+        for (Partition partition : cluster.partitions()) {
+            assertThat(operator.rows(partition))
+                    .filteredOn(SegmentRecord::finished)
+                    .as("rows whose objects are gone")
+                    .allMatch(row -> partition.bucket.containsKey(new Uuid(
+                            row.segmentId().getMostSignificantBits(),
+                            row.segmentId().getLeastSignificantBits())));
+        }
+    }
+
+    @Test
+    @DisplayName("One broker goes on alone, while the only replica of another topic stays down")
+    void aMinorityGoesOn() {
+        createTopicWithOneReplica(1);
         cluster.kill(cluster.process(1));
         cluster.kill(cluster.process(2));
-        failOverLosing(Duration.ofSeconds(4));
-        cluster.start(2, cluster.process(2).disk);
-        run(60);
 
-        assertRefusedByAll(ledBy(1));
-        assertRefusedByAll(ledBy(2));
-        assertTiering(ledBy(3));
-    }
-
-    @Test
-    @DisplayName("The quarantine of a broker's partition ends when that broker reaches the database again")
-    void aBrokerIsCutOffDuringTheRound() {
-        startCluster();
-        cluster.process(1).store.isCutOff = true;
         failOverLosing(Duration.ofSeconds(20));
-        cluster.elect(ledBy(1), 2);
-        run(60);
-        assertThat(cluster.process(2).plugin.isReady(ledBy(1).id)).isFalse();
 
-        cluster.process(1).store.isCutOff = false;
-        run(15);
-        assertAllTiering();
+        assertTiering(ledBy(1), ledBy(2), ledBy(3));
     }
 
     @Test
-    @DisplayName("A minority does not heal a database, because the others may be working on another one")
-    void noQuorum() {
-        startCluster();
-        cluster.process(1).store.isCutOff = true;
-        cluster.process(2).store.isCutOff = true;
-        failOverLosing(Duration.ofSeconds(20));
-        run(60);
-        assertThat(cluster.process(3).plugin.isReady(ledBy(3).id)).isFalse();
+    @DisplayName("The full notice of a broker that is gone quarantines no other topic")
+    void aFullNotice() {
+        BrokerStatus full = BrokerStatus.of("first").withQuarantine(new QuarantineNotice(List.of(), 333, 0));
+        database.primary().write(loop.nanoTime(), store -> {
+            store.putProgress(Database.CLUSTER, new BrokerProgress(4, 0, full));
+            return true;
+        });
 
-        cluster.process(2).store.isCutOff = false;
-        loop.runFor(HEALING_TIME);
-        assertTiering(ledBy(2), ledBy(3));
-    }
-
-    @Test
-    @DisplayName(
-            "An old primary that returns is not used, not even by a majority, and brokers open again at the new one")
-    void theOldPrimaryReturns() {
-        startCluster();
-        failOverLosing(Duration.ofSeconds(20));
-        loop.runFor(HEALING_TIME);
-
-        cluster.process(1).store.detour = database.oldPrimary();
-        cluster.process(2).store.detour = database.oldPrimary();
-        run(60);
-        assertThat(cluster.process(1).plugin.isReady(ledBy(1).id)).isFalse();
-        assertTiering(ledBy(3));
-
-        cluster.running().forEach(process -> process.store.detour = null);
-        run(15);
-        assertAllTiering();
-    }
-
-    @Test
-    @DisplayName("With a synchronous standby, a broker that dies in the failover leaves nothing to repair")
-    void synchronousStandby() {
-        database = new Database(loop, true);
-        cluster = new Cluster(loop, database);
-        startCluster();
-        cluster.kill(cluster.process(1));
-        failOverLosing(Duration.ZERO);
-        loop.runFor(HEALING_TIME);
+        cluster.createTopic(Cluster.BROKERS);
 
         assertAllTiering();
     }
 
     @Test
-    @DisplayName("A loss that only a returning broker knows of is not vouched for by the leader that came after it")
-    void aLossIsReportedLate() {
-        startCluster();
-        // Nobody else sees what broker 1 writes from now on, and no new leader reads before the end.
-        Server before = database.snapshot(Duration.ZERO);
-        cluster.process(2).store.isCutOff = true;
-        cluster.process(3).store.isCutOff = true;
-        run(20);
-        cluster.process(1).kill();
-        database.restore(before);
-        cluster.running().forEach(process -> process.store.isCutOff = false);
-        Partition lost = ledBy(1);
-        cluster.process(2).plugin.onPartitionLeadershipChanges(Set.of(lost.id), Set.of());
-        lost.inSync.clear();
-        run(60);
+    @DisplayName("A broker whose state directory is full goes on, and opens at its next start")
+    void aFullDisk() {
+        Disk disk = cluster.process(1).disk;
+        disk.isFull = true;
+        assertAllTiering();
+        failOverLosing(Duration.ofSeconds(40));
+        assertAllTiering();
 
-        cluster.start(1, cluster.process(1).disk);
-        run(40);
-        assertRefusedByAll(lost);
-    }
-
-    @Test
-    @DisplayName("A broker with new disks that is the first to reach the new primary does not answer from it")
-    void newDisksComeFirst() {
-        startCluster();
         cluster.stop(cluster.process(1));
+        disk.isFull = false;
+        startAgain(1);
         run(30);
-        cluster.running().forEach(process -> process.store.isCutOff = true);
-        failOverLosing(Duration.ofSeconds(20));
+        cluster.elect(ledBy(1), 1);
 
-        cluster.start(1, Disk.empty());
-        run(60);
-        assertThat(cluster.partitions())
-                .noneMatch(partition -> cluster.process(1).plugin.isReady(partition.id));
-
-        cluster.running().forEach(process -> process.store.isCutOff = false);
-        loop.runFor(HEALING_TIME);
         assertAllTiering();
     }
 
-    @ParameterizedTest(name = "synchronous: {0}")
-    @ValueSource(booleans = {false, true})
-    @DisplayName("If all brokers have new disks after a failover, only a synchronous standby spares them a repair")
-    void allDisksAreNew(boolean synchronous) {
-        database = new Database(loop, synchronous);
-        cluster = new Cluster(loop, database);
-        startCluster();
-        cluster.running().forEach(cluster::stop);
-        failOverLosing(Duration.ZERO);
+    @Test
+    @DisplayName("A journal that could not be written for a while is complete again within a minute")
+    void aDiskThatWasFull() {
+        Partition single = createTopicWithOneReplica(1);
+        cluster.process(1).disk.isFull = true;
+        run(30);
+        cluster.isProducing = false;
+        cluster.process(1).disk.isFull = false;
+        run(70);
 
-        Cluster.BROKERS.forEach(broker -> cluster.start(broker, Disk.empty()));
-        run(60);
+        cluster.kill(cluster.process(1));
+        failOverLosing(Duration.ofSeconds(110));
+        startAgain(1);
+        cluster.isProducing = true;
+        run(20);
 
-        assertThat(cluster.process(1).plugin.isReady(ledBy(1).id)).isEqualTo(synchronous);
-        if (!synchronous) {
-            repair();
+        assertTiering(single);
+    }
+
+    @Test
+    @DisplayName("A follower that is behind commits nothing, and its disk drains")
+    void aFollowerDoesNotReplay() {
+        Partition partition = ledBy(1);
+        cluster.isProducing = false;
+        run(120);
+        cluster.process(1).store.isCutOff = true;
+        database.restore(database.snapshot(Duration.ofSeconds(160)));
+        long version = operator.head(partition).version();
+
+        run(120);
+
+        assertThat(operator.head(partition).version()).isEqualTo(version);
+        assertThat(cluster.process(2).plugin.isReady(partition.id)).isTrue();
+        cluster.process(1).store.isCutOff = false;
+        cluster.isProducing = true;
+        assertAllTiering();
+    }
+
+    @Test
+    @DisplayName("A backup that is younger than the journal's horizon needs no repair, and an older one needs one")
+    void backups() {
+        Partition single = createTopicWithOneReplica(1);
+        Server older = database.snapshot(Duration.ZERO);
+        run(30);
+        cluster.isProducing = false;
+        loop.runFor(Duration.ofHours(3));
+        database.restore(older.copyAsOf(Long.MAX_VALUE, older.identity));
+        cluster.isProducing = true;
+        assertAllTiering();
+
+        cluster.isProducing = false;
+        loop.runFor(Duration.ofHours(2));
+        database.restore(older);
+        cluster.isProducing = true;
+
+        assertOneRepairEndsTheQuarantineOf(single);
+    }
+
+    @Test
+    @DisplayName("No entry expires while the database is away")
+    void aLongOutage() {
+        database.failOver(Duration.ofSeconds(40), Duration.ofHours(5));
+        cluster.isProducing = false;
+        loop.runFor(Duration.ofHours(5));
+
+        cluster.isProducing = true;
+
+        assertAllTiering();
+    }
+
+    @Test
+    @DisplayName("A repair that a failover has lost must be repeated, also after a restart")
+    void aLostRepair() {
+        Partition single = createTopicWithOneReplica(1);
+        operator.repair(single);
+        run(30);
+
+        failOverLosing(Duration.ofSeconds(40));
+        restart(1, cluster.process(1).disk);
+
+        assertOneRepairEndsTheQuarantineOf(single);
+    }
+
+    @Test
+    @DisplayName("A repair voids nothing that the leader has uploaded through a second primary afterwards")
+    void aRepairBesideASecondPrimary() {
+        Partition single = createTopicWithOneReplica(1);
+        cluster.process(1).store.detour = database.promoteAnotherStandby(Duration.ZERO);
+        operator.repair(single);
+        run(30);
+
+        cluster.process(1).store.detour = null;
+
+        assertTiering(single);
+    }
+
+    @Test
+    @DisplayName("The leader that has turned tiering off replays that, and uploads again once it is on")
+    void tieringOffIsLost() {
+        Partition partition = ledBy(1);
+        Server before = database.snapshot(Duration.ZERO);
+        cluster.turnTieringOff(partition);
+        run(70);
+
+        database.restore(before.copyAsOf(Long.MAX_VALUE, before.identity));
+        run(70);
+        assertThat(operator.rows(partition)).isEmpty();
+
+        cluster.turnTieringOn(partition);
+        assertTiering(partition);
+        database.restore(before);
+        assertTiering(partition);
+    }
+
+    @Test
+    @DisplayName("The deletion of a topic is replayed by a broker that was killed with the primary")
+    void aTopicsDeletionIsLost() {
+        Partition deleted = ledBy(1);
+        cluster.deleteTopic(deleted);
+        run(2);
+        cluster.kill(cluster.process(1));
+        failOverLosing(Duration.ofSeconds(30));
+        assertThat(operator.rows(deleted)).isNotEmpty();
+
+        startAgain(1);
+        run(20);
+
+        assertThat(operator.rows(deleted)).isEmpty();
+    }
+
+    @Test
+    @DisplayName("A new replica that leads at once replays what was uploaded before it came")
+    void aNewReplicaLeads() {
+        Partition partition = ledBy(1);
+        cluster.reassign(partition, 2);
+        while (!partition.replica(2).isInSync) {
+            run(1);
         }
-        assertAllTiering();
-    }
-
-    @Test
-    @DisplayName("A broker that was missed once counts again after an orderly shutdown")
-    void anOldDoubt() {
-        startCluster();
         cluster.kill(cluster.process(1));
-        failOverLosing(Duration.ofSeconds(20));
-        run(40);
-        cluster.start(1, cluster.process(1).disk);
-        run(20);
-        repair();
+        cluster.kill(cluster.process(3));
+        failOverLosing(A_MINUTE);
 
-        cluster.stop(cluster.process(1));
-        failOverLosing(Duration.ZERO);
-        run(15);
-        cluster.start(1, cluster.process(1).disk);
-        run(20);
-        assertThat(database.progress().doubt().round()).isEqualTo(1);
-    }
-
-    @Test
-    @DisplayName("No round waits for a broker that was killed long ago")
-    void aBrokerIsLongGone() {
-        startCluster();
-        cluster.kill(cluster.process(1));
-        loop.runFor(Duration.ofMinutes(7));
-        cluster.elect(ledBy(2), 3);
-        run(5);
-        failOverLosing(Duration.ofSeconds(20));
-        run(10);
-
-        assertAllTiering();
-        assertThat(database.progress().doubt().round()).isZero();
+        assertTiering(partition);
     }
 
     @Test
     @DisplayName("After a scale-down, brokers restart onto another name of the same server")
     void anotherNameOfTheSameServer() {
-        startCluster();
         cluster.stop(cluster.process(3));
         database.address = "another-name";
+
+        restart(1, cluster.process(1).disk);
+        restart(2, cluster.process(2).disk);
+
+        assertAllTiering();
+    }
+
+    @Test
+    @DisplayName("Nobody waits at another name of the same server for a broker that was killed long ago")
+    void aBrokerIsLongGone() {
+        cluster.kill(cluster.process(3));
+        loop.runFor(Duration.ofMinutes(7));
+        assertThat(database.progress().brokers())
+                .extracting(broker -> broker.registration().isRunning())
+                .containsExactly(true, true, false);
+        database.address = "another-name";
+
         restart(1, cluster.process(1).disk);
         restart(2, cluster.process(2).disk);
 
@@ -374,7 +414,6 @@ class ScenariosTest {
     @Test
     @DisplayName("A broker does not work alone on a snapshot of the server's disks, which looks like the same server")
     void aSnapshotAtAnotherAddress() {
-        startCluster();
         BrokerProcess stopped = cluster.process(1);
         cluster.stop(stopped);
         database.address = "snapshot";
@@ -386,22 +425,8 @@ class ScenariosTest {
     }
 
     @Test
-    @DisplayName("A broker that has missed a round and lost its registration still counts towards a majority")
-    void aLostRegistration() {
-        startCluster();
-        cluster.process(3).store.isCutOff = true;
-        failOverLosing(Duration.ofMinutes(2));
-        run(30);
-        cluster.process(1).store.detour = database.promoteAnotherStandby(Duration.ZERO);
-        run(30);
-
-        assertThat(cluster.process(1).plugin.isReady(ledBy(1).id)).isFalse();
-    }
-
-    @Test
     @DisplayName("A question that failovers have lost is no answer of a broker's killed process")
     void lostQuestions() {
-        startCluster();
         cluster.kill(cluster.process(1));
         cluster.start(1, cluster.process(1).disk);
         run(20);
@@ -418,7 +443,6 @@ class ScenariosTest {
     @Test
     @DisplayName("A log directory that returns after the broker has worked without it is no copy")
     void aLogDirectoryReturns() {
-        startCluster();
         Disk first = cluster.process(1).disk;
         restart(1, Disk.empty());
         cluster.elect(ledBy(1), 1);
@@ -433,8 +457,7 @@ class ScenariosTest {
     @ValueSource(strings = {"staging", "primary"})
     @DisplayName("A staging broker with a catalogue of its own cannot close production, and is named as a stranger")
     void aStranger(String address) {
-        startCluster();
-        Database staging = new Database(loop, false);
+        Database staging = new Database(loop);
         staging.primary()
                 .write(
                         0,
@@ -449,7 +472,6 @@ class ScenariosTest {
 
         BrokerProcess misled = new BrokerProcess(1, stranger.disk, database, loop);
         assertAllTiering();
-        assertAllTiering();
         assertThat(misled.plugin.isReady(ledBy(1).id)).isFalse();
         BrokerRegistration registration = database.progress().broker(1).registration();
         assertThat(Objects.requireNonNull(registration.refusal()).refusal().kind())
@@ -459,7 +481,6 @@ class ScenariosTest {
     @Test
     @DisplayName("A copy of a broker's disks does not take over while the original restarts")
     void aCopyWhileTheOriginalRestarts() {
-        startCluster();
         Disk snapshot = cluster.process(1).disk.copy();
         run(30);
         cluster.stop(cluster.process(1));
@@ -468,8 +489,8 @@ class ScenariosTest {
         run(30);
         assertThat(copy.plugin.isReady(ledBy(1).id)).isFalse();
 
-        cluster.start(1, cluster.process(1).disk);
-        run(10);
+        startAgain(1);
+        run(30);
         cluster.elect(ledBy(1), 1);
         assertAllTiering();
     }

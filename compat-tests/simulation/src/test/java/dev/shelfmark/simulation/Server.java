@@ -6,18 +6,26 @@ import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
-import java.time.Clock;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** A database server: the reference store, and a log of its writes, from which a standby can be made. */
 final class Server {
 
     final DatabaseServer identity;
+
+    /** It only has to advance, so that a purge takes every deleted row. */
+    private final AtomicLong clockMs = new AtomicLong();
+
+    private final InstantSource clock = () -> Instant.ofEpochMilli(clockMs.incrementAndGet());
     final CatalogueStore store = new InMemoryCatalogueStore(
-            new InMemoryCatalogueStore.Database(Clock.systemUTC()), Retention.NONE, StoreListener.NONE);
+            new InMemoryCatalogueStore.Database(clock.withZone(ZoneOffset.UTC)), Retention.NONE, StoreListener.NONE);
 
     private final List<Write> log = new ArrayList<>();
 

@@ -4,12 +4,15 @@ import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.config.StateDirectory;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.StoreException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -28,6 +31,7 @@ final class SimulatedEnvironment implements PluginEnvironment {
 
     private final EventLoop loop;
     private final Disk disk;
+    private final Deque<Runnable> queuedWrites = new ArrayDeque<>();
     private boolean hasEnded;
 
     SimulatedEnvironment(EventLoop loop, Disk disk) {
@@ -59,6 +63,19 @@ final class SimulatedEnvironment implements PluginEnvironment {
         return false;
     }
 
+    void runWriters() {
+        while (!queuedWrites.isEmpty()) {
+            runNextWriter();
+        }
+    }
+
+    private void runNextWriter() {
+        Runnable task = queuedWrites.poll();
+        if (task != null && !hasEnded) {
+            task.run();
+        }
+    }
+
     private void later(Duration delay, Runnable task) {
         loop.schedule(delay, () -> {
             if (!hasEnded) {
@@ -72,9 +89,12 @@ final class SimulatedEnvironment implements PluginEnvironment {
         return new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>()) {
             @Override
             public void execute(Runnable task) {
-                if (purpose.equals("reader")) {
+                if (purpose.equals("reader") || purpose.equals("journal")) {
                     // Its caller waits for it.
                     task.run();
+                } else if (purpose.equals("writer")) {
+                    queuedWrites.add(task);
+                    later(loop.seconds(0, 0.02), () -> runNextWriter());
                 } else {
                     later(loop.seconds(0, 0.02), task);
                 }
@@ -158,13 +178,20 @@ final class SimulatedEnvironment implements PluginEnvironment {
 
             @Override
             public Optional<List<String>> read(String name) {
-                return Optional.ofNullable(disk.files().get(name));
+                return Optional.ofNullable(disk.files.get(name)).map(List::copyOf);
             }
 
             @Override
-            public void write(String name, List<String> lines) {
+            public void write(String name, List<String> lines) throws IOException {
                 if (!hasEnded) {
-                    disk.files().put(name, lines);
+                    disk.write(name, lines);
+                }
+            }
+
+            @Override
+            public void append(String name, List<String> lines) throws IOException {
+                if (!hasEnded) {
+                    disk.append(name, lines);
                 }
             }
         };

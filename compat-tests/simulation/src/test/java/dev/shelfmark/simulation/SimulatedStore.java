@@ -39,13 +39,6 @@ final class SimulatedStore implements CatalogueStore {
 
     boolean isCutOff;
 
-    /** A pooler hides the new connection after a failover, so requests reach the new server unnoticed. */
-    boolean isBehindPooler;
-
-    /** A fault between the reads of a poll and its write. It is caused once. */
-    @Nullable
-    Runnable beforeNextProgressWrite;
-
     SimulatedStore(Database database, EventLoop loop, SimulatedEnvironment process) {
         this.database = database;
         this.address = database.address;
@@ -53,8 +46,8 @@ final class SimulatedStore implements CatalogueStore {
         this.process = process;
     }
 
-    boolean hasReached(Server server) {
-        return last == server;
+    boolean reachesPrimary() {
+        return !isCutOff && detour == null && database.isUp() && last == database.primary();
     }
 
     private Server connect() {
@@ -63,13 +56,19 @@ final class SimulatedStore implements CatalogueStore {
         if (process.hasEnded() || isCutOff || (detour == null && !database.isUp())) {
             throw new StoreException.Unavailable("connection refused", null);
         }
+        if (!database.isBehindPooler) {
+            requireSameAsLast(server);
+        }
+        return server;
+    }
+
+    private void requireSameAsLast(Server server) {
         boolean hasChanged = last != null && last.identity.differsFrom(server.identity);
         last = server;
-        if (hasChanged && !isBehindPooler) {
+        if (hasChanged) {
             serverChanges++;
             throw new StoreException.Unavailable("another server answers", null);
         }
-        return server;
     }
 
     private <T> T write(Function<CatalogueStore, T> change) {
@@ -120,7 +119,7 @@ final class SimulatedStore implements CatalogueStore {
 
     @Override
     public int purgeDeleted(String clusterId, int limit) {
-        // No history is as long as deleted records are kept.
+        // A history purges them itself, because none is as long as they are kept.
         return 0;
     }
 
@@ -137,7 +136,9 @@ final class SimulatedStore implements CatalogueStore {
 
     @Override
     public Optional<CatalogueProgress> progress(String clusterId) {
-        return connect().progress(clusterId);
+        Server server = connect();
+        requireSameAsLast(server);
+        return server.progress(clusterId);
     }
 
     @Override
@@ -147,11 +148,7 @@ final class SimulatedStore implements CatalogueStore {
 
     @Override
     public void putProgress(String clusterId, BrokerProgress progress) {
-        Runnable fault = beforeNextProgressWrite;
-        beforeNextProgressWrite = null;
-        if (fault != null) {
-            fault.run();
-        }
+
         update(store -> store.putProgress(clusterId, progress));
     }
 

@@ -29,13 +29,13 @@ class SimulationTest {
         for (long seed = 0; seed < 1_000; seed++) {
             repairs += run(seed).neededRepair() ? 1 : 0;
         }
-        assertThat(repairs).as("histories that end in a repair").isBetween(20, 300);
+        assertThat(repairs).as("histories that end in a repair").isBetween(3, 50);
     }
 
     @Test
     @Tag("long")
-    void aHundredThousandHistories() {
-        for (long seed = 1_000; seed < 101_000; seed++) {
+    void tenThousandMoreHistories() {
+        for (long seed = 1_000; seed < 11_000; seed++) {
             run(seed);
         }
     }

@@ -5,15 +5,11 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
-import dev.shelfmark.store.cluster.DatabaseServer;
-import dev.shelfmark.store.cluster.Doubt;
-import dev.shelfmark.store.cluster.JournalMark;
 import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.Refusal;
-import dev.shelfmark.store.cluster.RoundReport;
 import dev.shelfmark.store.cluster.UpgradedRows;
 import java.time.Instant;
 import java.util.List;
@@ -25,10 +21,10 @@ import java.util.Set;
  * <pre>
  * status                                                     registration
  * catalogueId  "xtzWWN4bTjitpL3kfd9s5g"                      state        "RUNNING"
- * mark         {process, number}                             process      "4711@kafka-1/..."
+ * mark         {number}: the beat                             process      "4711@kafka-1/..."
  * closure      {kind, catalogueId, seenIds, reason}, if any  directoryId  "..."
- * report       {round, serverId, suspicion, ...}             asking       "", or the process that asks
- * doubt        {round, missingBrokers}                       refusal      as closure, with process and at, if any
+ * report       constant, for release 0.2                 asking       "", or the process that asks
+ * doubt        likewise                                      refusal      as closure, with process and at, if any
  * quarantine   {partitions, omitted, acknowledgedFence}
  *
  * instead, in the items that {@link UpgradedRows} reads:
@@ -46,42 +42,40 @@ final class ProgressItems {
 
     /** Adds a status to an item. */
     static Item withStatus(Item item, BrokerStatus status) {
-        RoundReport report = status.report();
+
         QuarantineNotice notice = status.quarantine();
-        return item.with("catalogueId", status.catalogueId())
+        return withoutRounds(item)
+                .with("catalogueId", status.catalogueId())
                 .with(
                         "mark",
                         Item.nested()
-                                .with("process", status.mark().process())
-                                .with("number", status.mark().number())
-                                .with("serverId", status.mark().server().id())
-                                .with(
-                                        "serverSynchronous",
-                                        status.mark().server().synchronous()))
+                                .with("number", status.beat())
+                                .with("process", "")
+                                .with("serverId", "")
+                                .with("serverSynchronous", true))
                 .with(
                         "closure",
                         status.closedBecause().map(ProgressItems::encode).orElse(null))
-                .with(
-                        "report",
-                        Item.nested()
-                                .with("round", report.round())
-                                .with("serverId", report.serverId())
-                                .with("suspicion", report.suspicion())
-                                .with("awaitedBrokers", report.awaitedBrokers())
-                                .with("memoryComplete", report.memoryComplete())
-                                .with("pendingCommits", report.pendingCommits())
-                                .with("concluded", report.concluded()))
-                .with(
-                        "doubt",
-                        Item.nested()
-                                .with("round", status.doubt().round())
-                                .with("missingBrokers", status.doubt().missingBrokers()))
                 .with(
                         "quarantine",
                         Item.nested()
                                 .with("partitions", encode(notice.partitions()))
                                 .with("omitted", notice.omitted())
                                 .with("acknowledgedFence", notice.acknowledgedFence()));
+    }
+
+    /** Brokers of release 0.2 share the table during an upgrade. They require these attributes, and all of {@code mark}. */
+    private static Item withoutRounds(Item item) {
+        Item report = Item.nested()
+                .with("round", 0)
+                .with("serverId", "")
+                .with("suspicion", "NONE")
+                .with("awaitedBrokers", Set.of())
+                .with("memoryComplete", false)
+                .with("pendingCommits", 0)
+                .with("concluded", true);
+        return item.with("report", report)
+                .with("doubt", Item.nested().with("round", 0).with("missingBrokers", Set.of()));
     }
 
     /** Adds a registration to an item. */
@@ -118,8 +112,10 @@ final class ProgressItems {
                         .with("name", partition.topicName())
                         .with("cause", partition.quarantine().cause())
                         .with("required", partition.quarantine().requiredVersion())
-                        .with("seen", partition.quarantine().seenVersion())
-                        .with("found", partition.quarantine().foundVersion()))
+
+                        // Only release 0.2 reads these.
+                        .with("seen", 0)
+                        .with("found", 0))
                 .toList();
     }
 
@@ -128,26 +124,12 @@ final class ProgressItems {
         if (item.has(REGRESSED_ID)) {
             return UpgradedRows.status(clusterId, item.text(REGRESSED_ID), item.text("seenIds"), item.text("reason"));
         }
-        Item mark = item.item("mark");
-        Item report = item.item("report");
-        Item doubt = item.item("doubt");
+
         Item notice = item.item("quarantine");
         return new BrokerStatus(
                 item.text("catalogueId"),
-                new JournalMark(
-                        mark.text("process"),
-                        mark.number("number"),
-                        new DatabaseServer(mark.text("serverId"), mark.flag("serverSynchronous"))),
+                item.item("mark").number("number"),
                 item.has("closure") ? readRefusal(item.item("closure")) : null,
-                new RoundReport(
-                        report.number("round"),
-                        report.text("serverId"),
-                        report.constant("suspicion", RoundReport.Suspicion.class),
-                        Set.copyOf(report.list("awaitedBrokers", Item::integer)),
-                        report.flag("memoryComplete"),
-                        report.integer("pendingCommits"),
-                        report.flag("concluded")),
-                new Doubt(doubt.number("round"), Set.copyOf(doubt.list("missingBrokers", Item::integer))),
                 new QuarantineNotice(
                         readPartitions(clusterId, notice.items("partitions")),
                         notice.integer("omitted"),
@@ -185,11 +167,7 @@ final class ProgressItems {
                 .map(item -> new QuarantinedPartition(
                         new PartitionKey(clusterId, TextualId.parse(item.text("id")), item.integer("number")),
                         item.text("name"),
-                        new Quarantine(
-                                item.constant("cause", Quarantine.Cause.class),
-                                item.number("required"),
-                                item.number("seen"),
-                                item.number("found"))))
+                        new Quarantine(item.constant("cause", Quarantine.Cause.class), item.number("required"))))
                 .toList();
     }
 }

@@ -3,6 +3,7 @@ package dev.shelfmark.compat.dynamodb;
 import dev.shelfmark.compat.PluginSuite;
 import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.compat.plugin.DegradedStoreContract;
+import dev.shelfmark.compat.plugin.FailoverContract;
 import dev.shelfmark.compat.plugin.FreshnessContract;
 import dev.shelfmark.compat.plugin.GateContract;
 import dev.shelfmark.compat.plugin.ModelContract;
@@ -35,6 +36,9 @@ final class DynamoDbPluginTest extends PluginSuite {
 
     @Nested
     final class Gate extends GateContract {}
+
+    @Nested
+    final class Failovers extends FailoverContract {}
 
     @Nested
     final class UnderOutages extends OutageContract {}

@@ -6,16 +6,12 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
-import dev.shelfmark.store.cluster.DatabaseServer;
-import dev.shelfmark.store.cluster.Doubt;
-import dev.shelfmark.store.cluster.JournalMark;
 import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.cluster.RepairFence;
-import dev.shelfmark.store.cluster.RoundReport;
 import dev.shelfmark.store.cluster.UpgradedRows;
 import java.sql.Array;
 import java.sql.ResultSet;
@@ -53,21 +49,11 @@ final class ProgressColumns {
         columns.put("v1_seen_ids", null);
         columns.put("v1_reason", null);
         columns.put("status_catalogue_id", status.catalogueId());
-        columns.put("mark_process", status.mark().process());
-        columns.put("mark_number", status.mark().number());
-        columns.put("mark_server_id", status.mark().server().id());
-        columns.put("mark_server_synchronous", status.mark().server().synchronous());
+        columns.put("mark_number", status.beat());
         putRefusal(columns, CLOSURE, status.closure());
-        RoundReport report = status.report();
-        columns.put("round_number", report.round());
-        columns.put("round_server_id", report.serverId());
-        columns.put("round_suspicion", StateCodes.word(report.suspicion()));
-        columns.put("round_awaited_brokers", array(report.awaitedBrokers(), id -> id, Integer[]::new));
-        columns.put("round_memory_complete", report.memoryComplete());
-        columns.put("round_pending_commits", report.pendingCommits());
-        columns.put("round_concluded", report.concluded());
-        columns.put("doubt_round", status.doubt().round());
-        columns.put("doubt_missing_brokers", array(status.doubt().missingBrokers(), id -> id, Integer[]::new));
+        // Brokers of release 0.2 may still read these, and must not find what this broker wrote before its upgrade.
+        columns.put("round_concluded", true);
+        columns.put("doubt_round", 0L);
         putPartitions(columns, QUARANTINE, status.quarantine().partitions());
         columns.put("quarantine_omitted", status.quarantine().omitted());
         columns.put("acknowledged_fence", status.quarantine().acknowledgedFence());
@@ -115,8 +101,9 @@ final class ProgressColumns {
         columns.put(prefix + "topic_names", array(partitions, QuarantinedPartition::topicName, String[]::new));
         columns.put(prefix + "causes", array(quarantines, each -> StateCodes.word(each.cause()), String[]::new));
         columns.put(prefix + "required_versions", array(quarantines, Quarantine::requiredVersion, Long[]::new));
-        columns.put(prefix + "seen_versions", array(quarantines, Quarantine::seenVersion, Long[]::new));
-        columns.put(prefix + "found_versions", array(quarantines, Quarantine::foundVersion, Long[]::new));
+        // Only release 0.2 reads these.
+        columns.put(prefix + "seen_versions", array(quarantines, unused -> 0L, Long[]::new));
+        columns.put(prefix + "found_versions", array(quarantines, unused -> 0L, Long[]::new));
     }
 
     private static <T, E> @Nullable Object array(Collection<T> values, Function<T, E> element, IntFunction<E[]> type) {
@@ -132,21 +119,8 @@ final class ProgressColumns {
         }
         return new BrokerStatus(
                 row.getString("status_catalogue_id"),
-                new JournalMark(
-                        row.getString("mark_process"),
-                        row.getLong("mark_number"),
-                        new DatabaseServer(row.getString("mark_server_id"), row.getBoolean("mark_server_synchronous"))),
+                row.getLong("mark_number"),
                 readRefusal(row, CLOSURE),
-                new RoundReport(
-                        row.getLong("round_number"),
-                        row.getString("round_server_id"),
-                        StateCodes.constant(RoundReport.Suspicion.class, "suspicion", row.getString("round_suspicion")),
-                        Set.copyOf(readList(row, "round_awaited_brokers", Integer.class)),
-                        row.getBoolean("round_memory_complete"),
-                        row.getInt("round_pending_commits"),
-                        row.getBoolean("round_concluded")),
-                new Doubt(
-                        row.getLong("doubt_round"), Set.copyOf(readList(row, "doubt_missing_brokers", Integer.class))),
                 new QuarantineNotice(
                         readPartitions(clusterId, row, QUARANTINE),
                         row.getInt("quarantine_omitted"),
@@ -196,9 +170,8 @@ final class ProgressColumns {
         List<String> names = readList(row, prefix + "topic_names", String.class);
         List<String> causes = readList(row, prefix + "causes", String.class);
         List<Long> required = readList(row, prefix + "required_versions", Long.class);
-        List<Long> seen = readList(row, prefix + "seen_versions", Long.class);
-        List<Long> found = readList(row, prefix + "found_versions", Long.class);
-        if (Stream.of(numbers, names, causes, required, seen, found).anyMatch(list -> list.size() != topicIds.size())) {
+
+        if (Stream.of(numbers, names, causes, required).anyMatch(list -> list.size() != topicIds.size())) {
             throw new StoreException.Corrupt(
                     "the arrays " + prefix + "* of cluster " + clusterId + " differ in length", null);
         }
@@ -209,7 +182,7 @@ final class ProgressColumns {
             partitions.add(new QuarantinedPartition(
                     new PartitionKey(clusterId, topicIds.get(i), numbers.get(i)),
                     names.get(i),
-                    new Quarantine(cause, required.get(i), seen.get(i), found.get(i))));
+                    new Quarantine(cause, required.get(i))));
         }
         return partitions;
     }

@@ -3,6 +3,7 @@ package dev.shelfmark.compat.postgres;
 import dev.shelfmark.compat.PluginSuite;
 import dev.shelfmark.compat.harness.StoreHarness;
 import dev.shelfmark.compat.plugin.DegradedStoreContract;
+import dev.shelfmark.compat.plugin.FailoverContract;
 import dev.shelfmark.compat.plugin.FreshnessContract;
 import dev.shelfmark.compat.plugin.GateContract;
 import dev.shelfmark.compat.plugin.ModelContract;
@@ -33,6 +34,9 @@ final class PostgresPluginTest extends PluginSuite {
 
     @Nested
     final class Gate extends GateContract {}
+
+    @Nested
+    final class Failovers extends FailoverContract {}
 
     @Nested
     final class UnderOutages extends OutageContract {}

@@ -24,12 +24,8 @@ import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What brokers say about failovers and quarantines, as of one read. docs/design/self-healing.md has the protocol. */
+/** The partitions that brokers have quarantined, or that a repair has locked, as of one read. */
 public final class HealingStatus {
-
-    /** What every command says about a round, without a full stop. */
-    public static final String ROUND_UNDER_WAY =
-            "the database has failed over, and brokers are writing again what it has lost";
 
     /** What ends a quarantine. */
     public static final String REPAIR_COMMAND = "shelfmark repair --bootstrap-server ... --bucket ...";
@@ -81,23 +77,12 @@ public final class HealingStatus {
         return progress != null;
     }
 
-    /** Whether a healing round is under way. The catalogue may lack changes until it ends. */
-    public boolean isHealing() {
-        return progress != null && progress.isHealing();
-    }
-
-    /** Whether both are about the same catalogue on the same server, with no healing round between them. */
+    /** Whether both are about the same catalogue on the same server. */
     public boolean hasSameHistoryAs(HealingStatus other) {
         return progress != null
                 && other.progress != null
                 && progress.catalogueId().equals(other.progress.catalogueId())
-                && progress.latestRound() == other.progress.latestRound()
                 && !progress.server().differsFrom(other.progress.server());
-    }
-
-    /** Returns the version that shows that a partition was proved after the last doubt; 0 if there was none. */
-    public long provedVersion() {
-        return progress == null ? 0 : progress.doubt().requiredVersion();
     }
 
     /** Returns the partitions that brokers or the fence name, those of the fence first. Some may be open again. */
@@ -159,11 +144,6 @@ public final class HealingStatus {
         return Optional.of("brokers have quarantined "
                 + partitions.stream().sorted().limit(EXAMPLES).collect(Collectors.joining(", "))
                 + (more == 0 ? "" : " and " + Formats.count(more) + " more"));
-    }
-
-    /** Says why the catalogue of a ready cluster may lack segments; empty if brokers know no reason. */
-    public Optional<String> whyIncomplete(CatalogueListing listing) {
-        return isHealing() ? Optional.of(ROUND_UNDER_WAY) : describeQuarantines(listing);
     }
 
     /** Describes the causes of a partition's quarantines, without a full stop. */

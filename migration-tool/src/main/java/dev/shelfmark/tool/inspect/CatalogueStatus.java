@@ -55,12 +55,7 @@ record CatalogueStatus(List<Statement> ofCluster, Map<Integer, Statement> ofLead
             return new CatalogueStatus(ofCluster, ofLeaders, List.of());
         }
         HealingStatus healing = HealingStatus.read(administration, topic.clusterId());
-        if (healing.isHealing()) {
-            String next = ofLeaders.isEmpty() ? "It takes seconds. If it does not end, run 'shelfmark check'." : "";
-            Statement pause =
-                    Statement.of(Situation.HEALING, "Tiering pauses: " + HealingStatus.ROUND_UNDER_WAY + ".", next);
-            return new CatalogueStatus(List.of(pause), ofLeaders, List.of());
-        }
+
         return new CatalogueStatus(List.of(), ofLeaders, explainQuarantines(healing, listing, topic));
     }
 
@@ -157,7 +152,7 @@ record CatalogueStatus(List<Statement> ofCluster, Map<Integer, Statement> ofLead
 
     /** Returns whether a gap between a partition's rows says nothing about its records. */
     boolean mayLackRows(PartitionLog log) {
-        return isQuarantined(log) || has(Situation.HEALING) || has(Situation.REFUSED);
+        return isQuarantined(log) || has(Situation.REFUSED);
     }
 
     private boolean has(Situation situation) {
@@ -169,7 +164,7 @@ record CatalogueStatus(List<Statement> ofCluster, Map<Integer, Statement> ofLead
                 .anyMatch(why -> why.warnsAbout(log.partition().partition()));
     }
 
-    /** Returns all statements. A leader's come first, because healing does not end for a broker that is silent. */
+    /** Returns all statements.  */
     List<Statement> statements() {
         return Stream.of(ofLeaders.values().stream(), ofCluster.stream(), ofQuarantines.stream())
                 .flatMap(Function.identity())

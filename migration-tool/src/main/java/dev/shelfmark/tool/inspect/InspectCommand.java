@@ -52,9 +52,7 @@ public abstract class InspectCommand extends ToolCommand {
             return Optional.of("brokers refuse the catalogue of cluster " + clusterId);
         }
         HealingStatus healing = HealingStatus.read(administration, clusterId);
-        return healing.isHealing()
-                ? Optional.of(HealingStatus.ROUND_UNDER_WAY)
-                : healing.describeQuarantines(listing, filter()::selects);
+        return healing.describeQuarantines(listing, filter()::selects);
     }
 
     private void warnOfMissingRows(String why) {

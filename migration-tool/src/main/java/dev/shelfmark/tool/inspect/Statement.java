@@ -55,7 +55,7 @@ record Statement(Situation situation, String text, String next, List<Integer> pa
         CUTTING_OVER(Subject.CATALOGUE),
         ROLLING_BACK(Subject.CATALOGUE),
         LEADER_UNAVAILABLE(Subject.CATALOGUE),
-        HEALING(Subject.CATALOGUE),
+
         QUARANTINED(Subject.CATALOGUE),
         DAMAGED(Subject.CATALOGUE),
         ENABLED(Subject.TIERING),

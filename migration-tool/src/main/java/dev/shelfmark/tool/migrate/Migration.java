@@ -96,7 +96,7 @@ final class Migration {
                         .cluster(clusterId)
                         .filter(cluster -> cluster.state() == ClusterState.READY)
                         .flatMap(ready ->
-                                HealingStatus.read(administration, clusterId).whyIncomplete(store.listing())))
+                                HealingStatus.read(administration, clusterId).describeQuarantines(store.listing())))
                 .map(refusal -> Obstacle.error(Obstacle.Kind.CATALOGUE_REFUSED, refusal, RECOVERY));
     }
 

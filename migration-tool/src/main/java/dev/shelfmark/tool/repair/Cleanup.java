@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 final class Cleanup {
 
     private static final Set<Remedy> DELETING_REMEDIES = Set.of(Remedy.CLEAN, Remedy.CLEAN_IF_NAMED);
-    private static final Set<FindingType> UNTRUSTED = Set.of(
-            FindingType.HEALING, FindingType.FOREIGN_BROKER, FindingType.CLOSED_BROKER, FindingType.UNREADABLE_ROW);
+    private static final Set<FindingType> UNTRUSTED =
+            Set.of(FindingType.FOREIGN_BROKER, FindingType.CLOSED_BROKER, FindingType.UNREADABLE_ROW);
 
     /** Plans or deletes the objects of some findings, and passes on each finding for which it has done so. */
     private interface Handler {

@@ -7,7 +7,6 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cluster.BrokerProblems;
-import dev.shelfmark.tool.cluster.HealingStatus;
 import dev.shelfmark.tool.cluster.Heartbeats;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
@@ -40,11 +39,7 @@ final class ClusterRules {
         } else {
             Refusals refusals = Refusals.read(store, id, now, brokers);
             refusals.ofCatalogue().forEach(why -> found.accept(FindingType.REFUSED_BY_BROKER, why));
-            if (cluster.state() == ClusterState.READY
-                    && !refusals.isCatalogueRefused()
-                    && topics.healing().isHealing()) {
-                found.accept(FindingType.HEALING, HealingStatus.ROUND_UNDER_WAY);
-            }
+
             if (cluster.state() == ClusterState.RESTORING) {
                 String detail = "set to restoring by " + cluster.changedBy() + ": " + cluster.note();
                 findings.add(Finding.of(FindingType.CLOSED, place, detail).withSince(cluster.changedAt()));

@@ -15,11 +15,7 @@ public enum FindingType {
             Remedy.RECOVER,
             "The catalogue is closed: brokers neither upload, delete nor read tiered data.",
             "If nobody is working on it, follow docs/restore.md."),
-    HEALING(
-            Severity.WARNING,
-            Remedy.BY_HAND,
-            "Brokers are healing a failover of the database. Other findings may be gone when they are done.",
-            "It takes seconds: check again. If no broker is running any more, follow docs/restore.md."),
+
     FOREIGN_BROKER(
             Severity.ERROR,
             Remedy.BY_HAND,

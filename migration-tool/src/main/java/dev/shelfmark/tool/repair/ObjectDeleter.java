@@ -41,8 +41,6 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
                 throw untrusted(id, "is " + StateMeaning.name(cluster.state()));
             } else if (Refusals.read(administration, id, checker.now()).isCatalogueRefused()) {
                 throw untrusted(id, "has brokers that refuse the catalogue");
-            } else if (healing.isHealing()) {
-                throw untrusted(id, "is healing a failover of the database");
             }
             statuses.put(id, healing);
         }

@@ -13,6 +13,7 @@ import dev.shelfmark.tool.cluster.HealingStatus;
 import dev.shelfmark.tool.console.Formats;
 import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.failure.ExitCode;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -207,8 +208,8 @@ final class PartitionRepair implements Repair {
     private void putIntoFence(List<CheckedPartition> partitions) {
         List<QuarantinedPartition> entries = new ArrayList<>();
         for (CheckedPartition partition : partitions) {
-            // Neither a recounted head nor a leader's own proof may end the fence before the rows are repaired.
-            long end = Generations.firstVersionAfter(Math.max(partition.newestVersion(), atStart.provedVersion()));
+            // A recounted head must not end the fence before the rows are repaired.
+            long end = Generations.firstVersionAfter(partition.newestVersion());
             entries.add(new QuarantinedPartition(
                     partition.place().key(), partition.place().topic(), Quarantine.underRepair(end)));
         }
@@ -224,6 +225,8 @@ final class PartitionRepair implements Repair {
 
     /** Returns the partitions that it has opened. */
     private Set<PartitionKey> proveAndOpen(List<PartitionKey> keys, RepairExecutor executor) {
+        // Brokers keep relying on what they learn after this moment, because the proof may not cover it.
+        Instant proofBegan = checker.now();
         // The heads are read first, so a commit during the proof is a conflict afterwards.
         Map<PartitionKey, PartitionHead> heads = new HashMap<>();
         keys.forEach(key -> readHead(key).ifPresent(head -> heads.put(key, head)));
@@ -241,7 +244,8 @@ final class PartitionRepair implements Repair {
         Set<PartitionKey> proved = new HashSet<>();
         for (Finding.Place place : complete) {
             PartitionHead head = heads.get(place.key());
-            if (head != null && executor.beginGeneration(place, head, openingVersion(status, place.key(), head))) {
+            if (head != null
+                    && executor.beginGeneration(place, head, openingVersion(status, place.key(), head, proofBegan))) {
                 proved.add(place.key());
             } else {
                 addFailure(place, "stays quarantined", "its head has changed during the proof; run this again");
@@ -260,8 +264,8 @@ final class PartitionRepair implements Repair {
     }
 
     /** Returns the version that ends all quarantines of a partition, also those that brokers have not named. */
-    private static long openingVersion(HealingStatus status, PartitionKey key, PartitionHead head) {
-        long version = Math.max(Generations.firstVersionAfter(head.version()), status.provedVersion());
+    private static long openingVersion(HealingStatus status, PartitionKey key, PartitionHead head, Instant proofBegan) {
+        long version = Generations.begin(head.version(), proofBegan);
         for (Quarantine quarantine : status.quarantinesAt(key, head.version())) {
             version = Math.max(version, quarantine.requiredVersion());
         }
@@ -271,7 +275,7 @@ final class PartitionRepair implements Repair {
     /** Fails after a failover: it may have lost repaired rows, and the listing of the bucket is older than it. */
     private HealingStatus readStatus() {
         HealingStatus status = checker.readHealingStatus();
-        if (status.isHealing() || !status.hasSameHistoryAs(atStart)) {
+        if (!status.hasSameHistoryAs(atStart)) {
             throw CommandException.refused("the database has failed over during the repair; run this again");
         }
         return status;

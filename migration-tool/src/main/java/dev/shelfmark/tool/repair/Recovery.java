@@ -86,7 +86,7 @@ final class Recovery implements AutoCloseable {
 
     /**
      * Gives the catalogue a new id, and lets brokers use it. By the id they forget what they have seen of the old one. It
-     * also ends the fence, and all that they have said about rounds and quarantines.
+     * also ends the fence, and all that they have said about quarantines.
      *
      * @param unproved the partitions that stay quarantined. From here on only the fence keeps brokers away from them
      */

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.repair;
 
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.failure.ExitCode;
@@ -80,7 +81,7 @@ public final class RepairCommand extends ToolCommand {
             paramLabel = "TIME",
             defaultValue = "30s",
             description =
-                    "How long to wait for the brokers to end a healing round, and to keep away from what is repaired. The default is ${DEFAULT-VALUE}.")
+                    "How long to wait for the brokers to keep away from what is repaired. The default is ${DEFAULT-VALUE}.")
     private Duration wait = Duration.ofSeconds(30);
 
     @Override
@@ -92,16 +93,21 @@ public final class RepairCommand extends ToolCommand {
             ConsistencyChecker checker = session.connectToCluster(ownership);
             RepairPolicy policy = policy(checker.sources().clusterId());
             BrokerWait brokerWait = new BrokerWait(wait, context()::requireRunning);
-            HealingWait healing = new HealingWait(session, checker, brokerWait);
-            healing.awaitRound();
-            if (yes) {
-                healing.awaitNotices();
-            }
+            awaitIdentityOfRefusingProcess(session, checker, brokerWait);
             session.listBucket(checker, depth);
             warnIfObjectsMayBeForeign(session, checker);
             Repair repair = new RepairPlanner(session, checker, policy, brokerWait).choose();
             ExitCode result = yes ? repair.apply() : repair.preview();
             exitWith(result.code());
+        }
+    }
+
+    /** A process from elsewhere may refuse the catalogue under a broker's id. The real broker says so with its next poll. */
+    private static void awaitIdentityOfRefusingProcess(
+            CheckSession session, ConsistencyChecker checker, BrokerWait brokerWait) {
+        if (checker.state() == ClusterState.READY && checker.refusals().mayBeFromStranger()) {
+            session.print("waiting to see whether the process that refuses the catalogue is one of the brokers");
+            boolean unused = brokerWait.until(() -> !checker.refusals().mayBeFromStranger());
         }
     }
 

@@ -248,14 +248,6 @@ final class Topics {
         return healing.quarantinesAt(key, version);
     }
 
-    /** The tiered partitions with a leader that has neither proved nor named them since the last doubt. */
-    Set<PartitionKey> undecided() {
-        Set<PartitionKey> keys = tieredWithLeader();
-        keys.removeIf(key ->
-                version(key) >= healing.provedVersion() || !quarantinesOf(key).isEmpty());
-        return keys;
-    }
-
     /** Whether the brokers say that a partition's topic does not exist any more. */
     boolean isDeleted(PartitionKey key) {
         Topic topic = topics.get(key.topicId());

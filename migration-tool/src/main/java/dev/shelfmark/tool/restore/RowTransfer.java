@@ -105,32 +105,18 @@ final class RowTransfer {
                             + "; if that broker is gone too, run 'shelfmark state forget-broker', then 'shelfmark repair --bucket'");
         }
         if (!reconciled) {
-            requireProved(lost.clusterId());
+            requireNoQuarantine(lost.clusterId());
         }
     }
 
-    /** Brokers that are lost may not have named all the partitions that a failover has left in doubt. */
-    private void requireProved(String clusterId) {
+    private void requireNoQuarantine(String clusterId) {
         HealingStatus healing = HealingStatus.read(administration, clusterId);
-        Optional<String> why =
-                healing.whyIncomplete(store.listing()).or(() -> findUnproved(clusterId, healing.provedVersion()));
+        Optional<String> why = healing.describeQuarantines(store.listing());
         if (why.isPresent()) {
             throw CommandException.refused(
                     why.get() + ". So the catalogue of cluster " + clusterId + " may lack segments;"
                             + " first close it, and run 'shelfmark repair --bucket' to its end (docs/restore.md)");
         }
-    }
-
-    private Optional<String> findUnproved(String clusterId, long provedVersion) {
-        if (provedVersion > 0) {
-            for (PartitionSummary partition : store.listing().partitions(clusterId)) {
-                if (partition.version() < provedVersion) {
-                    return Optional.of("nobody has proved " + partition.topicName() + "-"
-                            + partition.key().partition() + " complete since a failover of the database");
-                }
-            }
-        }
-        return Optional.empty();
     }
 
     /** Asks each broker that did not shut down whether it is running, and fails if one answers within this time. */

@@ -95,10 +95,7 @@ public final class StateCommand extends ToolCommand {
     }
 
     private void printHealing(String clusterId, HealingStatus healing) {
-        if (healing.isHealing()) {
-            err().println("warning  " + clusterId + ": " + HealingStatus.ROUND_UNDER_WAY
-                    + "; if that takes more than seconds, run 'shelfmark check'");
-        }
+
         healing.describeQuarantines(target().listing()).ifPresent(which -> {
             err().println("warning  " + clusterId + ": " + which);
             err().println("next     " + clusterId + ": run '" + HealingStatus.REPAIR_COMMAND + "'");

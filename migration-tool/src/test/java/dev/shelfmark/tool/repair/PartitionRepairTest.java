@@ -13,18 +13,16 @@ import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.Doubt;
+import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.cluster.RepairFence;
-import dev.shelfmark.store.cluster.RoundReport;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
-import dev.shelfmark.tool.cluster.HealingStatus;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
 import dev.shelfmark.tool.kafka.PartitionLog;
 import java.io.IOException;
@@ -43,21 +41,18 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands on a catalogue whose brokers heal failovers, and quarantine single partitions. */
+/** The commands on a catalogue whose brokers quarantine single partitions. */
 final class PartitionRepairTest extends TieredCluster {
 
     private static final String ID = "catalogue";
-    private static final Doubt DOUBT = new Doubt(3, Set.of(2));
-    private static final Quarantine UNPROVED = Quarantine.unproved(DOUBT);
+
+    private static final Quarantine BEHIND = Quarantine.rolledBack(3_000_000_000L);
 
     /** What broker 1 refuses. It names those that their versions have not ended. */
     private final List<QuarantinedPartition> refused = new ArrayList<>();
 
     /** The partitions that it has found in the fence. */
     private final Set<PartitionKey> everFenced = new HashSet<>();
-
-    private Doubt doubt = Doubt.NONE;
-    private RoundReport report = RoundReport.NONE;
 
     PartitionRepairTest(@TempDir Path directory) throws IOException {
         super(directory);
@@ -92,14 +87,13 @@ final class PartitionRepairTest extends TieredCluster {
         int named = Math.min(refused.size(), QuarantineNotice.MAX_NAMED);
         QuarantineNotice notice =
                 new QuarantineNotice(refused.subList(0, named), refused.size() - named, fence.revision());
-        BrokerStatus status =
-                BrokerStatus.of(ID).withDoubt(doubt).withReport(report).withQuarantine(notice);
+        BrokerStatus status = BrokerStatus.of(ID).withQuarantine(notice);
         shell.store().putProgress(Shell.CLUSTER, new BrokerProgress(1, 0, status));
     }
 
     private void quarantine(AuditFixture partition, Quarantine why) {
         refused.add(new QuarantinedPartition(partition.key(), partition.topic(), why));
-        doubt = why.equals(UNPROVED) ? DOUBT : doubt;
+
         poll();
     }
 
@@ -111,9 +105,8 @@ final class PartitionRepairTest extends TieredCluster {
         return partition.put(upload(partition, segment(0, 99)));
     }
 
-    private void beginRound() {
-        report = new RoundReport(3, "", RoundReport.Suspicion.LOST_COMMITS, Set.of(), true, 1, false);
-        poll();
+    private void failOver() {
+        shell.provider.server = new DatabaseServer("promoted", false);
     }
 
     @Test
@@ -123,20 +116,21 @@ final class PartitionRepairTest extends TieredCluster {
         SegmentRecord lost = upload(segment(200, 299));
         shell.logStart(TOPIC, 7, 200, 2);
         latestTiered(299);
-        long seen = 5_000_000_017L;
-        quarantine(orders, Quarantine.rolledBack(seen, version(orders.key())));
+        // The broker's clock is ahead of the command's.
+        long required = Generations.begin(0, Shell.NOW.plusSeconds(3_600));
+        quarantine(orders, Quarantine.rolledBack(required));
 
         assertThat(kinds()).containsExactly("QUARANTINED", "MISSING_ROW", "EXPIRED_ROW");
         for (String command : List.of("state", "explain orders", "check", "rollback --check" + BROKERS)) {
             assertThat(shell.runConfigured(command).terminal())
-                    .contains("rolled back from version " + seen, "shelfmark repair");
+                    .contains("its leader cannot replay", "shelfmark repair");
         }
         assertThat(repair("").exits(0).err()).contains("would repair 3", "keep away from 1 partition");
         assertThat(progress().fence()).isEqualTo(RepairFence.NONE);
 
         assertThat(repair(" --yes --output json").exits(0).out()).containsOnlyOnce("QUARANTINED");
 
-        assertThat(version(orders.key())).isEqualTo(Generations.firstVersionAfter(seen));
+        assertThat(version(orders.key())).isEqualTo(required);
         assertThat(Stream.of(revived, lost).map(this::state))
                 .containsExactly(DELETE_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
         assertThat(everFenced).containsExactly(orders.key());
@@ -153,16 +147,16 @@ final class PartitionRepairTest extends TieredCluster {
         shell.brokers.leaderless.add("scratch");
         AuditFixture gapped = topic("gapped");
         shell.localStart(gapped.key().topicId(), "gapped", 0, 150);
-        Stream.of(scratch, gapped, orders).forEach(partition -> quarantine(partition, UNPROVED));
+        Stream.of(scratch, gapped, orders).forEach(partition -> quarantine(partition, BEHIND));
 
         assertThat(repair(" --yes").exits(1).err())
                 .contains("scratch-0 stays quarantined: it has no leader", "gapped-0 stays quarantined: records", LOSE)
                 .doesNotContain("TLS");
-        assertThat(Stream.of(scratch, gapped, orders).map(each -> UNPROVED.endsAt(version(each.key()))))
+        assertThat(Stream.of(scratch, gapped, orders).map(each -> BEHIND.endsAt(version(each.key()))))
                 .containsExactly(false, false, true);
 
         repair(" --yes" + LOSE).exits(1);
-        assertThat(Stream.of(scratch, gapped).map(each -> UNPROVED.endsAt(version(each.key()))))
+        assertThat(Stream.of(scratch, gapped).map(each -> BEHIND.endsAt(version(each.key()))))
                 .containsExactly(false, true);
     }
 
@@ -196,19 +190,19 @@ final class PartitionRepairTest extends TieredCluster {
 
     @Test
     void whatChangesBehindTheFenceIsProvedAgain() {
-        quarantine(orders, UNPROVED);
+        quarantine(orders, BEHIND);
         shell.brokers.onRegistered = () -> {
             poll();
             latestTiered(everFenced.isEmpty() ? 99 : 199);
         };
 
         assertThat(repair(" --yes").exits(1).err()).contains("orders-7 stays quarantined", "ONLY_LOCAL");
-        assertThat(UNPROVED.endsAt(version(orders.key()))).isFalse();
+        assertThat(BEHIND.endsAt(version(orders.key()))).isFalse();
     }
 
     @Test
     void aCommitDuringTheProofOpensNothing() {
-        quarantine(orders, UNPROVED);
+        quarantine(orders, BEHIND);
         shell.brokers.onLogRanges = () -> {
             if (!everFenced.isEmpty()) {
                 orders.headOf(1, 99, Map.of());
@@ -216,16 +210,16 @@ final class PartitionRepairTest extends TieredCluster {
         };
 
         assertThat(repair(" --yes").exits(1).err()).contains("has changed during the proof");
-        assertThat(UNPROVED.endsAt(version(orders.key()))).isFalse();
+        assertThat(BEHIND.endsAt(version(orders.key()))).isFalse();
     }
 
     @Test
     void aFailoverDuringTheRunOpensNothing() {
-        quarantine(orders, Quarantine.rolledBack(9, 1));
+        quarantine(orders, BEHIND);
         shell.brokers.onRegistered = () -> {
             poll();
             if (!everFenced.isEmpty()) {
-                beginRound();
+                failOver();
             }
         };
 
@@ -234,23 +228,15 @@ final class PartitionRepairTest extends TieredCluster {
     }
 
     @Test
-    void aBrokerThatNamesItsPartitionsLateIsWaitedForAndADeadOneIsNot() {
-        AuditFixture younger = topic("younger");
-        doubt = DOUBT;
-        poll();
-        refused.add(new QuarantinedPartition(orders.key(), TOPIC, UNPROVED));
-        shell.brokers.onRegistered = () -> {
-            if (progress().fence().revision() > 0) {
-                poll();
-            }
-        };
+    void aBrokerThatIsDownIsNotWaitedFor() {
+        quarantine(orders, BEHIND);
         shell.store().putRegistration(Shell.CLUSTER, 2, BrokerRegistration.running("2@dead", ""));
         shell.brokers.registered.put(2, false);
 
         assertThat(repair(" --yes").exits(0).err()).doesNotContain("the brokers [");
-
-        assertThat(UNPROVED.endsAt(version(orders.key()))).isTrue();
-        assertThat(everFenced).doesNotContain(younger.key());
+        assertThat(Generations.of(version(orders.key())))
+                .as("a generation is numbered by the clock")
+                .isEqualTo(Shell.NOW.getEpochSecond());
     }
 
     @Test
@@ -258,8 +244,8 @@ final class PartitionRepairTest extends TieredCluster {
         UUID deleted = UUID.randomUUID();
         IntStream.range(0, QuarantineNotice.MAX_NAMED + 5)
                 .forEach(number -> refused.add(
-                        new QuarantinedPartition(new PartitionKey(Shell.CLUSTER, deleted, number), "gone", UNPROVED)));
-        quarantine(orders, UNPROVED);
+                        new QuarantinedPartition(new PartitionKey(Shell.CLUSTER, deleted, number), "gone", BEHIND)));
+        quarantine(orders, BEHIND);
         shell.provider.onProgress = this::poll;
 
         repair(" --yes").exits(0);
@@ -273,8 +259,8 @@ final class PartitionRepairTest extends TieredCluster {
     void aTopicThatWasDeletedInTheLostSecondNeedsNoDecision() {
         AuditFixture deleted = AuditFixture.of(shell.store(), "deleted", 0);
         deleted.put(segment(0, 99), at(Shell.NOW, segment(200, 299)));
-        quarantine(deleted, UNPROVED);
-        quarantine(orders, UNPROVED);
+        quarantine(deleted, BEHIND);
+        quarantine(orders, BEHIND);
 
         assertThat(repair(" --yes").exits(0).err()).doesNotContain("old copy", "--retire");
 
@@ -282,30 +268,14 @@ final class PartitionRepairTest extends TieredCluster {
     }
 
     @Test
-    void duringARoundNothingIsChangedOrTakenForComplete() {
-        upload(segment(100, 199));
-        beginRound();
-
-        assertThat(kinds()).contains("HEALING");
-        for (String command : List.of("state", "explain orders", "rollback --check" + BROKERS)) {
-            assertThat(shell.runConfigured(command).terminal()).contains(HealingStatus.ROUND_UNDER_WAY);
-        }
-        assertThat(clean("").exits(1).err()).contains("HEALING", "no object may be deleted");
-        assertThat(repair(" --yes").exits(1).err()).contains(HealingStatus.ROUND_UNDER_WAY, "Nothing was changed");
-        assertThat(rows()).hasSize(1);
-    }
-
-    @Test
-    void aRecoveryLeavesNoRoundAndNoQuarantine() {
-        quarantine(orders, UNPROVED);
-        beginRound();
+    void aRecoveryLeavesNoQuarantine() {
+        quarantine(orders, BEHIND);
         shell.brokers.onRegistered = () -> {};
         shell.registered(ClusterState.RESTORING);
 
         repair(" --yes").exits(0);
 
         check("").exits(0);
-        assertThat(progress().doubt()).isEqualTo(Doubt.NONE);
     }
 
     @Test
@@ -317,7 +287,7 @@ final class PartitionRepairTest extends TieredCluster {
         shell.logStart(TOPIC, 7, 50, 2);
         clean("").exits(0);
         upload(segment(100, 199));
-        quarantine(orders, UNPROVED);
+        quarantine(orders, BEHIND);
 
         assertThat(clean(" --yes").exits(1).err()).contains("left out 1 quarantined partition");
 
@@ -385,7 +355,7 @@ final class PartitionRepairTest extends TieredCluster {
                 new PartitionLog(partition, MemoryBrokers.tiered(TOPIC), 1, 0, 200, 210, 210, 100, 0));
         assertThat(shell.runConfigured("explain orders" + BROKERS).out()).contains("UNREADABLE");
 
-        quarantine(orders, UNPROVED);
+        quarantine(orders, BEHIND);
 
         assertThat(shell.runConfigured("explain orders --output csv" + BROKERS).out())
                 .contains("Rows may be missing", "shelfmark repair")
@@ -397,7 +367,7 @@ final class PartitionRepairTest extends TieredCluster {
         SegmentRecord lost = upload(segment(100, 199));
         shell.brokers.onLogRanges = () -> {
             if (state(lost) != null) {
-                beginRound();
+                failOver();
             }
         };
 

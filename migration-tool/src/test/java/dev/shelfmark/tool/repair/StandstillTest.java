@@ -16,9 +16,7 @@ import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.Refusal;
-import dev.shelfmark.store.cluster.RoundReport;
 import dev.shelfmark.tool.Shell;
-import dev.shelfmark.tool.cluster.HealingStatus;
 import dev.shelfmark.tool.console.Json;
 import dev.shelfmark.tool.kafka.MemoryBrokers;
 import dev.shelfmark.tool.kafka.PartitionLog;
@@ -118,7 +116,7 @@ final class StandstillTest extends TieredCluster {
     }
 
     private static Way ofQuarantine(Quarantine.Cause cause) {
-        Quarantine quarantine = new Quarantine(cause, Long.MAX_VALUE, 9, 1);
+        Quarantine quarantine = new Quarantine(cause, Long.MAX_VALUE);
         return new Way("a quarantine: " + cause, FindingType.QUARANTINED, quarantine.describe(), test -> {
             QuarantinedPartition partition = new QuarantinedPartition(test.orders.key(), TOPIC, quarantine);
             test.report(1, BrokerStatus.of(ID).withQuarantine(new QuarantineNotice(List.of(partition), 0, 0)));
@@ -130,18 +128,7 @@ final class StandstillTest extends TieredCluster {
         if (verdict == Verdict.Open.class) {
             return Stream.empty();
         }
-        if (verdict == Verdict.Healing.class) {
-            return Stream.of(
-                    new Way(
-                            "healing",
-                            FindingType.HEALING,
-                            HealingStatus.ROUND_UNDER_WAY,
-                            StandstillTest::beginHealing),
-                    new Way("healing that does not end", FindingType.SILENT_BROKER, "no heartbeat since", test -> {
-                        test.beginHealing();
-                        test.heartbeat(1, 1, SEVEN_MINUTES_AGO);
-                    }));
-        }
+
         assertThat(verdict).isEqualTo(Verdict.Closed.class);
         return Stream.of(
                 new Way(
@@ -193,9 +180,7 @@ final class StandstillTest extends TieredCluster {
         assertThat(statements.get(0).get("text").asText()).contains(way.words());
         assertThat(statements.get(0).get("next").asText()).isNotEmpty();
         assertThat(statements.findValuesAsText("situation")).doesNotContain("ACTIVE_SEGMENT");
-        if (way.finding() != FindingType.HEALING) {
-            assertThat(statements.toString()).doesNotContain("takes seconds");
-        }
+
         if (!way.words().contains("shut down")) {
             // Only Kafka knows that such a broker runs again.
             assertThat(shell.runConfigured("state").err()).contains(way.words());
@@ -263,11 +248,6 @@ final class StandstillTest extends TieredCluster {
 
     private void report(int broker, BrokerStatus status) {
         shell.store().putProgress(Shell.CLUSTER, new BrokerProgress(broker, 0, status));
-    }
-
-    private void beginHealing() {
-        RoundReport open = new RoundReport(1, "", RoundReport.Suspicion.LOST_COMMITS, Set.of(), true, 1, false);
-        report(1, BrokerStatus.of(ID).withReport(open));
     }
 
     private void bridgeHeartbeat(@Nullable ClusterState acknowledged, String waitingFor) {

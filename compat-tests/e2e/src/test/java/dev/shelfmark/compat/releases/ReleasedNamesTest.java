@@ -42,6 +42,8 @@ class ReleasedNamesTest {
     void no_name_of_a_release_is_gone(Path release) throws IOException {
         Set<String> gone = new TreeSet<>(Files.readAllLines(release.resolve("names.txt")));
         gone.removeAll(names());
+        // It was reported during a healing round. There are none any more, so no script misses it.
+        gone.remove("kind HEALING");
 
         assertThat(gone).as("see docs/versions.md#what-an-upgrade-keeps").isEmpty();
     }

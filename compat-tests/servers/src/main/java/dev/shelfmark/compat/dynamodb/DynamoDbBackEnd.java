@@ -20,7 +20,6 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 
@@ -97,11 +96,6 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
         @Override
         public boolean recordsExpireByThemselves() {
             return true;
-        }
-
-        @Override
-        public void forgetProgress(String clusterId, int brokerId) {
-            server.deleteItem(table, "progress#" + clusterId, String.format(Locale.ROOT, "%010d", brokerId));
         }
 
         @Override

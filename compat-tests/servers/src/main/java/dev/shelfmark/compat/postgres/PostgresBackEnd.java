@@ -134,12 +134,6 @@ public final class PostgresBackEnd implements StoreBackEnd {
         }
 
         @Override
-        public void forgetProgress(String clusterId, int brokerId) {
-            database.execute("delete from shelfmark.broker_progress where cluster_id = '" + clusterId
-                    + "' and broker_id = " + brokerId);
-        }
-
-        @Override
         public void loseHead(PartitionKey key) {
             String which = "cluster_id = '" + key.clusterId() + "' and topic_id = '" + key.topicId()
                     + "' and partition = " + key.partition();

@@ -38,9 +38,6 @@ public interface StoreHarness extends AutoCloseable {
     /** Whether the database expires records by itself, so that {@link CatalogueStore#purgeDeleted} has no work. */
     boolean recordsExpireByThemselves();
 
-    /** Removes a broker's progress record, as restoring an old backup would. */
-    void forgetProgress(String clusterId, int brokerId);
-
     /** Removes a partition's head and leaves its segments, as an incomplete restore might. */
     void loseHead(PartitionKey key);
 

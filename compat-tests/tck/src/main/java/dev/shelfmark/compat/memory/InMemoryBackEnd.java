@@ -77,11 +77,6 @@ public final class InMemoryBackEnd implements StoreBackEnd {
         }
 
         @Override
-        public void forgetProgress(String clusterId, int brokerId) {
-            database.forgetProgress(clusterId, brokerId);
-        }
-
-        @Override
         public void loseHead(PartitionKey key) {
             database.loseHead(key);
         }

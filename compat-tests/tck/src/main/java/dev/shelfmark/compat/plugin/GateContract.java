@@ -8,7 +8,6 @@ import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.compat.harness.FaultyStore;
 import dev.shelfmark.compat.harness.StoreHarness;
 import dev.shelfmark.compat.store.CountingListener;
-import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.BrokerRegistration;
@@ -18,6 +17,7 @@ import dev.shelfmark.store.cluster.Refusal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,8 +32,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starting, stopping, and the conditions under which the plugin serves a cluster. */
 @DisplayName("Gate: the plugin gives no answer, not even an empty one, until the cluster is known and ready")
@@ -124,75 +122,43 @@ public abstract class GateContract extends PluginContract {
                         && Files.readAllLines(file).stream().anyMatch(line -> line.startsWith(start)));
     }
 
-    private void accept() {
+    private void accept(Set<String> alsoInPlaceOf) {
         String id = store().progress(cluster).orElseThrow().catalogueId();
-        assertThat(administration().replaceCatalogueId(cluster, Optional.of(id), newClusterId(), Set.of(id)))
+        Set<String> replaced = new HashSet<>(alsoInPlaceOf);
+        replaced.add(id);
+        assertThat(administration().replaceCatalogueId(cluster, Optional.of(id), newClusterId(), replaced))
                 .isTrue();
     }
 
-    @Test
-    @DisplayName(
-            "A database that was restored while the broker was down is refused, also after a restart, until an operator accepts it")
-    void restoredWhileDown() throws Exception {
-        CatalogueRemoteLogMetadataManager manager = broker(1, onDisk);
-        uploadAndCount(manager);
-        manager.close();
+    /** Restores a backup from before a recovery while broker 1 is down. Returns the id of the recovered catalogue. */
+    private String restoreEarlierCatalogueId() {
+        broker(1, onDisk).close();
+        String earlier = store().progress(cluster).orElseThrow().catalogueId();
+        accept(Set.of());
+        broker(1, onDisk).close();
+        String recovered = store().progress(cluster).orElseThrow().catalogueId();
+        administration().replaceCatalogueId(cluster, Optional.of(recovered), earlier, Set.of());
+        return recovered;
+    }
 
-        harness().forgetProgress(cluster, 1);
-        manager = start(1, onDisk);
-        awaitClosed(manager, "was rolled back");
+    @Test
+    @DisplayName("A backup from before a recovery is refused, also after a restart, until an operator accepts it")
+    void restoredWhileDown() throws Exception {
+        String recovered = restoreEarlierCatalogueId();
+
+        CatalogueRemoteLogMetadataManager manager = start(1, onDisk);
+        awaitClosed(manager, "but this broker has worked with " + recovered);
         manager.close();
 
         CatalogueRemoteLogMetadataManager restarted = start(1, onDisk);
         awaitClosed(restarted, "docs/restore.md");
 
-        accept();
+        accept(Set.of(recovered));
         awaitReady(restarted);
         restarted.close();
         CatalogueRemoteLogMetadataManager again = start(1, onDisk);
         awaitReady(again);
         copy(again, started(anotherPartition(), 0, 9));
-    }
-
-    @Test
-    @DisplayName(
-            "A partition whose head is lost is refused by all brokers, also after a restart; other partitions still work")
-    void lostHead() throws Exception {
-        TopicIdPartition lost = anotherPartition();
-        TopicIdPartition whole = anotherPartition();
-        CatalogueRemoteLogMetadataManager manager = broker(1, onDisk);
-        copy(manager, started(lost, 0, 9));
-        copy(manager, started(whole, 0, 9));
-        manager.close();
-
-        harness().loseHead(KafkaMapping.key(cluster, lost));
-
-        CatalogueRemoteLogMetadataManager restarted = start(1, onDisk);
-        awaitReady(restarted);
-        restarted.onPartitionLeadershipChanges(Set.of(lost, whole), Set.of());
-        assertThatThrownBy(() -> restarted.listRemoteLogSegments(lost))
-                .isInstanceOf(RetriableException.class)
-                .hasMessageContaining("was rolled back from version 2 to 0");
-        assertThatThrownBy(() -> restarted.highestOffsetForEpoch(lost, 0)).isInstanceOf(RetriableException.class);
-        assertThat(restarted.addRemoteLogSegmentMetadata(started(lost, 10, 19))).failsWithin(SOON);
-        assertThat(restarted.isReady(lost)).isFalse();
-        assertThat(restarted.isReady(whole)).isTrue();
-        assertThat(restarted.remoteLogSegmentMetadata(whole, 0, 5)).isPresent();
-        StoreAdministration administration = administration();
-        Awaitility.await("its heartbeat reports the loss")
-                .atMost(SOON)
-                .until(() -> administration.heartbeats(cluster).stream()
-                        .anyMatch(beat -> beat.waitingFor().contains("1 partitions are quarantined")));
-
-        CatalogueRemoteLogMetadataManager withoutCheckpoint = broker(2);
-        Awaitility.await("other brokers learn of it").atMost(SOON).until(() -> !withoutCheckpoint.isReady(lost));
-        assertReadsRetriable(withoutCheckpoint, lost, "was rolled back from version 2 to 0");
-        assertThat(withoutCheckpoint.remoteLogSegmentMetadata(whole, 0, 5)).isPresent();
-
-        accept();
-        Awaitility.await("the catalogue is accepted as it is")
-                .atMost(SOON)
-                .until(() -> restarted.isReady(lost) && withoutCheckpoint.isReady(lost));
     }
 
     @Test
@@ -282,35 +248,16 @@ public abstract class GateContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("A follower tracks versions, so it refuses a partition with a lost head when it becomes leader")
-    void lostHeadOfAFollower() throws Exception {
-        copy(broker(1), started(orders, 0, 9));
-        CatalogueRemoteLogMetadataManager follower = broker(2, onDisk);
-        follower.onPartitionLeadershipChanges(Set.of(), Set.of(orders));
-        awaitFile("shelfmark-partitions-checkpoint", orders.topicId() + " 0 2 2");
-
-        harness().loseHead(KafkaMapping.key(cluster, orders));
-
-        follower.onPartitionLeadershipChanges(Set.of(orders), Set.of());
-        assertThatThrownBy(() -> follower.listRemoteLogSegments(orders))
-                .isInstanceOf(RetriableException.class)
-                .hasMessageContaining("was rolled back from version 2 to 0");
-    }
-
-    @Test
     @DisplayName("A restore that one broker detects closes the others, even a new one")
     void warned(@TempDir Path second) throws Exception {
-        CatalogueRemoteLogMetadataManager manager = broker(1, onDisk);
-        uploadAndCount(manager);
-        manager.close();
-        harness().forgetProgress(cluster, 1);
-        manager = start(1, onDisk);
-        awaitClosed(manager, "was rolled back");
+        String recovered = restoreEarlierCatalogueId();
+        CatalogueRemoteLogMetadataManager manager = start(1, onDisk);
+        awaitClosed(manager, "but this broker has worked with " + recovered);
         // A late write of the counter replaces the notice, which is then written again.
         open().putProgress(cluster, new BrokerProgress(1, 0, BrokerStatus.NONE));
         CatalogueRemoteLogMetadataManager other = start(2, Map.of("log.dir", second.toString()));
         awaitClosed(other, "broker 1 reports");
-        accept();
+        accept(Set.of(recovered));
         awaitReady(manager);
         awaitReady(other);
     }
@@ -328,53 +275,6 @@ public abstract class GateContract extends PluginContract {
             moved.close();
         }
         awaitReady(start(1, onDisk));
-    }
-
-    @ParameterizedTest(name = "in the middle of a poll: {0}")
-    @ValueSource(booleans = {false, true})
-    @DisplayName("Running brokers write again what a failover has lost, and continue without an operator")
-    void healsFailover(boolean inTheMiddleOfAPoll) throws Exception {
-        StoreHarness another = closeLater(another());
-        setState(another, cluster, ClusterState.READY, 1);
-        LaggingStandby standby = new LaggingStandby(harness(), another);
-        // A broker that does not answer within three polls is missed, so polls are not too short for a busy machine.
-        Map<String, String> settings = Map.of("cluster.state.poll.ms", "700");
-        CatalogueRemoteLogMetadataManager first = awaitReady(start(standby::open, 1, settings));
-        CatalogueRemoteLogMetadataManager second = awaitReady(start(standby::open, 2, settings));
-        TopicIdPartition created = anotherPartition();
-        RemoteLogSegmentMetadata kept = copy(first, started(orders, 0, 9));
-        standby.awaitWholePolls(SOON);
-
-        standby.stopReplication();
-        RemoteLogSegmentMetadata lost = copy(first, started(orders, 10, 19));
-        RemoteLogSegmentMetadata lostOfNextLeader = copy(second, started(orders, 20, 29));
-        RemoteLogSegmentMetadata lostWithItsPartition = copy(second, started(created, 0, 9));
-        // The server's name does not change here, so only a lower counter shows the loss.
-        standby.awaitWholePolls(SOON);
-        if (inTheMiddleOfAPoll) {
-            standby.promoteBeforeProgressOf(2);
-            // A new leader writes a mark. It reaches a database that lacks the commits before it.
-            second.onPartitionLeadershipChanges(Set.of(anotherPartition()), Set.of());
-        } else {
-            standby.promote();
-        }
-
-        StoreAdministration promoted = closeLater(another.administration());
-        Awaitility.await("both brokers have healed")
-                .atMost(SOON.multipliedBy(3))
-                .until(() -> promoted.progress(cluster).orElseThrow().statuses().values().stream()
-                                .filter(status -> status.report().round() == 1
-                                        && status.report().concluded())
-                                .count()
-                        == 2);
-        RemoteLogSegmentMetadata next = copy(awaitReady(second), started(orders, 30, 39));
-        CatalogueRemoteLogMetadataManager withoutCache = awaitReady(start(standby::open, 3, settings));
-        assertThat(withoutCache.listRemoteLogSegments(orders))
-                .toIterable()
-                .containsExactly(kept, lost, lostOfNextLeader, next);
-        assertThat(withoutCache.remoteLogSegmentMetadata(created, 0, 5)).contains(lostWithItsPartition);
-        assertThat(promoted.progress(cluster).orElseThrow().quarantinedPartitions())
-                .isEmpty();
     }
 
     @Test

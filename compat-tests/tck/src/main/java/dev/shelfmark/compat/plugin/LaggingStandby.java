@@ -4,17 +4,10 @@ import dev.shelfmark.compat.harness.StoreHarness;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreListener;
-import dev.shelfmark.store.cluster.BrokerProgress;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
-import java.util.List;
-import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +21,9 @@ final class LaggingStandby {
 
     private final StoreHarness primary;
     private final StoreHarness standby;
-    private final List<AtomicInteger> pollsOfEachStore = new CopyOnWriteArrayList<>();
+
     private boolean isReplicating = true;
     private boolean isPromoted;
-    private OptionalInt promoteBeforeProgressOf = OptionalInt.empty();
 
     LaggingStandby(StoreHarness primary, StoreHarness standby) {
         this.primary = primary;
@@ -42,13 +34,9 @@ final class LaggingStandby {
     CatalogueStore open(Retention retention, StoreListener listener) {
         CatalogueStore onPrimary = primary.open(retention, listener);
         CatalogueStore onStandby = standby.open(retention, StoreListener.NONE);
-        AtomicInteger polls = new AtomicInteger();
-        pollsOfEachStore.add(polls);
+
         return (CatalogueStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {CatalogueStore.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("progress")) {
-                        polls.incrementAndGet();
-                    }
                     try {
                         return route(onPrimary, onStandby, method, arguments);
                     } catch (InvocationTargetException e) {
@@ -61,23 +49,12 @@ final class LaggingStandby {
             CatalogueStore onPrimary, CatalogueStore onStandby, Method method, Object[] arguments)
             throws ReflectiveOperationException {
         String name = method.getName();
-        if (name.equals("putProgress")
-                && promoteBeforeProgressOf.equals(OptionalInt.of(((BrokerProgress) arguments[1]).brokerId()))) {
-            promote();
-        }
+
         if (name.equals("close") || (isReplicating && WRITES.contains(name))) {
             method.invoke(onStandby, arguments);
             return method.invoke(onPrimary, arguments);
         }
         return method.invoke(isPromoted && !name.equals("address") ? onStandby : onPrimary, arguments);
-    }
-
-    /** Waits until each broker has begun and ended a poll. Its counter and its mark then cover its commits so far. */
-    void awaitWholePolls(Duration atMost) {
-        for (AtomicInteger polls : pollsOfEachStore) {
-            int before = polls.get();
-            Awaitility.await("a whole poll").atMost(atMost).until(() -> polls.get() >= before + 2);
-        }
     }
 
     /** From now on the standby misses every write. */
@@ -88,10 +65,5 @@ final class LaggingStandby {
     /** From now on every request goes to the standby. */
     synchronized void promote() {
         isPromoted = true;
-    }
-
-    /** Promotes in the middle of a broker's poll, which reads from the primary, and writes its progress to the standby. */
-    synchronized void promoteBeforeProgressOf(int brokerId) {
-        promoteBeforeProgressOf = OptionalInt.of(brokerId);
     }
 }

@@ -14,16 +14,12 @@ import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.DatabaseServer;
-import dev.shelfmark.store.cluster.Doubt;
-import dev.shelfmark.store.cluster.JournalMark;
 import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.cluster.RepairFence;
-import dev.shelfmark.store.cluster.RoundReport;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -209,10 +205,8 @@ public abstract class ClustersContract extends StoreContract {
     static BrokerStatus fullStatus(String clusterId) {
         return new BrokerStatus(
                 "first",
-                new JournalMark("4711@host/1", 11, new DatabaseServer("7/5/00000001/s", false)),
+                11,
                 new Refusal(Refusal.Kind.CANNOT_HEAL, "refused", Set.of("a", "b"), "it's \"gone\", {NULL}\n✓"),
-                new RoundReport(12, "7/5/00000002/s", RoundReport.Suspicion.LOST_ROUND, Set.of(0, 2), true, 13, false),
-                new Doubt(14, Set.of(3, 4)),
                 new QuarantineNotice(quarantined(clusterId), 15, 16));
     }
 
@@ -223,7 +217,7 @@ public abstract class ClustersContract extends StoreContract {
                 .mapToObj(i -> new QuarantinedPartition(
                         new PartitionKey(clusterId, new UUID(-1, -i), 9 - i),
                         names.get(i % names.size()),
-                        new Quarantine(causes.get(i), Long.MAX_VALUE - i, 21, 22)))
+                        new Quarantine(causes.get(i), Long.MAX_VALUE - i)))
                 .toList();
     }
 
@@ -292,7 +286,7 @@ public abstract class ClustersContract extends StoreContract {
                 .mapToObj(i -> new QuarantinedPartition(
                         new PartitionKey(clusterId, UUID.randomUUID(), Integer.MAX_VALUE - i),
                         "n".repeat(249),
-                        new Quarantine(Quarantine.Cause.UNDER_REPAIR, version, version, version)))
+                        new Quarantine(Quarantine.Cause.UNDER_REPAIR, version)))
                 .toList();
         store().initCatalogueId(clusterId, "first");
         BrokerProgress progress =

@@ -1,6 +1,7 @@
 package dev.shelfmark.compat.memory;
 
 import dev.shelfmark.compat.PluginSuite;
+import dev.shelfmark.compat.plugin.FailoverContract;
 import dev.shelfmark.compat.plugin.FreshnessContract;
 import dev.shelfmark.compat.plugin.GateContract;
 import dev.shelfmark.compat.plugin.ModelContract;
@@ -21,6 +22,9 @@ final class InMemoryPluginTest extends PluginSuite {
 
     @Nested
     final class Gate extends GateContract {}
+
+    @Nested
+    final class Failovers extends FailoverContract {}
 
     @Nested
     final class UnderOutages extends OutageContract {}

@@ -1,10 +1,9 @@
-package dev.shelfmark.plugin.healing;
+package dev.shelfmark.plugin.guard;
 
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.cluster.BrokerProgress;
 import dev.shelfmark.store.cluster.CatalogueProgress;
-import dev.shelfmark.store.cluster.JournalMark;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds brokers that were killed and have not come back, so that healing rounds need not wait for them. A running broker
- * writes a mark every minute. Not thread-safe.
+ * Finds brokers that were killed and have not come back, so that nobody waits for them. A running broker
+ * raises its beat every minute. Not thread-safe.
  */
-public final class SilentBrokers {
+final class SilentBrokers {
 
     /** How long a broker may be silent before it counts as gone. */
     static final Duration LIMIT = Duration.ofMinutes(5);
@@ -23,24 +22,22 @@ public final class SilentBrokers {
     private final Ticker ticker;
     private final Map<Integer, Silence> silences = new HashMap<>();
 
-    private record Silence(String process, JournalMark mark, Deadline end) {}
+    private record Silence(String process, long beat, Deadline end) {}
 
     /** Creates a finder that has seen no broker. */
-    public SilentBrokers(Ticker ticker) {
+    SilentBrokers(Ticker ticker) {
         this.ticker = ticker;
     }
 
     /** Takes in a poll, and returns the brokers that are registered as running but have been silent for too long. */
-    public List<BrokerProgress> observe(CatalogueProgress progress) {
+    List<BrokerProgress> observe(CatalogueProgress progress) {
         List<BrokerProgress> silent = new ArrayList<>();
         for (BrokerProgress broker : progress.brokers()) {
             String process = broker.registration().process();
-            JournalMark mark = broker.status().mark();
+            long beat = broker.status().beat();
             Silence known = silences.get(broker.brokerId());
-            if (known == null
-                    || !known.process().equals(process)
-                    || !known.mark().equals(mark)) {
-                silences.put(broker.brokerId(), new Silence(process, mark, Deadline.in(LIMIT, ticker)));
+            if (known == null || !known.process().equals(process) || known.beat() != beat) {
+                silences.put(broker.brokerId(), new Silence(process, beat, Deadline.in(LIMIT, ticker)));
             } else if (known.end().passed() && broker.registration().isRunning()) {
                 silent.add(broker);
                 silences.remove(broker.brokerId());
@@ -50,7 +47,7 @@ public final class SilentBrokers {
     }
 
     /** Begins all waits again, because the other brokers may not have been able to write. */
-    public void reset() {
+    void reset() {
         silences.clear();
     }
 }

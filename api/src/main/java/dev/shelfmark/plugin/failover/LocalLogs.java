@@ -1,13 +1,14 @@
-package dev.shelfmark.plugin.guard;
+package dev.shelfmark.plugin.failover;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Reads from Kafka's own files what a broker has tiered. This needs neither the catalogue nor a checkpoint of ours. */
@@ -18,12 +19,14 @@ final class LocalLogs {
     private LocalLogs() {}
 
     /**
-     * Returns the partitions whose log starts before their first local segment. None if this is not a log directory.
+     * Returns, for each log that starts before its first local segment, the offset just before that segment. Returns none if
+     * this is not a log directory.
      *
      * @throws IOException if one of Kafka's files cannot be read
      */
-    static Set<PartitionKey> tiered(Path logDirectory, String clusterId) throws IOException {
-        Set<PartitionKey> tiered = new HashSet<>();
+    static Map<PartitionKey, Watermark> watermarks(Path logDirectory, String clusterId, Instant now)
+            throws IOException {
+        Map<PartitionKey, Watermark> watermarks = new HashMap<>();
         for (String line : lines(logDirectory.resolve("log-start-offset-checkpoint"))) {
             // After the version and the count, each line has a topic, a partition and an offset.
             String[] words = line.split(" ", -1);
@@ -31,14 +34,31 @@ final class LocalLogs {
                 continue;
             }
             Path log = logDirectory.resolve(words[0] + "-" + words[1]);
-            if (Long.parseLong(words[2]) < firstLocalOffset(log)) {
+            long lastRemoteOffset = firstLocalOffset(log) - 1;
+            if (Long.parseLong(words[2]) <= lastRemoteOffset) {
+                Watermark watermark =
+                        new Watermark(1, epochOf(lastRemoteOffset, log), lastRemoteOffset, now.getEpochSecond());
                 lines(log.resolve("partition.metadata")).stream()
                         .filter(entry -> entry.startsWith(TOPIC_ID))
                         .map(entry -> TextualId.parse(entry.substring(TOPIC_ID.length())))
-                        .forEach(id -> tiered.add(new PartitionKey(clusterId, id, Integer.parseInt(words[1]))));
+                        .forEach(id ->
+                                watermarks.put(new PartitionKey(clusterId, id, Integer.parseInt(words[1])), watermark));
             }
         }
-        return tiered;
+        return watermarks;
+    }
+
+    /** Returns the leader epoch of an offset, or -1 if the log does not say. */
+    private static int epochOf(long offset, Path log) throws IOException {
+        int epoch = -1;
+        for (String line : lines(log.resolve("leader-epoch-checkpoint"))) {
+            // After the version and the count, each line has an epoch and its start offset, in ascending order.
+            String[] words = line.split(" ", -1);
+            if (words.length == 2 && Long.parseLong(words[1]) <= offset) {
+                epoch = Integer.parseInt(words[0]);
+            }
+        }
+        return epoch;
     }
 
     private static long firstLocalOffset(Path log) {

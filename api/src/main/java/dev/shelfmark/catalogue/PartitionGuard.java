@@ -1,0 +1,49 @@
+package dev.shelfmark.catalogue;
+
+import dev.shelfmark.catalogue.rules.PartitionUpdate;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.StoreException;
+
+/**
+ * Protects a broker from a store that has lost commits. The catalogue shows it every state of a partition before it uses
+ * that state, whether it comes from the store or from the cache. Implementations are thread-safe.
+ */
+public interface PartitionGuard {
+
+    /** Trusts the store. For a catalogue that no broker's disk depends on. */
+    PartitionGuard NONE = new PartitionGuard() {};
+
+    /** Judges the state of a partition that one read has found. */
+    interface Check {
+
+        /** Passes every state. */
+        Check NONE = new Check() {};
+
+        /**
+         * Called before an answer that a missing row cannot make wrong: a segment that was found, or a follower's poll.
+         *
+         * @throws StoreException if the partition must not be used at all
+         */
+        default void requireUnlocked(PartitionHead head) {}
+
+        /**
+         * Called before every other answer, and before a commit.
+         *
+         * @throws StoreException also if the partition lacks rows that the broker relies on
+         */
+        default void requireComplete(PartitionHead head) {}
+    }
+
+    /** Returns the check for a read that begins after this call. */
+    default Check beforeRead(PartitionKey key) {
+        return Check.NONE;
+    }
+
+    /**
+     * Called when the store has an update, and before the callers learn that. May be called again for the same update.
+     *
+     * @throws StoreException if they must not learn it yet
+     */
+    default void beforeAcknowledging(PartitionKey key, PartitionUpdate update) {}
+}

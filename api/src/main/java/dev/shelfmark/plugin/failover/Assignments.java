@@ -1,0 +1,46 @@
+package dev.shelfmark.plugin.failover;
+
+import dev.shelfmark.store.PartitionKey;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The partitions that Kafka has given this broker, and which of them it leads. Thread-safe. */
+final class Assignments {
+
+    private final Map<PartitionKey, String> topicNames = new ConcurrentHashMap<>();
+    private final Set<PartitionKey> led = ConcurrentHashMap.newKeySet();
+    private volatile boolean hasBegun;
+
+    /** Records one of Kafka's announcements. Both maps have the topic's name for each partition. */
+    void onLeadershipChanges(Map<PartitionKey, String> leaders, Map<PartitionKey, String> followers) {
+        topicNames.putAll(leaders);
+        topicNames.putAll(followers);
+        led.addAll(leaders.keySet());
+        followers.keySet().forEach(led::remove);
+        hasBegun = true;
+    }
+
+    void onStopped(PartitionKey key) {
+        led.remove(key);
+        topicNames.remove(key);
+    }
+
+    /** Whether Kafka has announced any partition, which it does only to a process that it has registered. */
+    boolean hasBegun() {
+        return hasBegun;
+    }
+
+    boolean isAssigned(PartitionKey key) {
+        return topicNames.containsKey(key);
+    }
+
+    boolean isLed(PartitionKey key) {
+        return led.contains(key);
+    }
+
+    /** Returns the topic's name, or an empty text if the partition is not assigned. */
+    String topicNameOf(PartitionKey key) {
+        return topicNames.getOrDefault(key, "");
+    }
+}

@@ -1,0 +1,244 @@
+package dev.shelfmark.plugin.failover;
+
+import dev.shelfmark.catalogue.BoundedReads;
+import dev.shelfmark.catalogue.PartitionGuard;
+import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.plugin.config.PluginEnvironment;
+import dev.shelfmark.plugin.config.StateDirectory;
+import dev.shelfmark.plugin.metrics.RlmmMetrics;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.Quarantine;
+import dev.shelfmark.store.cluster.QuarantinedPartition;
+import dev.shelfmark.store.cluster.RepairFence;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** The parts of this package, assembled for one broker. Thread-safe, except where a method says otherwise. */
+public final class Failover {
+
+    /** Stands for the catalogue's id while Kafka's metadata topic is the source of truth. */
+    public static final String NO_CATALOGUE = "";
+
+    static final Comparator<PartitionKey> KEY_ORDER =
+            Comparator.comparing(PartitionKey::topicId).thenComparingInt(PartitionKey::partition);
+
+    private static final Duration UPKEEP_INTERVAL = Duration.ofMinutes(1);
+
+    private final Ticker ticker;
+    private final BooleanSupplier mayWrite;
+    private final Assignments assignments = new Assignments();
+    private final RepairLocks locks = new RepairLocks();
+    private final ExecutorService journalThread;
+    private final ThreadPoolExecutor replayThread;
+    private final Journal journal;
+    private final JournalWriter writer;
+    private final JournalReplay replay;
+    private final Replayer replayer;
+    private final WatermarkGuard guard;
+    private final SegmentCatalogue catalogue;
+
+    private volatile boolean isClusterReady;
+    private Deadline nextUpkeep;
+
+    /**
+     * Assembles the parts. Reads no file yet.
+     *
+     * @param mayWrite whether the database is trusted, and no other process can be working as this broker
+     * @param catalogue creates the catalogue that this guard protects
+     */
+    public Failover(
+            String clusterId,
+            int brokerId,
+            Path stateDirectory,
+            BoundedReads reads,
+            BooleanSupplier mayWrite,
+            PluginEnvironment environment,
+            Function<PartitionGuard, SegmentCatalogue> catalogue) {
+        this.ticker = environment.ticker();
+        this.mayWrite = mayWrite;
+        this.journalThread = environment.pool(brokerId, "journal", 1, Integer.MAX_VALUE);
+        this.replayThread = environment.pool(brokerId, "replay", 1, Integer.MAX_VALUE);
+        this.replayThread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        StateDirectory directory = environment.stateDirectory(stateDirectory);
+        this.journal = new Journal(directory, clusterId, brokerId, journalThread, environment.clock());
+        this.writer = new JournalWriter(journal, reads, environment.clock());
+        this.replay = new JournalReplay(reads.store(), reads.trust(), journal, assignments, environment);
+        this.replayer = new Replayer(
+                clusterId,
+                journal,
+                replay,
+                locks,
+                assignments,
+                this::invalidate,
+                this::permission,
+                replayThread,
+                ticker);
+        this.guard = new WatermarkGuard(journal, writer, locks, replayer::onBehind);
+        this.catalogue = catalogue.apply(guard);
+        this.nextUpkeep = Deadline.in(Duration.ZERO, ticker);
+    }
+
+    /** Returns the catalogue. */
+    public SegmentCatalogue catalogue() {
+        return catalogue;
+    }
+
+    private Replayer.Permission permission() {
+        if (!mayWrite.getAsBoolean()) {
+            return Replayer.Permission.NONE;
+        }
+        return isClusterReady ? Replayer.Permission.COMMIT : Replayer.Permission.READ;
+    }
+
+    private void invalidate(PartitionKey key) {
+        catalogue.invalidate(key);
+        guard.forget(key);
+    }
+
+    /** Returns where the journal is. */
+    public Path journalPath() {
+        return journal.file().path();
+    }
+
+    /**
+     * Makes the journal that of a catalogue, and drops what it has of another one. The first call reads its file.
+     *
+     * @throws IOException if the file cannot be read, or is another broker's
+     */
+    public void useCatalogue(String catalogueId) throws IOException {
+        journal.open(catalogueId);
+        replayer.clear();
+    }
+
+    /** Takes in a poll that has left the broker open, before the database is used. Only the polling thread calls it. */
+    public void onPoll(ClusterState state, RepairFence fence) {
+        isClusterReady = state == ClusterState.READY;
+        locks.adopt(fence);
+    }
+
+    /** Begins the background work that is due after a poll. Only the polling thread calls it. */
+    public void afterPoll() {
+        if (nextUpkeep.passed()) {
+            nextUpkeep = Deadline.in(UPKEEP_INTERVAL, ticker);
+            journal.expire(key -> assignments.hasBegun() && !assignments.isAssigned(key));
+            journal.file().retry();
+            replayer.checkDeletions();
+        }
+        replayer.onPoll();
+    }
+
+    /** Drops what was read before the database may have failed over. Only the polling thread calls it. */
+    public void onServerChanged() {
+        catalogue.invalidateCache();
+        nextUpkeep = Deadline.in(Duration.ZERO, ticker);
+    }
+
+    /**
+     * Returns the highest offset of an epoch once the journal has it.
+     *
+     * @throws StoreException if it cannot be journalled; Kafka must not learn it then
+     */
+    public Optional<Long> journalled(PartitionKey key, int epoch, Optional<Long> highestOffset) {
+        highestOffset.ifPresent(offset -> writer.beforeTelling(key, epoch, offset));
+        return highestOffset;
+    }
+
+    /**
+     * Returns the segment after which a replica starts its log, once the journal has it. A leader's log never starts so.
+     *
+     * @throws StoreException if it cannot be journalled; Kafka must not learn it then
+     */
+    public Optional<SegmentRecord> journalled(PartitionKey key, Optional<SegmentRecord> segment) {
+        if (!assignments.isLed(key)) {
+            segment.ifPresent(found -> writer.beforeTelling(key, found));
+        }
+        return segment;
+    }
+
+    /** Records one of Kafka's announcements. Both maps have the topic's name for each partition. Never blocks. */
+    public void onLeadershipChanges(Map<PartitionKey, String> leaders, Map<PartitionKey, String> followers) {
+        assignments.onLeadershipChanges(leaders, followers);
+        followers.keySet().forEach(replayer::onResigned);
+    }
+
+    /** Forgets partitions that this broker no longer has. Never blocks. */
+    public void onStopPartitions(Set<PartitionKey> partitions) {
+        for (PartitionKey key : partitions) {
+            assignments.onStopped(key);
+            replayer.onResigned(key);
+            guard.forget(key);
+            journal.onStopped(key);
+        }
+    }
+
+    /** Whether Kafka has announced any partition, which it does only to a process that it has registered. */
+    public boolean hasAssignments() {
+        return assignments.hasBegun();
+    }
+
+    /** Whether a partition waits for a repair. */
+    public boolean isQuarantined(PartitionKey key) {
+        return replayer.quarantines().containsKey(key) || locks.isLocked(key);
+    }
+
+    /** Returns this broker's partitions that wait for a repair, the most serious cause first. */
+    public List<QuarantinedPartition> quarantinedPartitions() {
+        Map<PartitionKey, Quarantine> causes = new HashMap<>();
+        catalogue.damagedPartitions().stream()
+                .filter(assignments::isLed)
+                .forEach(key -> causes.put(key, Quarantine.DAMAGED));
+        causes.putAll(locks.all());
+        causes.putAll(replayer.quarantines());
+        return causes.keySet().stream()
+                .filter(assignments::isAssigned)
+                .map(key -> new QuarantinedPartition(
+                        key, assignments.topicNameOf(key), Objects.requireNonNull(causes.get(key))))
+                .sorted(Comparator.comparing((QuarantinedPartition partition) ->
+                                partition.quarantine().cause())
+                        .thenComparing(QuarantinedPartition::key, KEY_ORDER))
+                .toList();
+    }
+
+    /** Adds the gauges of the journal. */
+    public void addGauges(RlmmMetrics metrics) {
+        metrics.gauge(
+                "quarantined-partitions",
+                "partitions that wait for a repair",
+                () -> quarantinedPartitions().size());
+        metrics.gauge(
+                "partitions-behind", "partitions of which the database has lost uploads", guard::partitionsBehind);
+        metrics.gauge("changes-written-again-total", "changes of segments that were replayed", replay::changesReplayed);
+        metrics.gauge("journal-records", "entries of the journal", journal::size);
+        metrics.gauge(
+                "journal-writable",
+                "1 while the journal's file can be written, else 0",
+                () -> journal.file().isWritable() ? 1 : 0);
+    }
+
+    /** Stops the replay, and waits for the journal's last lines. */
+    public void close() {
+        replayThread.shutdownNow();
+        try {
+            journal.file().await(journal.file().lastWrite());
+        } finally {
+            journalThread.shutdown();
+        }
+    }
+}

@@ -1,0 +1,255 @@
+package dev.shelfmark.plugin.failover;
+
+import dev.shelfmark.plugin.config.StateDirectory;
+import dev.shelfmark.plugin.failover.JournalLine.Kind;
+import dev.shelfmark.store.PartitionKey;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A broker's watermarks, and the recent entries that have led to them. All of it is in memory, and in a {@link JournalFile}
+ * for the next start. Reading never touches the disk. Thread-safe.
+ */
+final class Journal {
+
+    /** How long an entry is kept. Below the default age at which {@code clean} deletes objects that no row names. */
+    static final Duration HORIZON = Duration.ofHours(4);
+
+    /** How many bytes the entries may take. An upload takes about 180, and a third more for each byte of custom metadata. */
+    static final long MAX_BYTES = 16 << 20;
+
+    /** How long a partition is kept that Kafka does not announce. It was deleted or moved, or its log directory is offline. */
+    private static final Duration UNASSIGNED_RETENTION = Duration.ofDays(30);
+
+    private final String clusterId;
+    private final StateDirectory directory;
+    private final Clock clock;
+    private final JournalFile file;
+    private final Map<PartitionKey, Partition> partitions = new ConcurrentHashMap<>();
+
+    /** Null until {@link #open}. */
+    private @Nullable String catalogueId;
+
+    private long bytes;
+
+    private static final class Partition {
+        /** Uploads and deletions, oldest first. */
+        private final List<JournalLine> lines = new ArrayList<>();
+
+        private volatile Watermark watermark = Watermark.NONE;
+
+        /** When the catalogue was last seen to have reached the watermark. */
+        private volatile long confirmedAtMs;
+
+        private @Nullable Future<?> lastWrite;
+        private long changedAtMs;
+        private boolean isStopped;
+    }
+
+    /** @param thread writes the file */
+    Journal(StateDirectory directory, String clusterId, int brokerId, Executor thread, Clock clock) {
+        this.clusterId = clusterId;
+        this.directory = directory;
+        this.clock = clock;
+        this.file = new JournalFile(directory, clusterId, brokerId, thread, this::content);
+    }
+
+    JournalFile file() {
+        return file;
+    }
+
+    /**
+     * Makes this the journal of a catalogue. The first call reads the file. What is known of another catalogue is dropped.
+     *
+     * @throws IOException if the file cannot be read, or is another broker's
+     */
+    synchronized void open(String id) throws IOException {
+        partitions.clear();
+        bytes = 0;
+        if (catalogueId == null) {
+            restore(id);
+        }
+        catalogueId = id;
+        file.rewrite();
+    }
+
+    private void restore(String id) throws IOException {
+        Optional<JournalFile.Content> saved = file.read();
+        if (saved.isPresent() && !saved.get().catalogueId().equals(id)) {
+            return;
+        }
+        saved.ifPresent(content -> content.lines().forEach(line -> apply(line.key(clusterId), line)));
+        if (saved.isEmpty() || saved.get().isDamaged()) {
+            InitialWatermarks.read(directory, clusterId, id, clock.instant())
+                    .forEach((key, watermark) ->
+                            apply(key, JournalLine.of(key, clock.millis(), new JournalEntry.Position(watermark))));
+        }
+    }
+
+    Watermark watermark(PartitionKey key) {
+        Partition partition = partitions.get(key);
+        return partition == null ? Watermark.NONE : partition.watermark;
+    }
+
+    /** Adds an entry. Never blocks: it is on disk after {@link #awaitSync}. */
+    synchronized void append(PartitionKey key, JournalEntry entry) {
+        JournalLine line = JournalLine.of(key, clock.millis(), entry);
+        Partition partition = partitions.computeIfAbsent(key, unused -> new Partition());
+        apply(key, line);
+        partition.lastWrite = file.append(line);
+    }
+
+    /** Waits until the entries of a partition are on disk, or the file has failed. */
+    void awaitSync(PartitionKey key) {
+        Future<?> write = lastWrite(key);
+        if (write != null && file.isWritable()) {
+            file.await(write);
+        }
+    }
+
+    /** Synchronized, so that whoever has seen a new watermark also finds its write. */
+    private synchronized @Nullable Future<?> lastWrite(PartitionKey key) {
+        Partition partition = partitions.get(key);
+        return partition == null ? null : partition.lastWrite;
+    }
+
+    /** Drops what this broker knows of a partition's uploads. Never blocks. */
+    synchronized void onStopped(PartitionKey key) {
+        if (partitions.containsKey(key)) {
+            append(key, new JournalEntry.Stopped());
+        }
+    }
+
+    private void apply(PartitionKey key, JournalLine line) {
+        Partition partition = partitions.computeIfAbsent(key, unused -> new Partition());
+        partition.changedAtMs = line.timeMs();
+        partition.isStopped = line.kind() == Kind.STOPPED;
+        if (partition.isStopped) {
+            stop(key, partition);
+            return;
+        }
+        Watermark watermark = line.watermark();
+        boolean withdrawsOffsets = line.kind() == Kind.DELETIONS && !watermark.equals(Watermark.NONE);
+        partition.watermark = withdrawsOffsets ? watermark : partition.watermark.merge(watermark);
+        if (line.kind() != Kind.POSITION) {
+            partition.lines.add(line);
+            bytes += line.size();
+        }
+        if (bytes > MAX_BYTES) {
+            dropOldestLines();
+        }
+    }
+
+    /** Deletions stay, and the generation that they have begun: tiering may be turned on again in a catalogue that lacks them. */
+    private void stop(PartitionKey key, Partition partition) {
+        removeLines(partition, line -> line.kind() == Kind.UPLOADS);
+        partition.watermark = Watermark.atVersion(partition.watermark.minVersion());
+        if (partition.lines.isEmpty()) {
+            partitions.remove(key);
+        }
+    }
+
+    /** Drops a tenth at once, because finding the oldest lines visits all. */
+    private void dropOldestLines() {
+        List<JournalLine> all = new ArrayList<>();
+        partitions.values().forEach(partition -> all.addAll(partition.lines));
+        all.sort(Comparator.comparingLong(JournalLine::timeMs));
+        Set<JournalLine> oldest = new HashSet<>();
+        long left = bytes;
+        for (int i = 0; left > MAX_BYTES - MAX_BYTES / 10; i++) {
+            oldest.add(all.get(i));
+            left -= all.get(i).size();
+        }
+        partitions.values().forEach(partition -> removeLines(partition, oldest::contains));
+    }
+
+    private void removeLines(Partition partition, Predicate<JournalLine> isDropped) {
+        bytes -= partition.lines.stream()
+                .filter(isDropped)
+                .mapToLong(JournalLine::size)
+                .sum();
+        partition.lines.removeIf(isDropped);
+    }
+
+    /** Records that the catalogue has reached a partition's watermark. */
+    void confirm(PartitionKey key) {
+        Partition partition = partitions.get(key);
+        if (partition != null) {
+            partition.confirmedAtMs = clock.millis();
+        }
+    }
+
+    /**
+     * Drops the entries that the catalogue was seen to have at an age beyond the {@link #HORIZON}, and the partitions that are
+     * gone. So no entry expires during an outage, or while the catalogue is behind.
+     */
+    synchronized void expire(Predicate<PartitionKey> isUnassigned) {
+        long now = clock.millis();
+        partitions.forEach((key, partition) -> {
+            long expiredBefore = partition.confirmedAtMs - HORIZON.toMillis();
+            boolean isLongGone =
+                    now - partition.changedAtMs > UNASSIGNED_RETENTION.toMillis() && isUnassigned.test(key);
+            removeLines(partition, line -> isLongGone || line.timeMs() < expiredBefore);
+            if (isLongGone || (partition.isStopped && partition.lines.isEmpty())) {
+                partitions.remove(key);
+            }
+        });
+    }
+
+    /** Returns a partition's uploads, oldest first. */
+    List<JournalEntry.Uploads> uploads(PartitionKey key) {
+        return lines(key, Kind.UPLOADS).stream().map(JournalLine::uploads).toList();
+    }
+
+    /** Returns a partition's deletions, oldest first. */
+    List<JournalEntry.Deletions> deletions(PartitionKey key) {
+        return lines(key, Kind.DELETIONS).stream().map(JournalLine::deletions).toList();
+    }
+
+    private synchronized List<JournalLine> lines(PartitionKey key, Kind kind) {
+        Partition partition = partitions.get(key);
+        return partition == null
+                ? List.of()
+                : partition.lines.stream().filter(line -> line.kind() == kind).toList();
+    }
+
+    /** Returns the partitions that this broker has deleted within the horizon. */
+    synchronized List<PartitionKey> deletedPartitions() {
+        return partitions.keySet().stream()
+                .filter(key -> !lines(key, Kind.DELETIONS).isEmpty())
+                .toList();
+    }
+
+    /** Returns the number of entries with uploads or deletions. */
+    synchronized int size() {
+        return partitions.values().stream()
+                .mapToInt(partition -> partition.lines.size())
+                .sum();
+    }
+
+    private synchronized JournalFile.Content content() {
+        List<JournalLine> lines = new ArrayList<>();
+        partitions.forEach((key, partition) -> {
+            lines.addAll(partition.lines);
+            lines.add(JournalLine.of(key, partition.changedAtMs, new JournalEntry.Position(partition.watermark)));
+            if (partition.isStopped) {
+                lines.add(JournalLine.of(key, partition.changedAtMs, new JournalEntry.Stopped()));
+            }
+        });
+        return new JournalFile.Content(Objects.requireNonNullElse(catalogueId, ""), lines, false);
+    }
+}

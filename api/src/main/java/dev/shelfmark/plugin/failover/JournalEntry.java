@@ -1,0 +1,52 @@
+package dev.shelfmark.plugin.failover;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/** One record of a broker's {@link Journal}, about one partition. */
+sealed interface JournalEntry {
+
+    /** Returns the watermark that the partition has at least from this entry on. */
+    Watermark watermark();
+
+    /**
+     * A move of the watermark, with the rows that it has passed.
+     *
+     * @param from by epoch, the offsets just below these rows. A catalogue that has reached them takes the rows without a hole
+     * @param segments the finished segments between {@code from} and the watermark, by ascending offset. Those that
+     *     retention had deleted already are missing
+     */
+    record Uploads(Watermark watermark, Map<Integer, Long> from, List<SegmentRecord> segments)
+            implements JournalEntry {}
+
+    /**
+     * One commit of a whole partition's deletion: its topic was deleted, or its tiering was turned off.
+     *
+     * @param watermark the generation that the deletion of the last segment has begun; {@link Watermark#NONE} before that
+     * @param generation the generation in which the segments were deleted
+     * @param firstOffset the lowest start offset of these segments
+     * @param states the state that each segment has reached, by its id
+     */
+    record Deletions(Watermark watermark, long generation, long firstOffset, Map<UUID, SegmentState> states)
+            implements JournalEntry {
+
+        /** Whether no segment was left after this commit. */
+        boolean isLast() {
+            return !watermark.equals(Watermark.NONE);
+        }
+    }
+
+    /** A watermark without rows. It keeps a partition's watermark when its other entries have expired. */
+    record Position(Watermark watermark) implements JournalEntry {}
+
+    /** Kafka has stopped the partition, so this broker no longer relies on its uploads. */
+    record Stopped() implements JournalEntry {
+        @Override
+        public Watermark watermark() {
+            return Watermark.NONE;
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package dev.shelfmark.plugin.failover;
+
+import dev.shelfmark.catalogue.BoundedReads;
+import dev.shelfmark.catalogue.rules.PartitionUpdate;
+import dev.shelfmark.store.Generations;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.StoreException;
+import java.time.Clock;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * Journal, sync, then tell. Each method returns once the journal has on disk what Kafka is about to learn. If it throws a
+ * {@link StoreException}, Kafka must not learn it. Thread-safe.
+ */
+final class JournalWriter {
+
+    /** How many rows are taken at the first sight of a partition. A new replica may lead at once, and must replay then. */
+    private static final int ROWS_AT_FIRST_SIGHT = 50;
+
+    /** How many rows one entry takes at most, so that a replica that was away for long pushes no others out. */
+    private static final int MAX_ROWS = 1_000;
+
+    private final Journal journal;
+    private final BoundedReads reads;
+    private final Clock clock;
+
+    JournalWriter(Journal journal, BoundedReads reads, Clock clock) {
+        this.journal = journal;
+        this.reads = reads;
+        this.clock = clock;
+    }
+
+    /** Called before Kafka learns that an epoch is tiered up to an offset. */
+    void beforeTelling(PartitionKey key, int epoch, long offset) {
+        Watermark current = journal.watermark(key);
+        if (!current.covers(epoch, offset)) {
+            journal.append(key, readUploads(key, current, epoch, offset));
+        }
+        journal.awaitSync(key);
+    }
+
+    /** Called before Kafka learns that a segment is in the remote tier. */
+    void beforeTelling(PartitionKey key, SegmentRecord segment) {
+        beforeTelling(key, lastEpochOf(segment), segment.endOffset());
+    }
+
+    /** Called before Kafka learns that its reports are recorded. */
+    void beforeAcknowledging(PartitionKey key, PartitionUpdate update) {
+        for (SegmentRecord upload : update.finishedUploads()) {
+            journalUpload(key, upload, update.base());
+        }
+        if (!update.partitionDeletions().isEmpty()) {
+            journal.append(key, deletions(update));
+        }
+        journal.awaitSync(key);
+    }
+
+    /** A leader's upload continues its watermark, as a rule, and then no other row lies between. */
+    private void journalUpload(PartitionKey key, SegmentRecord upload, PartitionHead head) {
+        Watermark current = journal.watermark(key);
+        Watermark next = Watermark.of(head, lastEpochOf(upload), upload.endOffset(), clock.instant());
+        if (upload.holds(current.offset() + 1) && !current.covers(next.epoch(), next.offset())) {
+            journal.append(key, new JournalEntry.Uploads(next, offsetOf(current), List.of(upload)));
+        } else {
+            beforeTelling(key, upload);
+        }
+    }
+
+    private static int lastEpochOf(SegmentRecord segment) {
+        List<SegmentRecord.EpochRange> ranges = segment.epochRanges();
+        return ranges.isEmpty()
+                ? segment.leaderEpochs().lastEpoch()
+                : ranges.get(ranges.size() - 1).epoch();
+    }
+
+    private static Map<Integer, Long> offsetOf(Watermark watermark) {
+        return watermark.hasOffset() ? Map.of(watermark.epoch(), watermark.offset()) : Map.of();
+    }
+
+    /** Reads the rows between the watermark and an offset. */
+    private JournalEntry.Uploads readUploads(PartitionKey key, Watermark current, int epoch, long offset) {
+        // After an unclean election the log continues below the watermark, and that is like a first sight.
+        boolean continues = current.hasOffset() && current.offset() < offset;
+        long below = continues ? current.offset() : offsetBeforeLatestRows(key, offset);
+        Map<UUID, SegmentRecord> found = new HashMap<>();
+        PartitionHead head =
+                reads.read(key, new Selection.Overlapping(below, offset), row -> found.put(row.segmentId(), row));
+        Watermark next = Watermark.of(head, epoch, offset, clock.instant());
+        List<SegmentRecord> rows = found.values().stream()
+                .filter(SegmentRecord::finished)
+                .sorted(Comparator.comparingLong(SegmentRecord::endOffset))
+                .toList();
+        if (!next.isReachedBy(head)) {
+            throw new StoreException.Unavailable(
+                    "partition " + key + " has just lost commits: " + next.describeLoss(head), null);
+        }
+        int maxRows = continues ? MAX_ROWS : ROWS_AT_FIRST_SIGHT;
+        long boundary =
+                rows.size() > maxRows ? rows.get(rows.size() - maxRows - 1).endOffset() : below;
+        Map<Integer, Long> from = epochsAt(boundary, rows);
+        return new JournalEntry.Uploads(
+                next,
+                // Without a row at the boundary, retention has deleted all up to there.
+                from.isEmpty() && continues ? offsetOf(current) : from,
+                rows.stream()
+                        .filter(row -> row.endOffset() > boundary)
+                        .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
+                        .toList());
+    }
+
+    private long offsetBeforeLatestRows(PartitionKey key, long offset) {
+        long longestRow =
+                reads.read(key, new Selection.HeadOnly(), unused -> {}).maxOffsetSpan();
+        return longestRow < offset / ROWS_AT_FIRST_SIGHT ? offset - ROWS_AT_FIRST_SIGHT * (longestRow + 1) : -1;
+    }
+
+    /** Returns an offset for each epoch in which a row holds it. There are several only after an unclean election. */
+    private static Map<Integer, Long> epochsAt(long offset, List<SegmentRecord> rows) {
+        Map<Integer, Long> offsets = new TreeMap<>();
+        rows.stream()
+                .flatMap(row -> row.epochRanges().stream())
+                .filter(range -> range.start() <= offset && offset <= range.end())
+                .forEach(range -> offsets.put(range.epoch(), offset));
+        return offsets;
+    }
+
+    private static JournalEntry.Deletions deletions(PartitionUpdate update) {
+        Map<UUID, SegmentState> states = new LinkedHashMap<>();
+        long firstOffset = Long.MAX_VALUE;
+        for (SegmentRecord segment : update.partitionDeletions()) {
+            states.put(segment.segmentId(), segment.state());
+            firstOffset = Math.min(firstOffset, segment.startOffset());
+        }
+        long generation = Generations.of(update.base().version());
+        long version = update.head().version();
+        Watermark begun = Generations.of(version) > generation
+                ? Watermark.atVersion(Generations.firstVersionOf(version))
+                : Watermark.NONE;
+        return new JournalEntry.Deletions(begun, generation, firstOffset, states);
+    }
+}

@@ -1,0 +1,53 @@
+package dev.shelfmark.plugin.failover;
+
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.cluster.Quarantine;
+import dev.shelfmark.store.cluster.RepairFence;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The partitions that {@code shelfmark repair} has locked. A lock ends when the repair begins a new generation. Thread-safe. */
+final class RepairLocks {
+
+    private volatile Map<PartitionKey, Quarantine> locks = Map.of();
+
+    /** Locks that a killed repair has left behind although it had finished their partitions. */
+    private final Map<PartitionKey, Quarantine> ended = new ConcurrentHashMap<>();
+
+    /** Takes the locks that a poll has read. */
+    void adopt(RepairFence fence) {
+        Map<PartitionKey, Quarantine> next = new HashMap<>();
+        fence.partitions().forEach(partition -> next.put(partition.key(), partition.quarantine()));
+        locks = next;
+        ended.keySet().retainAll(next.keySet());
+    }
+
+    /** Whether a partition is locked, as far as is known without reading it. */
+    boolean isLocked(PartitionKey key) {
+        Quarantine lock = locks.get(key);
+        return lock != null && !lock.equals(ended.get(key));
+    }
+
+    /** Whether a partition is locked at a head that was just read. */
+    boolean isLockedAt(PartitionKey key, PartitionHead head) {
+        Quarantine lock = locks.get(key);
+        if (lock == null) {
+            return false;
+        }
+        if (lock.endsAt(head.version())) {
+            ended.put(key, lock);
+            return false;
+        }
+        ended.remove(key);
+        return true;
+    }
+
+    /** Returns the locked partitions, as far as is known without reading them. */
+    Map<PartitionKey, Quarantine> all() {
+        Map<PartitionKey, Quarantine> held = new HashMap<>(locks);
+        held.entrySet().removeAll(ended.entrySet());
+        return held;
+    }
+}

@@ -1,0 +1,242 @@
+package dev.shelfmark.plugin.failover;
+
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
+import dev.shelfmark.store.Generations;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.cluster.Quarantine;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides what is replayed, and does it on a thread of its own.
+ *
+ * <ul>
+ *   <li>Only the leader replays uploads. A follower would race with a leader that uploads the same offsets again, and
+ *       retention would count both copies.
+ *   <li>Whoever has deleted a whole partition replays that, because nobody else knows of it.
+ *   <li>A leader that stays behind quarantines the partition, until a repair or another leader ends that.
+ * </ul>
+ *
+ * <p>Thread-safe.
+ */
+final class Replayer {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Replayer.class);
+
+    /** How long one poll's review of quarantined and locked partitions may take. The next poll continues it. */
+    private static final Duration REVIEW_TIME = Duration.ofSeconds(1);
+
+    private final String clusterId;
+    private final Journal journal;
+    private final JournalReplay replay;
+    private final RepairLocks locks;
+    private final Assignments assignments;
+    private final Consumer<PartitionKey> onReplayed;
+    private final Supplier<Permission> permission;
+    private final Executor thread;
+    private final Ticker ticker;
+
+    /** The partitions that are looked at as soon as possible. */
+    private final Set<PartitionKey> due = new ConcurrentSkipListSet<>(Failover.KEY_ORDER);
+
+    private final Map<PartitionKey, Quarantine> quarantines = new ConcurrentHashMap<>();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private final AtomicBoolean isReviewDue = new AtomicBoolean();
+
+    /** The quarantined and locked partitions that this turn of reviews has not reached yet. Only the thread uses it. */
+    private final Deque<PartitionKey> unreviewed = new ArrayDeque<>();
+
+    /** What the polls allow. */
+    enum Permission {
+        /** The database is not trusted, or another process may be working as this broker. */
+        NONE,
+        /** A rollback to Kafka's topic is under way, and nobody may commit. It must still learn what is behind. */
+        READ,
+        /** The cluster is ready. */
+        COMMIT
+    }
+
+    /** @param onReplayed called after a replay has changed a partition */
+    Replayer(
+            String clusterId,
+            Journal journal,
+            JournalReplay replay,
+            RepairLocks locks,
+            Assignments assignments,
+            Consumer<PartitionKey> onReplayed,
+            Supplier<Permission> permission,
+            Executor thread,
+            Ticker ticker) {
+        this.clusterId = clusterId;
+        this.journal = journal;
+        this.replay = replay;
+        this.locks = locks;
+        this.assignments = assignments;
+        this.onReplayed = onReplayed;
+        this.permission = permission;
+        this.thread = thread;
+        this.ticker = ticker;
+    }
+
+    /** Takes note of a partition that a read has found behind. Returns whether a replay follows. */
+    boolean onBehind(PartitionKey key) {
+        if (!assignments.isLed(key) || quarantines.containsKey(key)) {
+            return false;
+        }
+        if (due.add(key)) {
+            schedule();
+        }
+        return true;
+    }
+
+    /** Makes sure that the catalogue has the deletions of the journal. No read would show their loss. */
+    void checkDeletions() {
+        due.addAll(journal.deletedPartitions());
+        schedule();
+    }
+
+    /** Repeats what has failed, and looks for repairs that have ended a quarantine or a lock. */
+    void onPoll() {
+        isReviewDue.set(true);
+        schedule();
+    }
+
+    private void schedule() {
+        if (isScheduled.compareAndSet(false, true)) {
+            thread.execute(this::run);
+        }
+    }
+
+    private void run() {
+        isScheduled.set(false);
+        try {
+            replayDuePartitions();
+            if (isReviewDue.getAndSet(false)) {
+                review();
+            }
+        } catch (RuntimeException | Error e) {
+            LOG.error(
+                    "Cluster {}: the replay of the journal has failed unexpectedly, and is tried again", clusterId, e);
+        }
+    }
+
+    private void replayDuePartitions() {
+        for (PartitionKey key : List.copyOf(due)) {
+            // Removed first: a read that finds the partition behind from now on may have seen a later loss.
+            due.remove(key);
+            if (!examine(key)) {
+                due.add(key);
+            }
+        }
+    }
+
+    private void review() {
+        if (unreviewed.isEmpty()) {
+            Stream.concat(quarantines.keySet().stream(), locks.all().keySet().stream())
+                    .filter(assignments::isAssigned)
+                    .sorted(Failover.KEY_ORDER)
+                    .forEach(unreviewed::add);
+        }
+        Deadline deadline = Deadline.in(REVIEW_TIME, ticker);
+        while (!unreviewed.isEmpty() && !deadline.passed()) {
+            examine(unreviewed.removeFirst());
+        }
+    }
+
+    /** Replays what a partition lacks, and begins or ends its quarantine. Returns false if that must be repeated. */
+    private boolean examine(PartitionKey key) {
+        Permission allowed = permission.get();
+        if (allowed == Permission.NONE) {
+            return false;
+        }
+        Watermark watermark = journal.watermark(key);
+        try {
+            PartitionHead found = replay.readHead(key);
+            if (!locks.isLockedAt(key, found)) {
+                conclude(key, watermark, found, allowed == Permission.COMMIT ? replay(key, watermark, found) : found);
+            }
+        } catch (StoreException.Corrupt | StoreException.Unsupported | StoreException.PartialCommit damaged) {
+            quarantine(key, watermark.voidingVersion(), String.valueOf(damaged.getMessage()));
+        } catch (StoreException e) {
+            LOG.debug("Cluster {}: partition {} cannot be replayed now", clusterId, key, e);
+            return false;
+        }
+        return true;
+    }
+
+    private PartitionHead replay(PartitionKey key, Watermark watermark, PartitionHead found) {
+        PartitionHead head = replay.replayDeletions(key, found);
+        return assignments.isLed(key) ? replay.replayUploads(key, watermark, head) : head;
+    }
+
+    private void conclude(PartitionKey key, Watermark watermark, PartitionHead found, PartitionHead head) {
+        if (head.version() != found.version()) {
+            onReplayed.accept(key);
+            LOG.info(
+                    "Cluster {}: the database had lost commits of {}-{} ({}), and this broker has replayed its journal",
+                    clusterId,
+                    head.topicName(),
+                    key.partition(),
+                    key);
+        }
+        if (!watermark.isReachedBy(head) && assignments.isLed(key)) {
+            quarantine(
+                    key,
+                    Math.max(watermark.voidingVersion(), Generations.firstVersionAfter(head.version())),
+                    watermark.describeLoss(head));
+            return;
+        }
+        if (watermark.isReachedBy(head) || !assignments.isAssigned(key)) {
+            journal.confirm(key);
+        }
+
+        if (quarantines.remove(key) != null) {
+            LOG.info("Cluster {}: the quarantine of {}-{} has ended", clusterId, head.topicName(), key.partition());
+        }
+    }
+
+    private void quarantine(PartitionKey key, long requiredVersion, String why) {
+        if (assignments.isLed(key) && quarantines.put(key, Quarantine.rolledBack(requiredVersion)) == null) {
+            LOG.warn(
+                    "Cluster {}: {}-{} ({}) is quarantined, because the database has lost commits that this broker cannot replay: {}."
+                            + " Its uploads and retention wait, and other partitions continue. Run 'shelfmark repair', and see docs/repair.md",
+                    clusterId,
+                    assignments.topicNameOf(key),
+                    key.partition(),
+                    key,
+                    why);
+        }
+    }
+
+    /** Returns the led partitions that stay behind. */
+    Map<PartitionKey, Quarantine> quarantines() {
+        return Collections.unmodifiableMap(quarantines);
+    }
+
+    /** Ends the quarantine of a partition that this broker no longer leads. Its next leader decides for itself. */
+    void onResigned(PartitionKey key) {
+        quarantines.remove(key);
+    }
+
+    /** Ends all quarantines, because another catalogue was accepted. */
+    void clear() {
+        quarantines.clear();
+    }
+}

@@ -1,0 +1,106 @@
+package dev.shelfmark.plugin.failover;
+
+import dev.shelfmark.catalogue.PartitionGuard;
+import dev.shelfmark.catalogue.rules.PartitionUpdate;
+import dev.shelfmark.store.Generations;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.StoreException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Compares each state of a partition that is about to be used with the partition's {@link Watermark}. While the catalogue is
+ * behind, only answers pass that a missing row cannot make wrong. Thread-safe.
+ */
+final class WatermarkGuard implements PartitionGuard {
+
+    private final Journal journal;
+    private final JournalWriter writer;
+    private final RepairLocks locks;
+    private final Listener listener;
+    private final Set<PartitionKey> behind = ConcurrentHashMap.newKeySet();
+
+    /** Learns of partitions that are behind. */
+    interface Listener {
+        /** Returns whether a replay follows, so that waiting helps. Never blocks. */
+        boolean onBehind(PartitionKey key);
+    }
+
+    WatermarkGuard(Journal journal, JournalWriter writer, RepairLocks locks, Listener listener) {
+        this.journal = journal;
+        this.writer = writer;
+        this.locks = locks;
+        this.listener = listener;
+    }
+
+    @Override
+    public Check beforeRead(PartitionKey key) {
+        // Taken now: a commit during the read may raise the watermark above what the read finds.
+        Watermark watermark = journal.watermark(key);
+        return new Check() {
+            @Override
+            public void requireUnlocked(PartitionHead head) {
+                if (!compare(key, watermark, head)) {
+                    listener.onBehind(key);
+                }
+            }
+
+            @Override
+            public void requireComplete(PartitionHead head) {
+                if (!compare(key, watermark, head)) {
+                    throw refusal(key, watermark.describeLoss(head));
+                }
+            }
+        };
+    }
+
+    /** Returns whether a head has reached a watermark. */
+    private boolean compare(PartitionKey key, Watermark watermark, PartitionHead head) {
+        if (locks.isLockedAt(key, head)) {
+            throw new StoreException.Corrupt(
+                    "partition " + key
+                            + " is quarantined, because its repair has not finished; if none is running, run 'shelfmark repair', and see docs/repair.md",
+                    null);
+        }
+
+        if (Generations.of(head.version()) > watermark.generation()) {
+            // From now on, a catalogue that loses this generation is behind.
+            journal.append(
+                    key, new JournalEntry.Position(Watermark.atVersion(Generations.firstVersionOf(head.version()))));
+        }
+        if (!watermark.isReachedBy(head)) {
+            behind.add(key);
+            return false;
+        }
+        behind.remove(key);
+        journal.confirm(key);
+        return true;
+    }
+
+    private StoreException refusal(PartitionKey key, String loss) {
+        String what = "the database has lost commits of partition " + key + ": " + loss;
+        if (listener.onBehind(key)) {
+            return new StoreException.Unavailable(what + "; this broker is replaying them", null);
+        }
+        return new StoreException.Corrupt(
+                what
+                        + "; the partition's leader replays or uploads them again. If 'shelfmark state' names it as quarantined, run 'shelfmark repair'",
+                null);
+    }
+
+    @Override
+    public void beforeAcknowledging(PartitionKey key, PartitionUpdate update) {
+        writer.beforeAcknowledging(key, update);
+    }
+
+    /** Returns how many partitions were behind when they were last read. */
+    int partitionsBehind() {
+        return behind.size();
+    }
+
+    /** Forgets that a partition was behind. Its next read decides again. */
+    void forget(PartitionKey key) {
+        behind.remove(key);
+    }
+}

@@ -1,0 +1,20 @@
+/**
+ * What a broker does about a database that loses commits.
+ *
+ * <p>Before a broker lets Kafka drop local data, it has on its own disk the rows that say where that data went. If the
+ * catalogue lacks them, the broker refuses the partition, and replays them when it leads.
+ *
+ * <ul>
+ *   <li>{@code Watermark}: how far Kafka was told that a partition is tiered, and what "behind" means.
+ *   <li>{@code JournalWriter}: journal, sync, then tell.
+ *   <li>{@code WatermarkGuard}: refuses a partition that is behind.
+ *   <li>{@code Replayer}: who replays, and when; it quarantines what stays behind. {@code JournalReplay} makes the commits.
+ *   <li>{@code Journal}: the entries and their bounds. {@code JournalFile} and {@code JournalLine} keep them on disk.
+ * </ul>
+ *
+ * <p>The plugin uses them through {@code Failover}. docs/design/failovers.md has the argument.
+ */
+@NullMarked
+package dev.shelfmark.plugin.failover;
+
+import org.jspecify.annotations.NullMarked;

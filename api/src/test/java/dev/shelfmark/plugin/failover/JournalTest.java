@@ -1,0 +1,230 @@
+package dev.shelfmark.plugin.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.plugin.config.PluginEnvironment;
+import dev.shelfmark.store.CustomMetadata;
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.TextualId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The journal on a real disk: what survives a restart, and what bounds it. */
+class JournalTest {
+
+    private static final PartitionKey ORDERS = new PartitionKey("c", new UUID(1, 2), 0);
+
+    @TempDir
+    Path directory;
+
+    private Instant now = Instant.parse("2026-12-01T00:00:00Z");
+
+    private Journal start() throws IOException {
+        return start("catalogue-1", Runnable::run);
+    }
+
+    private Journal start(String catalogueId, Executor thread) throws IOException {
+        InstantSource clock = () -> now;
+        Journal journal = new Journal(
+                PluginEnvironment.SYSTEM.stateDirectory(directory), "c", 1, thread, clock.withZone(ZoneOffset.UTC));
+        journal.open(catalogueId);
+        return journal;
+    }
+
+    private Path file() {
+        return directory.resolve(JournalFile.NAME);
+    }
+
+    /** Returns the entry for the offsets from {@code start} to {@code start + 9}. */
+    private static JournalEntry.Uploads upload(long start) {
+        return upload(start, null);
+    }
+
+    private static JournalEntry.Uploads upload(long start, @Nullable CustomMetadata customMetadata) {
+        SegmentRecord segment = SegmentRecord.builder(new UUID(3, start), start, start + 9, LeaderEpochs.of(4, start))
+                .state(SegmentState.COPY_SEGMENT_FINISHED)
+                .customMetadata(customMetadata)
+                .build();
+        return new JournalEntry.Uploads(new Watermark(0, 4, start + 9, 77), Map.of(4, start - 1), List.of(segment));
+    }
+
+    @Test
+    void entriesAndWatermarksSurviveRestarts() throws IOException {
+        Journal journal = start();
+        journal.append(ORDERS, upload(10));
+        journal.append(ORDERS, upload(20, CustomMetadata.of(new byte[0])));
+        start();
+
+        Journal restarted = start();
+
+        assertThat(restarted.uploads(ORDERS)).containsExactly(upload(10), upload(20, CustomMetadata.of(new byte[0])));
+        assertThat(restarted.watermark(ORDERS)).isEqualTo(new Watermark(0, 4, 29, 77));
+    }
+
+    @Test
+    void aJournalOfAnotherCatalogueIsDropped() throws IOException {
+        start().append(ORDERS, upload(10));
+
+        assertThat(start("catalogue-2", Runnable::run).watermark(ORDERS)).isEqualTo(Watermark.NONE);
+    }
+
+    @Test
+    void aTornLastLineIsIgnoredAndDamagesNoLaterOne() throws IOException {
+        start().append(ORDERS, upload(10));
+        Files.write(file(), new byte[] {'0', 'a', ' ', 'U', 0, -1, -2}, StandardOpenOption.APPEND);
+
+        start().append(ORDERS, upload(20));
+
+        assertThat(start().uploads(ORDERS)).containsExactly(upload(10), upload(20));
+    }
+
+    @Test
+    void aDamagedLineCostsNoOther() throws IOException {
+        Journal journal = start();
+        journal.append(ORDERS, upload(10));
+        journal.append(ORDERS, upload(20));
+        Files.writeString(file(), Files.readString(file()).replace(",10,19,", ",10,18,"));
+
+        assertThat(start().uploads(ORDERS)).containsExactly(upload(20));
+    }
+
+    @Test
+    void linesThatComeDuringASyncShareTheNext() throws IOException {
+        Deque<Runnable> writes = new ArrayDeque<>();
+        Journal journal = start("catalogue-1", writes::add);
+        writes.remove().run();
+
+        LongStream.of(10, 20, 30).forEach(start -> journal.append(ORDERS, upload(start)));
+
+        assertThat(writes).hasSize(1);
+        assertThat(journal.file().lastWrite()).isNotDone();
+        writes.remove().run();
+        assertThat(start().uploads(ORDERS)).hasSize(3);
+    }
+
+    @Test
+    void onAFullDiskItGoesOnFromMemoryAndCatchesUpLater() throws IOException {
+        Journal journal = start();
+        Files.delete(file());
+        Files.createSymbolicLink(file(), Path.of("/dev/full"));
+
+        journal.append(ORDERS, upload(10));
+        journal.append(ORDERS, upload(20));
+        journal.awaitSync(ORDERS);
+
+        assertThat(journal.file().isWritable()).isFalse();
+        assertThat(journal.uploads(ORDERS)).hasSize(2);
+        journal.file().retry();
+        assertThat(journal.file().isWritable()).isTrue();
+        assertThat(start().uploads(ORDERS)).hasSize(2);
+    }
+
+    @Test
+    void anEntryExpiresOnlyOnceTheCatalogueWasSeenToHaveItAtThatAge() throws IOException {
+        Journal journal = start();
+        journal.append(ORDERS, upload(10));
+        journal.confirm(ORDERS);
+        now = now.plus(Journal.HORIZON).plusSeconds(1);
+
+        journal.expire(key -> false);
+        assertThat(journal.uploads(ORDERS)).hasSize(1);
+
+        journal.confirm(ORDERS);
+        journal.expire(key -> false);
+        journal.file().rewrite();
+        assertThat(start().uploads(ORDERS)).isEmpty();
+        assertThat(start().watermark(ORDERS)).isEqualTo(new Watermark(0, 4, 19, 77));
+    }
+
+    @Test
+    void aPartitionIsForgottenWhenItIsStoppedOrLongUnassigned() throws IOException {
+        PartitionKey gone = new PartitionKey("c", new UUID(1, 2), 1);
+        Journal journal = start();
+        journal.append(ORDERS, upload(10));
+        journal.append(gone, upload(10));
+
+        journal.onStopped(ORDERS);
+        journal.expire(key -> true);
+
+        Journal restarted = start();
+        assertThat(restarted.watermark(ORDERS)).isEqualTo(Watermark.NONE);
+        assertThat(restarted.watermark(gone)).isNotEqualTo(Watermark.NONE);
+        now = now.plus(Duration.ofDays(31));
+        restarted.expire(key -> true);
+        assertThat(restarted.watermark(gone)).isEqualTo(Watermark.NONE);
+    }
+
+    @Test
+    void memoryAndFileStayWithinTheirBounds() throws IOException {
+        Journal journal = start();
+        CustomMetadata large = CustomMetadata.of(new byte[300_000]);
+        long largestFile = 0;
+        for (int i = 1; i <= 150; i++) {
+            now = now.plusSeconds(1);
+            journal.append(ORDERS, upload(10L * i, large));
+            largestFile = Math.max(largestFile, Files.size(file()));
+        }
+
+        assertThat(largestFile).isLessThanOrEqualTo(2 * Journal.MAX_BYTES);
+        assertThat(journal.size()).isBetween(35, 42);
+        assertThat(start().uploads(ORDERS)).hasSize(journal.size()).endsWith(upload(1_500, large));
+    }
+
+    @Test
+    void withoutAFileKafkasOwnFilesGiveTheWatermark() throws IOException {
+        Path log = Files.createDirectory(directory.resolve("orders-0"));
+        Files.write(directory.resolve("log-start-offset-checkpoint"), List.of("0", "1", "orders 0 100"));
+        Files.write(
+                log.resolve("partition.metadata"),
+                List.of("version: 0", "topic_id: " + TextualId.of(ORDERS.topicId())));
+        Files.write(log.resolve("leader-epoch-checkpoint"), List.of("0", "3", "2 100", "5 250", "6 300"));
+        Files.createFile(log.resolve("00000000000000000300.log"));
+
+        assertThat(start().watermark(ORDERS)).isEqualTo(new Watermark(1, 5, 299, now.getEpochSecond()));
+    }
+
+    @Test
+    void theVersionsAndQuarantinesOfTheLastReleaseKeepTheirForce() throws IOException {
+        String topic = TextualId.of(ORDERS.topicId());
+        Files.write(
+                directory.resolve("shelfmark-partitions-checkpoint"),
+                List.of(
+                        "version 1",
+                        "cluster c",
+                        "broker 1",
+                        "catalogue catalogue-1",
+                        topic + " 0 412 412",
+                        topic + " 1 412 398",
+                        topic + " 2 398 398 UNPROVED 2000000000000",
+                        "end"));
+
+        Journal journal = start();
+
+        assertThat(IntStream.range(0, 3)
+                        .mapToObj(number -> journal.watermark(new PartitionKey("c", ORDERS.topicId(), number))))
+                .containsExactly(
+                        Watermark.atVersion(412),
+                        Watermark.atVersion(1_000_000_000),
+                        Watermark.atVersion(2_000_000_000_000L));
+    }
+}

@@ -1,0 +1,133 @@
+package dev.shelfmark.simulation;
+
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
+
+/** One broker's log of a partition, as Kafka keeps it. A record takes one byte. */
+final class Replica {
+
+    final int broker;
+
+    /** The start offset of each leader epoch that has records. */
+    final NavigableMap<Integer, Long> epochs = new TreeMap<>();
+
+    /** The first offset of each local segment. The last segment is active. */
+    final NavigableSet<Long> segments = new TreeSet<>(Set.of(0L));
+
+    long logStart;
+    long logEnd;
+    boolean isInSync;
+
+    /** Whether it fetches nothing, although its broker runs. */
+    boolean isLagging;
+
+    /** Kafka saves the log start offset once a minute, so a kill sets it back. */
+    long savedLogStart;
+
+    /** What the plugin has said is tiered. Kafka has it only in memory. */
+    long highestTiered = -1;
+
+    Replica(int broker) {
+        this.broker = broker;
+    }
+
+    long localStart() {
+        return segments.first();
+    }
+
+    int epochAt(long offset) {
+        int found = epochs.isEmpty() ? 0 : epochs.firstKey();
+        for (Map.Entry<Integer, Long> epoch : epochs.entrySet()) {
+            found = epoch.getValue() <= offset ? epoch.getKey() : found;
+        }
+        return found;
+    }
+
+    /** Returns the offset after the last record of an epoch, or of the epochs before it. */
+    long endOf(int epoch) {
+        Map.Entry<Integer, Long> next = epochs.higherEntry(epoch);
+        return next == null ? logEnd : next.getValue();
+    }
+
+    /** Returns the epochs from that of the log start on, as Kafka's cache has them. */
+    NavigableSet<Integer> retainedEpochs() {
+        return epochs.navigableKeySet().tailSet(epochAt(logStart), true);
+    }
+
+    /** Returns the epochs of a range of offsets, as a segment's metadata has them. */
+    NavigableMap<Integer, Long> epochsBetween(long first, long last) {
+        NavigableMap<Integer, Long> within = new TreeMap<>(epochs.subMap(epochAt(first), true, epochAt(last), true));
+        within.put(epochAt(first), first);
+        return within;
+    }
+
+    /** Whether all records of a segment are those of this log. After an unclean election some are not. */
+    boolean hasRecordsOf(RemoteLogSegmentMetadata segment) {
+        return segment.endOffset() < logEnd
+                && segment.segmentLeaderEpochs().equals(epochsBetween(segment.startOffset(), segment.endOffset()));
+    }
+
+    /** Returns the first offset at which this log and another one differ. */
+    long divergenceFrom(Replica other) {
+        for (int epoch : epochs.descendingKeySet()) {
+            if (other.epochs.containsKey(epoch)) {
+                return Math.min(endOf(epoch), other.endOf(epoch));
+            }
+        }
+        return 0;
+    }
+
+    /** Unlike Kafka, this also lowers what it takes for tiered. Kafka would lose records without any fault of the catalogue. */
+    void truncateTo(long offset) {
+        logEnd = offset;
+        epochs.values().removeIf(start -> start >= offset);
+        segments.removeIf(start -> start > offset);
+
+        highestTiered = Math.min(highestTiered, offset - 1);
+    }
+
+    /** Drops all local records, and continues at an offset of the leader's log. */
+    void restartAt(long offset, Replica leader) {
+        epochs.clear();
+        epochs.putAll(leader.epochs);
+        segments.clear();
+        segments.add(offset);
+        truncateTo(offset);
+    }
+
+    /** Local retention keeps nothing that is tiered or expired. */
+    void dropLocalSegments(long highestDispensable) {
+        while (segments.size() > 1
+                && Objects.requireNonNull(segments.higher(localStart()))
+                        <= Math.max(highestDispensable + 1, logStart)) {
+            segments.pollFirst();
+        }
+    }
+
+    /** Returns the bytes of the local segments that Kafka does not take for tiered. */
+    long onlyLocalBytes() {
+        Long first = segments.higher(highestTiered);
+        return first == null ? 0 : logEnd - first;
+    }
+
+    /** Kafka's {@code findHighestRemoteOffset}. Returns -1 if nothing is tiered. */
+    long askForHighestTiered(RemoteLogMetadataManager plugin, TopicIdPartition id) throws RemoteStorageException {
+        for (int epoch : retainedEpochs().descendingSet()) {
+            Optional<Long> highest = plugin.highestOffsetForEpoch(id, epoch);
+            if (highest.isPresent()) {
+                return Math.min(highest.get(), endOf(epoch) - 1);
+            }
+        }
+        return -1;
+    }
+}
