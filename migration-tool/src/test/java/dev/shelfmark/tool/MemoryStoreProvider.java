@@ -48,7 +48,7 @@ public final class MemoryStoreProvider implements StoreProvider {
     /** Runs before the command writes a cluster's record. */
     public volatile Consumer<ClusterRecord> beforeRecord = next -> {};
     /** The server that answers. Another one stands for a failover. */
-    public volatile DatabaseServer server = new DatabaseServer("primary", false);
+    public volatile DatabaseServer server = new DatabaseServer("primary");
 
     public final Database database = new Database(new DatabaseClock());
     public volatile int schemaVersion;

@@ -5,12 +5,11 @@ package dev.shelfmark.store.cluster;
  *
  * @param id changes with a failover, and differs between a database and its copy. It stays the same when the server
  *     restarts, or is reached by another name. Empty if the store cannot tell
- * @param synchronous whether it acknowledges a commit only once a failover can no longer lose it
  */
-public record DatabaseServer(String id, boolean synchronous) {
+public record DatabaseServer(String id) {
 
     /** For a store that has no failovers, or cannot see them. */
-    public static final DatabaseServer UNKNOWN = new DatabaseServer("", true);
+    public static final DatabaseServer UNKNOWN = new DatabaseServer("");
 
     /** Whether this server is known, and has that id. */
     public boolean hasId(String otherId) {

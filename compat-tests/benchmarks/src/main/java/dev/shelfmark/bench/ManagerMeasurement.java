@@ -202,11 +202,13 @@ final class ManagerMeasurement {
         return LOOKUPS_PER_SEGMENT * layout.liveSegments();
     }
 
-    private void lookUp(RemoteLogMetadataManager manager, String row, int count, IntToLongFunction questions) throws RemoteStorageException {
+    private void lookUp(RemoteLogMetadataManager manager, String row, int count, IntToLongFunction questions)
+            throws RemoteStorageException {
         runAs("remote-log-reader-0", () -> timeLookups(manager, row, count, questions));
     }
 
-    private void timeLookups(RemoteLogMetadataManager manager, String row, int count, IntToLongFunction questions) throws RemoteStorageException {
+    private void timeLookups(RemoteLogMetadataManager manager, String row, int count, IntToLongFunction questions)
+            throws RemoteStorageException {
         long perPartition = questions() / partitions.size();
         long[] nanos = new long[count];
         // The first half only warms up.

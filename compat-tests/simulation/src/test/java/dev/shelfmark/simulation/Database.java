@@ -43,7 +43,7 @@ final class Database {
     }
 
     private DatabaseServer identity() {
-        return new DatabaseServer("timeline-" + timeline, false);
+        return new DatabaseServer("timeline-" + timeline);
     }
 
     Server primary() {
@@ -76,7 +76,7 @@ final class Database {
 
     /** Returns a second primary beside the first, which continues. */
     Server promoteAnotherStandby(Duration lag) {
-        DatabaseServer identity = new DatabaseServer("stray-" + loop.nanoTime(), false);
+        DatabaseServer identity = new DatabaseServer("stray-" + loop.nanoTime());
         return primary.copyAsOf(loop.nanoTime() - lag.toNanos(), identity);
     }
 

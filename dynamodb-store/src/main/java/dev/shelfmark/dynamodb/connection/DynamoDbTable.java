@@ -40,7 +40,7 @@ public final class DynamoDbTable implements AutoCloseable {
     private final DynamoDbClients clients;
     private final boolean ofBroker;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile int schemaVersion;
+
     private volatile Duration clockOffset = Duration.ZERO;
 
     /** Creates the client without connecting. */
@@ -49,16 +49,6 @@ public final class DynamoDbTable implements AutoCloseable {
         this.config = new DynamoDbStoreConfig(context.config());
         this.ofBroker = context.applicationName().startsWith(StoreContext.BROKER);
         this.clients = DynamoDbClients.of(config, context.applicationName(), interceptors);
-    }
-
-    /** Takes note of a schema version that was just read. */
-    public void assumeVersion(int version) {
-        schemaVersion = version;
-    }
-
-    /** Whether the schema had at least this version when it was last seen; false before that. */
-    public boolean hasVersion(int version) {
-        return schemaVersion >= version;
     }
 
     /** Returns the store's settings. */

@@ -71,7 +71,7 @@ public record TableSchema(int version, int oldestBuild) {
                     + ") cannot work with; upgrade Shelfmark");
         }
         requireUpgradable(found.version, table);
-        table.assumeVersion(found.version);
+
         return found;
     }
 

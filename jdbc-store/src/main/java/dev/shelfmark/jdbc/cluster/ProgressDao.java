@@ -40,7 +40,7 @@ public final class ProgressDao {
     /** A row for each broker. Only the first has the fence, which may be long. */
     private static final String FIND = """
             with server as materialized (<server>)
-            select server_id, server_is_synchronous, c.id, c.replaces, f.fence_revision, <fence>, b.broker_id, b.counter, <broker>
+            select server_id, c.id, c.replaces, f.fence_revision, <fence>, b.broker_id, b.counter, <broker>
             from server
             cross join <schema>.catalogue_id c
             left join <schema>.broker_progress b on b.cluster_id = c.cluster_id

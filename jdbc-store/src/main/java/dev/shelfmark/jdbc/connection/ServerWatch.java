@@ -18,21 +18,17 @@ import org.slf4j.LoggerFactory;
 public final class ServerWatch {
 
     /**
-     * Selects {@code server_id} and {@code server_is_synchronous}, and needs no privilege. The id consists of the system
+     * Selects {@code server_id}, and needs no privilege. The id consists of the system
      * identifier, the database's oid, and the timeline, which a promotion changes. The name of a WAL file has the timeline
-     * at once, whereas the control file has it only after a checkpoint. With {@code remote_write} a standby may lose what
-     * it has confirmed, and without WAL senders no commit waits.
+     * at once, whereas the control file has it only after a checkpoint.
      */
     public static final String IDENTIFY = """
             select (select system_identifier from pg_catalog.pg_control_system())
                    || '/' || (select oid from pg_catalog.pg_database where datname = current_database())
-                   || '/' || case when pg_is_in_recovery() then 'standby' else left(pg_walfile_name('0/1'), 8) end as server_id,
-                   current_setting('synchronous_standby_names') <> ''
-                     and current_setting('synchronous_commit') in ('on', 'remote_apply')
-                     and current_setting('max_wal_senders') <> '0' as server_is_synchronous""";
+                   || '/' || case when pg_is_in_recovery() then 'standby' else left(pg_walfile_name('0/1'), 8) end as server_id""";
 
-    /** Selects the same columns on a server that cannot be identified. */
-    public static final String UNIDENTIFIED = "select '' as server_id, true as server_is_synchronous";
+    /** Selects the same column on a server that cannot be identified. */
+    public static final String UNIDENTIFIED = "select '' as server_id";
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerWatch.class);
 
@@ -66,7 +62,7 @@ public final class ServerWatch {
         if (id == null || id.isEmpty()) {
             return DatabaseServer.UNKNOWN;
         }
-        return new DatabaseServer(id + "/" + schema.name(), row.getBoolean("server_is_synchronous"));
+        return new DatabaseServer(id + "/" + schema.name());
     }
 
     /** Examines a new connection, before the pool has it. */

@@ -45,9 +45,9 @@ final class ServerWatchTest {
         TestDatabase database = TestServer.shared().database();
         DatabaseServer server = serverOf(database);
 
-        assertThat(server.synchronous()).isFalse();
         String otherName = database.url().replace("localhost", "127.0.0.1");
-        assertThat(server.isSameAs(serverOf(database, JdbcStoreConfig.URL, otherName)))
+        assertThat(server.hasId(
+                        serverOf(database, JdbcStoreConfig.URL, otherName).id()))
                 .isTrue();
         assertThat(server.differsFrom(serverOf(TestServer.shared().database()))).isTrue();
         database.execute("alter schema shelfmark rename to other");
@@ -68,8 +68,8 @@ final class ServerWatchTest {
     void aPollThatFindsAnotherServerFailsAndDropsTheConnections() throws SQLException {
         AtomicInteger drops = new AtomicInteger();
         ServerWatch watch = new ServerWatch(new SchemaName("shelfmark"), drops::incrementAndGet);
-        DatabaseServer first = new DatabaseServer("first", false);
-        DatabaseServer second = new DatabaseServer("second", false);
+        DatabaseServer first = new DatabaseServer("first");
+        DatabaseServer second = new DatabaseServer("second");
         watch.confirm(first, 0);
 
         assertThatThrownBy(() -> watch.confirm(second, 0)).isInstanceOf(StoreException.Unavailable.class);
@@ -114,20 +114,9 @@ final class ServerWatchTest {
                                     .version())
                             .isZero();
                     assertThat(store.serverChanges()).isOne();
-
-                    assertSynchronousOnlyIfCommitsWait(database, store);
                 }
             }
         }
-    }
-
-    private static void assertSynchronousOnlyIfCommitsWait(TestDatabase database, CatalogueStore store) {
-        database.execute("alter system set synchronous_standby_names = '*'");
-        database.execute("select pg_reload_conf()");
-        await().until(() -> awaitServer(store).synchronous());
-        database.execute("alter system set synchronous_commit = local");
-        database.execute("select pg_reload_conf()");
-        await().until(() -> !awaitServer(store).synchronous());
     }
 
     private static DatabaseServer awaitServer(CatalogueStore store) {

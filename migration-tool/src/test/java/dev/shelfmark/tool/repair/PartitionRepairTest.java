@@ -106,7 +106,7 @@ final class PartitionRepairTest extends TieredCluster {
     }
 
     private void failOver() {
-        shell.provider.server = new DatabaseServer("promoted", false);
+        shell.provider.server = new DatabaseServer("promoted");
     }
 
     @Test
