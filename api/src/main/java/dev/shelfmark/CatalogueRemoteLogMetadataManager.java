@@ -128,12 +128,12 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
                 topic -> topic.remoteLogSegmentMetadata(partition, epoch, offset));
     }
 
-    /** A consumer's lookup drops no local data. Any other may be the one with which a replica starts its log. */
+    /** A replica fetcher's lookup may be the one with which a replica starts its log. A consumer's drops no local data. */
     private Optional<SegmentRecord> lookup(SegmentCatalogue catalogue, PartitionKey key, int epoch, long offset) {
         Optional<SegmentRecord> found = catalogue.lookup(key, epoch, offset, Function.identity());
-        return BrokerThread.current() == BrokerThread.REMOTE_READER
-                ? found
-                : plugin().failover().journalled(key, found);
+        return BrokerThread.current() == BrokerThread.OTHER
+                ? plugin().failover().journalled(key, found)
+                : found;
     }
 
     @Override

@@ -240,7 +240,12 @@ public final class SegmentCatalogue {
 
     /** Records that this broker does not lead these partitions. Never blocks. */
     public void onBecomeFollower(Set<PartitionKey> partitions) {
-        partitions.forEach(led::remove);
+        for (PartitionKey key : partitions) {
+            if (led.remove(key) != null) {
+                // Each commit of the next leader would make this broker load the partition again.
+                cache.invalidate(key);
+            }
+        }
     }
 
     /** Records that this broker no longer has these partitions, and removes them from the cache. Never blocks. */

@@ -129,11 +129,20 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
             // Heartbeats go on while the guard is closed, and must not look like those of a broker that works.
             return new Acknowledgement(null, 0, "the catalogue to open: " + snapshot.reason(), topicManagerStatus());
         }
-        boolean needsTopic = snapshot.writable() == SourceOfTruth.TOPIC;
-        Acknowledgement acknowledged = permits.acknowledgement(
-                needsTopic && topic.current().isEmpty() ? "Kafka's own metadata manager to be started" : "");
+        Acknowledgement acknowledged =
+                permits.acknowledgement(obstacle(snapshot).orElse(""));
         return new Acknowledgement(
                 acknowledged.state(), acknowledged.revision(), acknowledged.waitingFor(), topicManagerStatus());
+    }
+
+    /** Returns what keeps this broker from acknowledging a state, apart from writes. */
+    private Optional<String> obstacle(ClusterSnapshot snapshot) {
+        if (snapshot.state() == ClusterState.DRAINING_TO_BRIDGED) {
+            return catalogue.failover().obstacleToRollback();
+        }
+        boolean lacksTopic =
+                snapshot.writable() == SourceOfTruth.TOPIC && topic.current().isEmpty();
+        return lacksTopic ? Optional.of("Kafka's own metadata manager to be started") : Optional.empty();
     }
 
     private TopicManagerStatus topicManagerStatus() {

@@ -5,6 +5,7 @@ import dev.shelfmark.catalogue.PartitionGuard;
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.config.StateDirectory;
+import dev.shelfmark.plugin.failover.JournalLine.Kind;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
@@ -51,10 +52,10 @@ public final class Failover {
     private final JournalWriter writer;
     private final JournalReplay replay;
     private final Replayer replayer;
-    private final WatermarkGuard guard;
+
     private final SegmentCatalogue catalogue;
 
-    private volatile boolean isClusterReady;
+    private volatile ClusterState clusterState = ClusterState.RESTORING;
     private Deadline nextUpkeep;
 
     /**
@@ -90,8 +91,7 @@ public final class Failover {
                 this::permission,
                 replayThread,
                 ticker);
-        this.guard = new WatermarkGuard(journal, writer, locks, replayer::onBehind);
-        this.catalogue = catalogue.apply(guard);
+        this.catalogue = catalogue.apply(new WatermarkGuard(journal, writer, locks, replayer::onBehind));
         this.nextUpkeep = Deadline.in(Duration.ZERO, ticker);
     }
 
@@ -104,12 +104,11 @@ public final class Failover {
         if (!mayWrite.getAsBoolean()) {
             return Replayer.Permission.NONE;
         }
-        return isClusterReady ? Replayer.Permission.COMMIT : Replayer.Permission.READ;
+        return clusterState == ClusterState.READY ? Replayer.Permission.COMMIT : Replayer.Permission.READ;
     }
 
     private void invalidate(PartitionKey key) {
         catalogue.invalidate(key);
-        guard.forget(key);
     }
 
     /** Returns where the journal is. */
@@ -129,8 +128,27 @@ public final class Failover {
 
     /** Takes in a poll that has left the broker open, before the database is used. Only the polling thread calls it. */
     public void onPoll(ClusterState state, RepairFence fence) {
-        isClusterReady = state == ClusterState.READY;
+        boolean beginsRollback = state == ClusterState.DRAINING_TO_BRIDGED && state != clusterState;
+        clusterState = state;
         locks.adopt(fence);
+        if (beginsRollback) {
+            replayer.examineSoon(journal.partitionsWith(Kind.UPLOADS));
+        }
+    }
+
+    /**
+     * Returns what a rollback to Kafka's topic must wait for; empty for nothing. The topic would get no row that the catalogue
+     * has lost, and Kafka's own manager would not notice.
+     */
+    public Optional<String> obstacleToRollback() {
+        if (!replayer.isIdle()) {
+            return Optional.of("the comparison of its journal with the catalogue");
+        }
+        long behind = journal.partitionsBehind();
+        return behind == 0
+                ? Optional.empty()
+                : Optional.of("lost commits of " + behind
+                        + " partitions, which are replayed or repaired while the cluster is ready");
     }
 
     /** Begins the background work that is due after a poll. Only the polling thread calls it. */
@@ -139,7 +157,8 @@ public final class Failover {
             nextUpkeep = Deadline.in(UPKEEP_INTERVAL, ticker);
             journal.expire(key -> assignments.hasBegun() && !assignments.isAssigned(key));
             journal.file().retry();
-            replayer.checkDeletions();
+            // No read of Kafka's would show that a deletion is lost.
+            replayer.examineSoon(journal.partitionsWith(Kind.DELETIONS));
         }
         replayer.onPoll();
     }
@@ -174,16 +193,16 @@ public final class Failover {
 
     /** Records one of Kafka's announcements. Both maps have the topic's name for each partition. Never blocks. */
     public void onLeadershipChanges(Map<PartitionKey, String> leaders, Map<PartitionKey, String> followers) {
+        followers.keySet().stream().filter(assignments::isLed).forEach(replayer::onRoleChanged);
         assignments.onLeadershipChanges(leaders, followers);
-        followers.keySet().forEach(replayer::onResigned);
     }
 
     /** Forgets partitions that this broker no longer has. Never blocks. */
     public void onStopPartitions(Set<PartitionKey> partitions) {
         for (PartitionKey key : partitions) {
             assignments.onStopped(key);
-            replayer.onResigned(key);
-            guard.forget(key);
+            replayer.onRoleChanged(key);
+
             journal.onStopped(key);
         }
     }
@@ -193,9 +212,9 @@ public final class Failover {
         return assignments.hasBegun();
     }
 
-    /** Whether a partition waits for a repair. */
+    /** Whether Kafka's tasks must leave a partition alone. Those of a follower go on while it is behind. */
     public boolean isQuarantined(PartitionKey key) {
-        return replayer.quarantines().containsKey(key) || locks.isLocked(key);
+        return (assignments.isLed(key) && replayer.quarantines().containsKey(key)) || locks.isLocked(key);
     }
 
     /** Returns this broker's partitions that wait for a repair, the most serious cause first. */
@@ -223,7 +242,7 @@ public final class Failover {
                 "partitions that wait for a repair",
                 () -> quarantinedPartitions().size());
         metrics.gauge(
-                "partitions-behind", "partitions of which the database has lost uploads", guard::partitionsBehind);
+                "partitions-behind", "partitions of which the database has lost uploads", journal::partitionsBehind);
         metrics.gauge("changes-written-again-total", "changes of segments that were replayed", replay::changesReplayed);
         metrics.gauge("journal-records", "entries of the journal", journal::size);
         metrics.gauge(

@@ -29,13 +29,13 @@ final class InitialWatermarks {
      */
     static Map<PartitionKey, Watermark> read(
             StateDirectory directory, String clusterId, String catalogueId, Instant now) throws IOException {
-        Optional<List<String>> checkpoint = directory.read(FILE_OF_RELEASE_0_2);
-        if (!directory.exists()
-                || catalogueId.equals(Failover.NO_CATALOGUE)
-                || (checkpoint.isPresent() && !checkpoint.get().contains("catalogue " + catalogueId))) {
+
+        if (!directory.exists() || catalogueId.equals(Failover.NO_CATALOGUE)) {
             return Map.of();
         }
         Map<PartitionKey, Watermark> watermarks = new HashMap<>(LocalLogs.watermarks(directory.path(), clusterId, now));
+        Optional<List<String>> checkpoint =
+                directory.read(FILE_OF_RELEASE_0_2).filter(lines -> lines.contains("catalogue " + catalogueId));
         for (String line : checkpoint.orElse(List.of())) {
             String[] words = line.split(" ", -1);
             if (words.length < 4) {
@@ -45,7 +45,7 @@ final class InitialWatermarks {
                 PartitionKey key = new PartitionKey(clusterId, TextualId.parse(words[0]), Integer.parseInt(words[1]));
                 Watermark ofLog = watermarks.getOrDefault(key, Watermark.NONE);
                 long minVersion = Math.max(ofLog.minVersion(), minVersion(words));
-                watermarks.put(key, new Watermark(minVersion, ofLog.epoch(), ofLog.offset(), ofLog.toldAtSeconds()));
+                watermarks.put(key, new Watermark(minVersion, ofLog.offsets(), ofLog.toldAtSeconds()));
             } catch (IllegalArgumentException e) {
                 throw new IOException(
                         FILE_OF_RELEASE_0_2 + " beside it is damaged: '" + line + "' names no partition", e);

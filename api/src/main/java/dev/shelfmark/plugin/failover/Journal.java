@@ -35,6 +35,9 @@ final class Journal {
     /** How long a partition is kept that Kafka does not announce. It was deleted or moved, or its log directory is offline. */
     private static final Duration UNASSIGNED_RETENTION = Duration.ofDays(30);
 
+    /** How long the file may keep expired entries, which a restart would bring back. */
+    private static final Duration EXPIRED_IN_FILE = Duration.ofHours(1);
+
     private final String clusterId;
     private final StateDirectory directory;
     private final Clock clock;
@@ -46,6 +49,9 @@ final class Journal {
 
     private long bytes;
 
+    /** When the first entry has expired that the file still has; 0 if it has none. */
+    private long expiredAtMs;
+
     private static final class Partition {
         /** Uploads and deletions, oldest first. */
         private final List<JournalLine> lines = new ArrayList<>();
@@ -54,6 +60,9 @@ final class Journal {
 
         /** When the catalogue was last seen to have reached the watermark. */
         private volatile long confirmedAtMs;
+
+        /** Whether it had not, the last time. */
+        private volatile boolean isBehind;
 
         private @Nullable Future<?> lastWrite;
         private long changedAtMs;
@@ -144,7 +153,7 @@ final class Journal {
         }
         Watermark watermark = line.watermark();
         boolean withdrawsOffsets = line.kind() == Kind.DELETIONS && !watermark.equals(Watermark.NONE);
-        partition.watermark = withdrawsOffsets ? watermark : partition.watermark.merge(watermark);
+        partition.watermark = withdrawsOffsets ? watermark : partition.watermark.raisedTo(watermark);
         if (line.kind() != Kind.POSITION) {
             partition.lines.add(line);
             bytes += line.size();
@@ -158,6 +167,7 @@ final class Journal {
     private void stop(PartitionKey key, Partition partition) {
         removeLines(partition, line -> line.kind() == Kind.UPLOADS);
         partition.watermark = Watermark.atVersion(partition.watermark.minVersion());
+        partition.isBehind = false;
         if (partition.lines.isEmpty()) {
             partitions.remove(key);
         }
@@ -186,11 +196,27 @@ final class Journal {
     }
 
     /** Records that the catalogue has reached a partition's watermark. */
-    void confirm(PartitionKey key) {
+    void onReached(PartitionKey key) {
         Partition partition = partitions.get(key);
         if (partition != null) {
             partition.confirmedAtMs = clock.millis();
+            partition.isBehind = false;
         }
+    }
+
+    /** Records that the catalogue is behind a partition's watermark. */
+    void onBehind(PartitionKey key) {
+        Partition partition = partitions.get(key);
+        if (partition != null) {
+            partition.isBehind = true;
+        }
+    }
+
+    /** Returns how many partitions were behind when they were last read. */
+    long partitionsBehind() {
+        return partitions.values().stream()
+                .filter(partition -> partition.isBehind)
+                .count();
     }
 
     /**
@@ -199,6 +225,7 @@ final class Journal {
      */
     synchronized void expire(Predicate<PartitionKey> isUnassigned) {
         long now = clock.millis();
+        long bytesBefore = bytes;
         partitions.forEach((key, partition) -> {
             long expiredBefore = partition.confirmedAtMs - HORIZON.toMillis();
             boolean isLongGone =
@@ -208,6 +235,12 @@ final class Journal {
                 partitions.remove(key);
             }
         });
+        if (expiredAtMs == 0 && bytes < bytesBefore) {
+            expiredAtMs = now;
+        } else if (expiredAtMs != 0 && now - expiredAtMs >= EXPIRED_IN_FILE.toMillis()) {
+            expiredAtMs = 0;
+            file.rewrite();
+        }
     }
 
     /** Returns a partition's uploads, oldest first. */
@@ -227,10 +260,10 @@ final class Journal {
                 : partition.lines.stream().filter(line -> line.kind() == kind).toList();
     }
 
-    /** Returns the partitions that this broker has deleted within the horizon. */
-    synchronized List<PartitionKey> deletedPartitions() {
+    /** Returns the partitions that have entries of a kind. */
+    synchronized List<PartitionKey> partitionsWith(Kind kind) {
         return partitions.keySet().stream()
-                .filter(key -> !lines(key, Kind.DELETIONS).isEmpty())
+                .filter(key -> !lines(key, kind).isEmpty())
                 .toList();
     }
 

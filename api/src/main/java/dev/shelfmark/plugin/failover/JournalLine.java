@@ -13,8 +13,8 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -26,9 +26,9 @@ import java.util.zip.CRC32C;
  * An entry as a line of text. It has this form in memory too, where it takes half the heap of its objects.
  *
  * <pre>
- * checksum kind      topic-id partition time-ms  min-version epoch offset told-at (words of its kind)
- * 5e1f03aa UPLOADS   2Yx1o4nJ 7         17983…   0           4     199    17983…  4:99 segment segment …
- * 0c77b2d1 DELETIONS 2Yx1o4nJ 7         17983…   0           -1    -1     0       generation first-offset id:state …
+ * checksum kind      topic-id partition time-ms  min-version offsets told-at (words of its kind)
+ * 5e1f03aa UPLOADS   2Yx1o4nJ 7         17983…   0           4:199   17983…  4:99 segment segment …
+ * 0c77b2d1 DELETIONS 2Yx1o4nJ 7         17983…   0           -       0       generation first-offset id:state …
  * </pre>
  *
  * <p>A segment is its values, with commas between them. Each line stands by itself, so a damaged one costs no other.
@@ -40,7 +40,7 @@ record JournalLine(Kind kind, long timeMs, String text) {
     private static final int CHECKSUM_LENGTH = 8;
 
     /** How many words every kind of line begins with. */
-    private static final int COMMON_WORDS = 9;
+    private static final int COMMON_WORDS = 8;
 
     private static final String ABSENT = "-";
 
@@ -73,8 +73,7 @@ record JournalLine(Kind kind, long timeMs, String text) {
                         key.partition(),
                         timeMs,
                         mark.minVersion(),
-                        mark.epoch(),
-                        mark.offset(),
+                        encode(mark.offsets()),
                         mark.toldAtSeconds()));
         String content = join(" ", words);
         return new JournalLine(kind, timeMs, checksum(content) + " " + content);
@@ -111,11 +110,7 @@ record JournalLine(Kind kind, long timeMs, String text) {
 
     Watermark watermark() {
         String[] words = commonWords(text);
-        return new Watermark(
-                Long.parseLong(words[5]),
-                Integer.parseInt(words[6]),
-                Long.parseLong(words[7]),
-                Long.parseLong(words[8]));
+        return new Watermark(Long.parseLong(words[5]), decodeOffsets(words[6]), Long.parseLong(words[7]));
     }
 
     private List<String> wordsOfKind() {
@@ -185,8 +180,8 @@ record JournalLine(Kind kind, long timeMs, String text) {
         return pairs.toString();
     }
 
-    private static SortedMap<Integer, Long> decodeOffsets(String word) {
-        SortedMap<Integer, Long> offsetsByEpoch = new TreeMap<>();
+    private static NavigableMap<Integer, Long> decodeOffsets(String word) {
+        NavigableMap<Integer, Long> offsetsByEpoch = new TreeMap<>();
         if (!word.equals(ABSENT)) {
             for (String pair : word.split("/", -1)) {
                 String[] epochAndOffset = pair.split(":", -1);

@@ -99,11 +99,13 @@ final class JournalReplay {
         for (JournalEntry.Uploads entry : entries) {
             Watermark end = entry.watermark();
             boolean isOfThisHistory = end.minVersion() <= head.version() && !end.isVoidAt(head.version());
-            if (!isOfThisHistory || end.isReachedBy(highest) || !hasReached(highest, entry.from())) {
+            if (!isOfThisHistory
+                    || Watermark.reach(highest, end.offsets())
+                    || !Watermark.reach(highest, entry.from())) {
                 continue;
             }
             for (SegmentRecord segment : entry.segments()) {
-                if (hasReached(highest, endOffsets(segment))) {
+                if (Watermark.reach(highest, endOffsets(segment))) {
                     continue;
                 }
                 if (batch.segments().size() == store.maxSegmentsPerCommit()) {
@@ -112,14 +114,9 @@ final class JournalReplay {
                 batch.segments().add(segment);
                 endOffsets(segment).forEach((epoch, offset) -> highest.merge(epoch, offset, Math::max));
             }
-            highest.merge(end.epoch(), end.offset(), Math::max);
+            end.offsets().forEach((epoch, offset) -> highest.merge(epoch, offset, Math::max));
         }
         return batch;
-    }
-
-    private static boolean hasReached(Map<Integer, Long> highest, Map<Integer, Long> offsets) {
-        return offsets.entrySet().stream()
-                .allMatch(offset -> highest.getOrDefault(offset.getKey(), Long.MIN_VALUE) >= offset.getValue());
     }
 
     private static Map<Integer, Long> endOffsets(SegmentRecord segment) {

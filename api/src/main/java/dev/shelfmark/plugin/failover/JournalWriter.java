@@ -44,7 +44,7 @@ final class JournalWriter {
     void beforeTelling(PartitionKey key, int epoch, long offset) {
         Watermark current = journal.watermark(key);
         if (!current.covers(epoch, offset)) {
-            journal.append(key, readUploads(key, current, epoch, offset));
+            journal.append(key, readUploads(key, lastToldUpTo(epoch, current), epoch, offset));
         }
         journal.awaitSync(key);
     }
@@ -67,10 +67,11 @@ final class JournalWriter {
 
     /** A leader's upload continues its watermark, as a rule, and then no other row lies between. */
     private void journalUpload(PartitionKey key, SegmentRecord upload, PartitionHead head) {
-        Watermark current = journal.watermark(key);
-        Watermark next = Watermark.of(head, lastEpochOf(upload), upload.endOffset(), clock.instant());
-        if (upload.holds(current.offset() + 1) && !current.covers(next.epoch(), next.offset())) {
-            journal.append(key, new JournalEntry.Uploads(next, offsetOf(current), List.of(upload)));
+        int epoch = lastEpochOf(upload);
+        Map<Integer, Long> from = lastToldUpTo(epoch, journal.watermark(key));
+        if (upload.holds(offsetOf(from) + 1)) {
+            Watermark next = Watermark.of(head.version(), epoch, upload.endOffset(), clock.instant());
+            journal.append(key, new JournalEntry.Uploads(next, from, List.of(upload)));
         } else {
             beforeTelling(key, upload);
         }
@@ -83,24 +84,30 @@ final class JournalWriter {
                 : ranges.get(ranges.size() - 1).epoch();
     }
 
-    private static Map<Integer, Long> offsetOf(Watermark watermark) {
-        return watermark.hasOffset() ? Map.of(watermark.epoch(), watermark.offset()) : Map.of();
+    /** Returns the watermark's offset in an epoch, or else in the one before; empty if it has neither. */
+    private static Map<Integer, Long> lastToldUpTo(int epoch, Watermark watermark) {
+        Map.Entry<Integer, Long> last = watermark.offsets().floorEntry(epoch);
+        return last == null ? Map.of() : Map.ofEntries(last);
+    }
+
+    private static long offsetOf(Map<Integer, Long> lastTold) {
+        return lastTold.values().stream().findAny().orElse(-1L);
     }
 
     /** Reads the rows between the watermark and an offset. */
-    private JournalEntry.Uploads readUploads(PartitionKey key, Watermark current, int epoch, long offset) {
+    private JournalEntry.Uploads readUploads(PartitionKey key, Map<Integer, Long> lastTold, int epoch, long offset) {
         // After an unclean election the log continues below the watermark, and that is like a first sight.
-        boolean continues = current.hasOffset() && current.offset() < offset;
-        long below = continues ? current.offset() : offsetBeforeLatestRows(key, offset);
+        boolean continues = !lastTold.isEmpty() && offsetOf(lastTold) < offset;
+        long below = continues ? offsetOf(lastTold) : offsetBeforeLatestRows(key, offset);
         Map<UUID, SegmentRecord> found = new HashMap<>();
         PartitionHead head =
                 reads.read(key, new Selection.Overlapping(below, offset), row -> found.put(row.segmentId(), row));
-        Watermark next = Watermark.of(head, epoch, offset, clock.instant());
+        Watermark next = Watermark.of(head.version(), epoch, offset, clock.instant());
         List<SegmentRecord> rows = found.values().stream()
                 .filter(SegmentRecord::finished)
                 .sorted(Comparator.comparingLong(SegmentRecord::endOffset))
                 .toList();
-        if (!next.isReachedBy(head)) {
+        if (!next.isReachedBy(head) && !epochsAt(offset, rows).containsKey(epoch)) {
             throw new StoreException.Unavailable(
                     "partition " + key + " has just lost commits: " + next.describeLoss(head), null);
         }
@@ -111,7 +118,7 @@ final class JournalWriter {
         return new JournalEntry.Uploads(
                 next,
                 // Without a row at the boundary, retention has deleted all up to there.
-                from.isEmpty() && continues ? offsetOf(current) : from,
+                from.isEmpty() && continues ? lastTold : from,
                 rows.stream()
                         .filter(row -> row.endOffset() > boundary)
                         .sorted(Comparator.comparingLong(SegmentRecord::startOffset))

@@ -9,6 +9,8 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Reads from Kafka's own files what a broker has tiered. This needs neither the catalogue nor a checkpoint of ours. */
@@ -36,8 +38,7 @@ final class LocalLogs {
             Path log = logDirectory.resolve(words[0] + "-" + words[1]);
             long lastRemoteOffset = firstLocalOffset(log) - 1;
             if (Long.parseLong(words[2]) <= lastRemoteOffset) {
-                Watermark watermark =
-                        new Watermark(1, epochOf(lastRemoteOffset, log), lastRemoteOffset, now.getEpochSecond());
+                Watermark watermark = new Watermark(1, inItsEpoch(lastRemoteOffset, log), now.getEpochSecond());
                 lines(log.resolve("partition.metadata")).stream()
                         .filter(entry -> entry.startsWith(TOPIC_ID))
                         .map(entry -> TextualId.parse(entry.substring(TOPIC_ID.length())))
@@ -48,17 +49,17 @@ final class LocalLogs {
         return watermarks;
     }
 
-    /** Returns the leader epoch of an offset, or -1 if the log does not say. */
-    private static int epochOf(long offset, Path log) throws IOException {
-        int epoch = -1;
+    /** Returns an offset by its leader epoch, or nothing if the log does not say. */
+    private static NavigableMap<Integer, Long> inItsEpoch(long offset, Path log) throws IOException {
+        NavigableMap<Integer, Long> byEpoch = new TreeMap<>();
         for (String line : lines(log.resolve("leader-epoch-checkpoint"))) {
             // After the version and the count, each line has an epoch and its start offset, in ascending order.
             String[] words = line.split(" ", -1);
             if (words.length == 2 && Long.parseLong(words[1]) <= offset) {
-                epoch = Integer.parseInt(words[0]);
+                byEpoch = new TreeMap<>(Map.of(Integer.parseInt(words[0]), offset));
             }
         }
-        return epoch;
+        return byEpoch;
     }
 
     private static long firstLocalOffset(Path log) {

@@ -9,6 +9,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.Quarantine;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
@@ -31,7 +32,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Only the leader replays uploads. A follower would race with a leader that uploads the same offsets again, and
  *       retention would count both copies.
  *   <li>Whoever has deleted a whole partition replays that, because nobody else knows of it.
- *   <li>A leader that stays behind quarantines the partition, until a repair or another leader ends that.
+ *   <li>A leader that stays behind quarantines the partition, until a repair or another leader ends that. So does a
+ *       follower that has seen a generation that is lost, because no upload brings that back.
  * </ul>
  *
  * <p>Thread-safe.
@@ -59,6 +61,7 @@ final class Replayer {
     private final Map<PartitionKey, Quarantine> quarantines = new ConcurrentHashMap<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final AtomicBoolean isReviewDue = new AtomicBoolean();
+    private volatile boolean isExamining;
 
     /** The quarantined and locked partitions that this turn of reviews has not reached yet. Only the thread uses it. */
     private final Deque<PartitionKey> unreviewed = new ArrayDeque<>();
@@ -96,20 +99,31 @@ final class Replayer {
     }
 
     /** Takes note of a partition that a read has found behind. Returns whether a replay follows. */
-    boolean onBehind(PartitionKey key) {
-        if (!assignments.isLed(key) || quarantines.containsKey(key)) {
+    boolean onBehind(PartitionKey key, Watermark watermark, PartitionHead head) {
+        if (!mustAct(key, watermark, head) || quarantines.containsKey(key)) {
             return false;
         }
         if (due.add(key)) {
             schedule();
         }
-        return true;
+        return assignments.isLed(key);
     }
 
-    /** Makes sure that the catalogue has the deletions of the journal. No read would show their loss. */
-    void checkDeletions() {
-        due.addAll(journal.deletedPartitions());
+    /** Whether waiting for a leader would not help this broker with a partition that is behind. */
+    private boolean mustAct(PartitionKey key, Watermark watermark, PartitionHead head) {
+        return assignments.isLed(key) || (assignments.isAssigned(key) && head.version() < watermark.minVersion());
+    }
+
+    /** Compares these partitions with the catalogue, without waiting for a read of Kafka's. */
+    void examineSoon(Collection<PartitionKey> partitions) {
+        due.addAll(partitions);
         schedule();
+    }
+
+    /** Whether every partition that was due has been examined. */
+    boolean isIdle() {
+        // Asked twice, because a partition leaves the set while it is examined, and may then return.
+        return due.isEmpty() && !isExamining && due.isEmpty();
     }
 
     /** Repeats what has failed, and looks for repairs that have ended a quarantine or a lock. */
@@ -139,10 +153,17 @@ final class Replayer {
 
     private void replayDuePartitions() {
         for (PartitionKey key : List.copyOf(due)) {
+            isExamining = true;
             // Removed first: a read that finds the partition behind from now on may have seen a later loss.
             due.remove(key);
-            if (!examine(key)) {
-                due.add(key);
+            boolean isDone = false;
+            try {
+                isDone = examine(key);
+            } finally {
+                if (!isDone) {
+                    due.add(key);
+                }
+                isExamining = false;
             }
         }
     }
@@ -196,15 +217,17 @@ final class Replayer {
                     key.partition(),
                     key);
         }
-        if (!watermark.isReachedBy(head) && assignments.isLed(key)) {
-            quarantine(
-                    key,
-                    Math.max(watermark.voidingVersion(), Generations.firstVersionAfter(head.version())),
-                    watermark.describeLoss(head));
-            return;
-        }
         if (watermark.isReachedBy(head) || !assignments.isAssigned(key)) {
-            journal.confirm(key);
+            journal.onReached(key);
+        } else {
+            journal.onBehind(key);
+            if (mustAct(key, watermark, head)) {
+                quarantine(
+                        key,
+                        Math.max(watermark.voidingVersion(), Generations.firstVersionAfter(head.version())),
+                        watermark.describeLoss(head));
+                return;
+            }
         }
 
         if (quarantines.remove(key) != null) {
@@ -213,10 +236,10 @@ final class Replayer {
     }
 
     private void quarantine(PartitionKey key, long requiredVersion, String why) {
-        if (assignments.isLed(key) && quarantines.put(key, Quarantine.rolledBack(requiredVersion)) == null) {
+        if (assignments.isAssigned(key) && quarantines.put(key, Quarantine.rolledBack(requiredVersion)) == null) {
             LOG.warn(
                     "Cluster {}: {}-{} ({}) is quarantined, because the database has lost commits that this broker cannot replay: {}."
-                            + " Its uploads and retention wait, and other partitions continue. Run 'shelfmark repair', and see docs/repair.md",
+                            + " This broker cannot lead it, and other partitions continue. Run 'shelfmark repair', and see docs/repair.md",
                     clusterId,
                     assignments.topicNameOf(key),
                     key.partition(),
@@ -225,13 +248,13 @@ final class Replayer {
         }
     }
 
-    /** Returns the led partitions that stay behind. */
+    /** Returns the partitions that stay behind. */
     Map<PartitionKey, Quarantine> quarantines() {
         return Collections.unmodifiableMap(quarantines);
     }
 
-    /** Ends the quarantine of a partition that this broker no longer leads. Its next leader decides for itself. */
-    void onResigned(PartitionKey key) {
+    /** Ends the quarantine of a partition whose role has changed. Its next read decides again. */
+    void onRoleChanged(PartitionKey key) {
         quarantines.remove(key);
     }
 

@@ -3,63 +3,76 @@ package dev.shelfmark.plugin.failover;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionHead;
 import java.time.Instant;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * How far this replica's Kafka was told that a partition is tiered. Kafka may have dropped its local copy of all records up
  * to there, so the catalogue must cover them.
  *
  * @param minVersion the first version of the {@linkplain Generations generation} in which Kafka was told
- * @param epoch the leader epoch of the offset; -1 if Kafka was told nothing in that generation
- * @param offset the last tiered offset of that epoch
- * @param toldAtSeconds when Kafka was told, in seconds since 1970, as generations are numbered
+ * @param offsets the last tiered offset of the latest leader epoch that Kafka was told of; empty for none. If an unclean
+ *     election has brought an earlier epoch back since, its offset is here too. Unmodifiable
+ * @param toldAtSeconds when Kafka was last told, in seconds since 1970, as generations are numbered
  */
-record Watermark(long minVersion, int epoch, long offset, long toldAtSeconds) {
+record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long toldAtSeconds) {
 
     /** Of a partition about which Kafka was told nothing. Every catalogue has reached it. */
     static final Watermark NONE = atVersion(0);
 
-    /** The log of a replica has its epochs in ascending order, so a later epoch is further on, whatever its offset. */
-    private static final Comparator<Watermark> ORDER = Comparator.comparingInt(Watermark::epoch)
-            .thenComparingLong(Watermark::offset)
-            .thenComparingLong(Watermark::minVersion);
+    Watermark {
+        offsets = Collections.unmodifiableNavigableMap(new TreeMap<>(offsets));
+    }
 
     /** Returns a watermark that asks for a version, and for no offset. */
     static Watermark atVersion(long minVersion) {
-        return new Watermark(minVersion, -1, -1, 0);
+        return new Watermark(minVersion, Collections.emptyNavigableMap(), 0);
     }
 
-    /** Returns the watermark of an offset that Kafka is told now, from a partition with this head. */
-    static Watermark of(PartitionHead head, int epoch, long offset, Instant now) {
-        return new Watermark(Generations.firstVersionOf(head.version()), epoch, offset, now.getEpochSecond());
+    /** Returns the watermark of an offset that Kafka is told now, of a partition at this version. */
+    static Watermark of(long version, int epoch, long offset, Instant now) {
+        return new Watermark(
+                Generations.firstVersionOf(version), new TreeMap<>(Map.of(epoch, offset)), now.getEpochSecond());
+    }
+
+    /** Whether highest offsets are at least as high as the wanted ones, in each epoch of these. */
+    static boolean reach(Map<Integer, Long> highestOffsets, Map<Integer, Long> wanted) {
+        for (Map.Entry<Integer, Long> offset : wanted.entrySet()) {
+            if (highestOffsets.getOrDefault(offset.getKey(), Long.MIN_VALUE) < offset.getValue()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     long generation() {
         return Generations.of(minVersion);
     }
 
-    boolean hasOffset() {
-        return epoch >= 0;
-    }
-
     /** Whether telling Kafka this offset is no news. */
-    boolean covers(int otherEpoch, long otherOffset) {
-        return otherEpoch < epoch || (otherEpoch == epoch && otherOffset <= offset);
+    boolean covers(int epoch, long offset) {
+        return reach(offsets, Map.of(epoch, offset));
     }
 
-    /** Returns the further of the two watermarks, in the later of their generations. */
-    Watermark merge(Watermark other) {
-        Watermark mine = inGenerationOf(other.minVersion);
-        Watermark theirs = other.inGenerationOf(minVersion);
-        return ORDER.compare(mine, theirs) >= 0 ? mine : theirs;
+    /**
+     * Returns this watermark after Kafka was told another. A later epoch replaces the earlier ones: the catalogue has no hole
+     * below it, and after an unclean election an earlier epoch may never reach its old offset again.
+     */
+    Watermark raisedTo(Watermark told) {
+        Watermark before = inGenerationOf(told.minVersion);
+        Watermark news = told.inGenerationOf(minVersion);
+        NavigableMap<Integer, Long> merged = new TreeMap<>(news.offsets);
+        if (merged.isEmpty() || before.offsets.ceilingKey(merged.lastKey()) != null) {
+            before.offsets.forEach((epoch, offset) -> merged.merge(epoch, offset, Math::max));
+        }
+        return new Watermark(
+                Math.max(minVersion, told.minVersion), merged, Math.max(before.toldAtSeconds, news.toldAtSeconds));
     }
 
     private Watermark inGenerationOf(long version) {
-        if (Generations.of(version) <= generation()) {
-            return this;
-        }
-        return isVoidAt(version) ? atVersion(version) : new Watermark(version, epoch, offset, toldAtSeconds);
+        return isVoidAt(version) ? atVersion(version) : this;
     }
 
     /**
@@ -76,16 +89,11 @@ record Watermark(long minVersion, int epoch, long offset, long toldAtSeconds) {
     }
 
     /**
-     * Whether the catalogue has all that Kafka was told. Otherwise it is <em>behind</em>. Only the watermark's own epoch
-     * counts: after an unclean election, another epoch may have higher offsets that are not in this replica's log.
+     * Whether the catalogue has all that Kafka was told. Otherwise it is <em>behind</em>. Only the watermark's own epochs
+     * count: after an unclean election, another epoch may have higher offsets that are not in this replica's log.
      */
     boolean isReachedBy(PartitionHead head) {
-        return isVoidAt(head.version()) || (head.version() >= minVersion && isReachedBy(head.storedOffsets()));
-    }
-
-    /** Whether these highest offsets have reached the watermark's offset. */
-    boolean isReachedBy(Map<Integer, Long> highestOffsets) {
-        return !hasOffset() || highestOffsets.getOrDefault(epoch, Long.MIN_VALUE) >= offset;
+        return isVoidAt(head.version()) || (head.version() >= minVersion && reach(head.storedOffsets(), offsets));
     }
 
     /** Says what a head that is behind lacks, as a sentence without a full stop. */
@@ -93,8 +101,8 @@ record Watermark(long minVersion, int epoch, long offset, long toldAtSeconds) {
         if (head.version() < minVersion) {
             return "it is at version " + head.version() + ", and this broker has seen version " + minVersion;
         }
-        Long highest = head.highestOffsets().get(epoch);
-        return "it has " + (highest == null ? "no offset" : "the offsets up to " + highest) + " of leader epoch "
-                + epoch + ", and this broker has seen them tiered up to " + offset;
+        Map<Integer, Long> found = new TreeMap<>(head.highestOffsets());
+        found.keySet().retainAll(offsets.keySet());
+        return "by leader epoch, its highest offsets are " + found + ", and this broker has seen " + offsets;
     }
 }

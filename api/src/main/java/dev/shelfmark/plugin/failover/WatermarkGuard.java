@@ -6,8 +6,6 @@ import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Compares each state of a partition that is about to be used with the partition's {@link Watermark}. While the catalogue is
@@ -19,12 +17,11 @@ final class WatermarkGuard implements PartitionGuard {
     private final JournalWriter writer;
     private final RepairLocks locks;
     private final Listener listener;
-    private final Set<PartitionKey> behind = ConcurrentHashMap.newKeySet();
 
     /** Learns of partitions that are behind. */
     interface Listener {
         /** Returns whether a replay follows, so that waiting helps. Never blocks. */
-        boolean onBehind(PartitionKey key);
+        boolean onBehind(PartitionKey key, Watermark watermark, PartitionHead head);
     }
 
     WatermarkGuard(Journal journal, JournalWriter writer, RepairLocks locks, Listener listener) {
@@ -42,14 +39,14 @@ final class WatermarkGuard implements PartitionGuard {
             @Override
             public void requireUnlocked(PartitionHead head) {
                 if (!compare(key, watermark, head)) {
-                    listener.onBehind(key);
+                    listener.onBehind(key, watermark, head);
                 }
             }
 
             @Override
             public void requireComplete(PartitionHead head) {
                 if (!compare(key, watermark, head)) {
-                    throw refusal(key, watermark.describeLoss(head));
+                    throw refusal(key, watermark, head);
                 }
             }
         };
@@ -70,17 +67,16 @@ final class WatermarkGuard implements PartitionGuard {
                     key, new JournalEntry.Position(Watermark.atVersion(Generations.firstVersionOf(head.version()))));
         }
         if (!watermark.isReachedBy(head)) {
-            behind.add(key);
+            journal.onBehind(key);
             return false;
         }
-        behind.remove(key);
-        journal.confirm(key);
+        journal.onReached(key);
         return true;
     }
 
-    private StoreException refusal(PartitionKey key, String loss) {
-        String what = "the database has lost commits of partition " + key + ": " + loss;
-        if (listener.onBehind(key)) {
+    private StoreException refusal(PartitionKey key, Watermark watermark, PartitionHead head) {
+        String what = "the database has lost commits of partition " + key + ": " + watermark.describeLoss(head);
+        if (listener.onBehind(key, watermark, head)) {
             return new StoreException.Unavailable(what + "; this broker is replaying them", null);
         }
         return new StoreException.Corrupt(
@@ -92,15 +88,5 @@ final class WatermarkGuard implements PartitionGuard {
     @Override
     public void beforeAcknowledging(PartitionKey key, PartitionUpdate update) {
         writer.beforeAcknowledging(key, update);
-    }
-
-    /** Returns how many partitions were behind when they were last read. */
-    int partitionsBehind() {
-        return behind.size();
-    }
-
-    /** Forgets that a partition was behind. Its next read decides again. */
-    void forget(PartitionKey key) {
-        behind.remove(key);
     }
 }

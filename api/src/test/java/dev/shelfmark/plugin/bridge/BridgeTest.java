@@ -334,6 +334,23 @@ final class BridgeTest {
     }
 
     @Test
+    void aRollbackIsNotAcknowledgedUntilLostUploadsAreReplayed() throws Exception {
+        start(ClusterState.READY);
+        RemoteLogSegmentMetadata segment = started(0);
+        done(broker.addRemoteLogSegmentMetadata(segment));
+        done(broker.updateRemoteLogSegmentMetadata(finished(segment)));
+        server.database.loseHead(KafkaMapping.key(cluster, partition));
+
+        move(ClusterState.DRAINING_TO_BRIDGED);
+
+        soon(() -> assertThat(beat().orElseThrow().waitingFor()).contains("lost commits of 1 partitions"));
+        assertThat(beat().orElseThrow().acknowledgedRevision()).isEqualTo(revision - 1);
+        moveAndAwait(ClusterState.READY);
+        soon(() -> assertThat(broker.isReady(partition)).isTrue());
+        moveAndAwait(ClusterState.DRAINING_TO_BRIDGED);
+    }
+
+    @Test
     void whileDrainingEachReadLooksAtTheSwitchFirst() throws Exception {
         start(ClusterState.IMPORTING, "cluster.state.poll.ms", "60000");
         move(ClusterState.DRAINING_TO_READY);

@@ -21,6 +21,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
@@ -55,6 +56,10 @@ class JournalTest {
         return directory.resolve(JournalFile.NAME);
     }
 
+    private static Watermark at(long offset) {
+        return Watermark.of(0, 4, offset, Instant.ofEpochSecond(77));
+    }
+
     /** Returns the entry for the offsets from {@code start} to {@code start + 9}. */
     private static JournalEntry.Uploads upload(long start) {
         return upload(start, null);
@@ -65,7 +70,7 @@ class JournalTest {
                 .state(SegmentState.COPY_SEGMENT_FINISHED)
                 .customMetadata(customMetadata)
                 .build();
-        return new JournalEntry.Uploads(new Watermark(0, 4, start + 9, 77), Map.of(4, start - 1), List.of(segment));
+        return new JournalEntry.Uploads(at(start + 9), Map.of(4, start - 1), List.of(segment));
     }
 
     @Test
@@ -78,7 +83,7 @@ class JournalTest {
         Journal restarted = start();
 
         assertThat(restarted.uploads(ORDERS)).containsExactly(upload(10), upload(20, CustomMetadata.of(new byte[0])));
-        assertThat(restarted.watermark(ORDERS)).isEqualTo(new Watermark(0, 4, 29, 77));
+        assertThat(restarted.watermark(ORDERS)).isEqualTo(at(29));
     }
 
     @Test
@@ -143,17 +148,20 @@ class JournalTest {
     void anEntryExpiresOnlyOnceTheCatalogueWasSeenToHaveItAtThatAge() throws IOException {
         Journal journal = start();
         journal.append(ORDERS, upload(10));
-        journal.confirm(ORDERS);
+        journal.onReached(ORDERS);
         now = now.plus(Journal.HORIZON).plusSeconds(1);
 
         journal.expire(key -> false);
         assertThat(journal.uploads(ORDERS)).hasSize(1);
 
-        journal.confirm(ORDERS);
+        journal.onReached(ORDERS);
         journal.expire(key -> false);
-        journal.file().rewrite();
+        assertThat(journal.uploads(ORDERS)).isEmpty();
+
+        now = now.plus(Duration.ofHours(1));
+        journal.expire(key -> false);
         assertThat(start().uploads(ORDERS)).isEmpty();
-        assertThat(start().watermark(ORDERS)).isEqualTo(new Watermark(0, 4, 19, 77));
+        assertThat(start().watermark(ORDERS)).isEqualTo(at(19));
     }
 
     @Test
@@ -200,7 +208,8 @@ class JournalTest {
         Files.write(log.resolve("leader-epoch-checkpoint"), List.of("0", "3", "2 100", "5 250", "6 300"));
         Files.createFile(log.resolve("00000000000000000300.log"));
 
-        assertThat(start().watermark(ORDERS)).isEqualTo(new Watermark(1, 5, 299, now.getEpochSecond()));
+        assertThat(start().watermark(ORDERS))
+                .isEqualTo(new Watermark(1, new TreeMap<>(Map.of(5, 299L)), now.getEpochSecond()));
     }
 
     @Test

@@ -201,11 +201,33 @@ final class Cluster {
     /** Lets a replica lead that lacks records. Kafka cannot go on if all of its records have expired. */
     void electUncleanly(Partition partition, int broker) {
         Replica replica = partition.replica(broker);
-        if (isUp(broker) && partition.isTiered && replica.logEnd > partition.retainedFrom) {
+        if (isUp(broker)
+                && partition.isTiered
+                && replica.divergenceFrom(leaderLog(partition)) > partition.retainedFrom) {
             loop.note("an unclean election ends " + partition + " at offset " + replica.logEnd);
             partition.replicas.values().forEach(other -> other.isInSync = other == replica);
             elect(partition, broker);
         }
+    }
+
+    private static Replica leaderLog(Partition partition) {
+        return Objects.requireNonNull(partition.leadership).log;
+    }
+
+    /** The leader takes records that nobody fetches, and another replica takes over without them. Returns the old leader. */
+    Replica deposeWithUnreplicatedRecords(Partition partition) {
+        Replica old = leaderLog(partition);
+        if (partition.inSync().stream().anyMatch(replica -> replica != old && isUp(replica.broker))) {
+            loop.note("broker " + old.broker + " loses the lead of " + partition + " with unreplicated records");
+            old.epochs.putIfAbsent(partition.leaderEpoch, old.logEnd);
+            for (int segment = 0; segment < 5; segment++) {
+                old.logEnd += 4;
+                old.segments.add(old.logEnd);
+            }
+            old.isInSync = false;
+            moveLeader(partition);
+        }
+        return old;
     }
 
     private void electWhereNeeded() {

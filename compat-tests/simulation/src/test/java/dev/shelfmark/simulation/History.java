@@ -304,13 +304,17 @@ final class History {
         after(down.plusSeconds(12), () -> {});
     }
 
+    /** The new leader lacks records. It may also have some that the others lack, so that an earlier epoch returns. */
     private void electUncleanly(Partition partition) {
-        Replica replica = aReplicaOf(partition);
+        Replica replica = loop.chance(50) ? aReplicaOf(partition) : cluster.deposeWithUnreplicatedRecords(partition);
         replica.isLagging = true;
         after(loop.seconds(3, 30), () -> {
             replica.isLagging = false;
             if (cluster.partitions().contains(partition) && partition.replicas.containsValue(replica)) {
                 cluster.electUncleanly(partition, replica.broker);
+                if (loop.chance(50)) {
+                    after(loop.seconds(0, 15), () -> cause(Fault.FAILOVER_AND_LEADER_MOVE));
+                }
             }
         });
     }

@@ -322,6 +322,57 @@ class ScenariosTest {
     }
 
     @Test
+    @DisplayName("A follower that has seen a lost repair names the partition, although its leader goes on")
+    void aLostRepairThatOnlyAFollowerHasSeen() {
+        Partition partition = ledBy(1);
+        cluster.stop(cluster.process(3));
+        Server before = database.snapshot(Duration.ZERO);
+        cluster.isProducing = false;
+        operator.repair(partition);
+        run(240);
+        cluster.running().forEach(cluster::kill);
+        database.restore(before);
+        startAgain(2);
+        startAgain(3);
+        run(7);
+        cluster.elect(partition, 3);
+        cluster.isProducing = true;
+        run(120);
+
+        assertThat(operator.quarantinesOf(partition)).hasSize(1);
+        assertThat(cluster.running()).allMatch(process -> process.plugin.isReady(partition.id));
+        operator.repairQuarantinedPartitions();
+        run(10);
+        cluster.elect(partition, 2);
+        assertTiering(partition);
+    }
+
+    @Test
+    @DisplayName(
+            "What a follower was told of an earlier epoch, which an unclean election has brought back, is replayed")
+    void anEarlierEpochReturns() {
+        Partition partition = ledBy(1);
+        Replica old = cluster.deposeWithUnreplicatedRecords(partition);
+        long endOfTail = old.logEnd;
+        old.isLagging = true;
+        cluster.elect(partition, 2);
+        run(30);
+        cluster.isProducing = false;
+        run(300);
+        Server before = database.snapshot(Duration.ZERO);
+        old.isLagging = false;
+        cluster.electUncleanly(partition, 1);
+        run(300);
+        assertThat(partition.replica(3).localStart()).isEqualTo(endOfTail);
+
+        database.restore(before);
+        cluster.elect(partition, 3);
+        cluster.isProducing = true;
+
+        assertTiering(partition);
+    }
+
+    @Test
     @DisplayName("A repair voids nothing that the leader has uploaded through a second primary afterwards")
     void aRepairBesideASecondPrimary() {
         Partition single = createTopicWithOneReplica(1);

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.awaitility.Awaitility;
@@ -188,7 +189,12 @@ public abstract class DegradedStoreContract extends PluginContract {
         assertThat(onThread("kafka-rlm-follower-thread-pool-0", () -> replica.highestOffsetForEpoch(orders, 0)))
                 .contains(9L);
         replica.onPartitionLeadershipChanges(Set.of(orders), Set.of());
-        assertThat(replica.highestOffsetForEpoch(orders, 0)).contains(9L);
+        // As the leader, it first raises the head to what it was told.
+        assertThat(Awaitility.await()
+                        .atMost(SLACK)
+                        .ignoreExceptionsInstanceOf(RetriableException.class)
+                        .until(() -> replica.highestOffsetForEpoch(orders, 0), unused -> true))
+                .contains(9L);
     }
 
     @Test

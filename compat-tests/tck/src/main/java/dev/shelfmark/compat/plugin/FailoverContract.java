@@ -148,8 +148,7 @@ public abstract class FailoverContract extends PluginContract {
         assertThat(follower.remoteLogSegmentMetadata(orders, 0, 5)).contains(kept);
         assertThatThrownBy(() -> follower.remoteLogSegmentMetadata(orders, 0, 15))
                 .isInstanceOf(RetriableException.class)
-                .hasMessageContaining(
-                        "it has the offsets up to 9 of leader epoch 0, and this broker has seen them tiered up to 19");
+                .hasMessageContaining("its highest offsets are {0=9}, and this broker has seen {0=19}");
         assertThatThrownBy(() -> follower.nextSegmentWithTxnIndex(orders, 0, 15))
                 .isInstanceOf(RetriableException.class);
         assertThat(follower.addRemoteLogSegmentMetadata(started(orders, 20, 29)))

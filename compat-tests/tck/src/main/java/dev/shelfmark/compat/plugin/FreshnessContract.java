@@ -116,7 +116,8 @@ public abstract class FreshnessContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("A follower's poll sees the latest upload, and its cost does not depend on the leader epochs that it tries")
+    @DisplayName(
+            "A follower's poll sees the latest upload, and its cost does not depend on the leader epochs that it tries")
     void followerPoll() throws Exception {
         CatalogueRemoteLogMetadataManager leader = broker(2);
         CatalogueRemoteLogMetadataManager follower = counted(counted, Map.of());
