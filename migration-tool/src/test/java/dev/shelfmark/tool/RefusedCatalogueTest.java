@@ -25,16 +25,18 @@ final class RefusedCatalogueTest {
 
     private static final String WARNING = "warning  " + Shell.CLUSTER + ": no broker uses the catalogue";
 
-    private static final Map<String, String> ARGUMENTS = Map.of(
-            "state set", " " + Shell.CLUSTER + " ready --note x",
-            "state forget-broker", " " + Shell.CLUSTER + " 1",
-            "state delete", " " + Shell.CLUSTER,
-            "explain", " orders",
-            "clean", " --bucket DIRECTORY --plan DIRECTORY/plan",
-            "report", " --file DIRECTORY/report.html",
-            "restore cluster", " --cluster c --kafka-home DIRECTORY --nodes DIRECTORY/node --to DIRECTORY",
-            "restore finish", " --from DIRECTORY",
-            "restore topic", " --topic orders --to new");
+    private static final Map<String, String> ARGUMENTS = Map.ofEntries(
+            Map.entry("state set", " " + Shell.CLUSTER + " ready --note x"),
+            Map.entry("state forget-broker", " " + Shell.CLUSTER + " 1"),
+            Map.entry("state delete", " " + Shell.CLUSTER),
+            Map.entry("migrate", " --prepare-only"),
+            Map.entry("rollback", " --prepare-only"),
+            Map.entry("explain", " orders"),
+            Map.entry("clean", " --bucket DIRECTORY --plan DIRECTORY/plan"),
+            Map.entry("report", " --file DIRECTORY/report.html"),
+            Map.entry("restore cluster", " --cluster c --kafka-home DIRECTORY --nodes DIRECTORY/node --to DIRECTORY"),
+            Map.entry("restore finish", " --from DIRECTORY"),
+            Map.entry("restore topic", " --topic orders --to new"));
 
     private final Path directory;
     private final Shell shell;

@@ -43,10 +43,9 @@ final class UnreadableProgressTest extends TieredCluster {
 
     @Test
     void theCatalogueStaysClosedUnlessItIsProvedComplete() {
-        assertThat(repair(" --yes").exits(1).err()).contains("stays closed");
+        assertThat(repair(" --yes").exits(1).err()).contains("would stay closed", "Nothing was changed");
 
-        shell.runConfigured("state set " + Shell.CLUSTER + " ready --note x --yes --no-broker-check")
-                .exits(1);
-        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(shell.provider.discardedIn).isEmpty();
+        assertThat(check("").exits(1).out()).contains("REFUSED_BY_BROKER", "the row of broker 2");
     }
 }

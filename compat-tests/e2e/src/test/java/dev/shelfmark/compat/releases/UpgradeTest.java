@@ -158,9 +158,9 @@ class UpgradeTest {
                         segment(ORDERS, 2, COPY_SEGMENT_FINISHED),
                         segment(ORDERS, 3, COPY_SEGMENT_FINISHED),
                         segment(ORDERS, 4, COPY_SEGMENT_STARTED));
-        assertThatThrownBy(() -> broker.highestOffsetForEpoch(LOST, 0))
+        assertThatThrownBy(() -> broker.remoteLogSegmentMetadata(LOST, 0, 0))
                 .as("only the checkpoint file says that this partition had a version")
-                .hasMessageContaining("version 1");
+                .hasMessageContaining("this broker has seen version 1");
     }
 
     private static boolean hasHeartbeat(CatalogueServer catalogue) {

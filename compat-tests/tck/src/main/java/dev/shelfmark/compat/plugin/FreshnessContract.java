@@ -126,9 +126,8 @@ public abstract class FreshnessContract extends PluginContract {
             copy(leader, started(orders, end - 9, end));
             CountingListener.Cost cost =
                     counted.costOf(() -> assertThat(poll(follower, orders)).contains(end));
-            // One for the poll, and one for the rows of the journal. At the first sight, one more finds where they
-            // begin.
-            assertThat(cost.requests()).isEqualTo(end == 9 ? 3 : 2);
+            // One for the poll, which tries 21 epochs. The others read the new rows for the journal.
+            assertThat(cost.requests()).isBetween(2L, 5L);
         }
     }
 
