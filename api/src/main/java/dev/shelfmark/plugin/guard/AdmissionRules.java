@@ -113,7 +113,11 @@ final class AdmissionRules {
         }
         // Revisions begin again in an accepted catalogue, and in one that is imported again.
         boolean beginsAgain = !isSame && (isAccepted || now.cluster().state() == ClusterState.IMPORTING);
-        if (!beginsAgain && now.cluster().revision() < seen.revision()) {
+        // If a lost cutover got further than this broker has seen, it has fenced the topic, and the bridge stops there.
+        boolean staysOnTopic = isSame
+                && seen.source() == SourceOfTruth.TOPIC
+                && now.cluster().state().sourceOfTruth() == SourceOfTruth.TOPIC;
+        if (!beginsAgain && !staysOnTopic && now.cluster().revision() < seen.revision()) {
             // Such a record may name the wrong source of truth.
             return refusal(
                     Kind.OLDER_CATALOGUE,
@@ -148,11 +152,16 @@ final class AdmissionRules {
                 .toList();
     }
 
-    /** Whether the catalogue is the source of truth. {@code restoring} names none, so the previous one still holds. */
-    static boolean isAuthoritative(@Nullable CatalogueCheckpoint seen, Observation now) {
+    /** Returns the source of truth. {@code restoring} names none, but a catalogue that was the source stays it. */
+    static SourceOfTruth sourceOfTruth(@Nullable CatalogueCheckpoint seen, Observation now) {
         SourceOfTruth source = now.cluster().state().sourceOfTruth();
-        return source == SourceOfTruth.CATALOGUE
-                || (source == SourceOfTruth.NOWHERE && seen != null && seen.authoritative());
+        boolean wasCatalogue = seen != null && seen.authoritative();
+        return source == SourceOfTruth.NOWHERE && wasCatalogue ? SourceOfTruth.CATALOGUE : source;
+    }
+
+    /** Whether the catalogue is the source of truth. */
+    static boolean isAuthoritative(@Nullable CatalogueCheckpoint seen, Observation now) {
+        return sourceOfTruth(seen, now) == SourceOfTruth.CATALOGUE;
     }
 
     /**

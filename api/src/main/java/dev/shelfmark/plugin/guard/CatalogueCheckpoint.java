@@ -1,6 +1,7 @@
 package dev.shelfmark.plugin.guard;
 
 import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +26,8 @@ import java.util.TreeSet;
  *
  * @param catalogueId the catalogue's id
  * @param replaced the ids of the catalogues that it replaced
- * @param authoritative whether the catalogue was the source of truth, and not Kafka's metadata topic
+ * @param source the source of truth; the file says {@code yes} for the catalogue, {@code no} for Kafka's metadata topic,
+ *     and {@code unknown} for neither
  * @param revision the revision of the cluster's record
  * @param address where the catalogue was, as {@link dev.shelfmark.store.CatalogueStore#address} says
  * @param counter this broker's counter
@@ -35,7 +37,7 @@ import java.util.TreeSet;
 record CatalogueCheckpoint(
         String catalogueId,
         Set<String> replaced,
-        boolean authoritative,
+        SourceOfTruth source,
         long revision,
         String address,
         long counter,
@@ -88,7 +90,7 @@ record CatalogueCheckpoint(
         return new CatalogueCheckpoint(
                 catalogueId,
                 replaced,
-                values.getOrDefault("source-of-truth", "no").equals("yes"),
+                parseSource(values.getOrDefault("source-of-truth", "no")),
                 Long.parseLong(values.getOrDefault("revision", "0")),
                 values.getOrDefault("address", ""),
                 counters.getOrDefault(brokerId, 0L),
@@ -96,11 +98,27 @@ record CatalogueCheckpoint(
                 values.getOrDefault("server", ""));
     }
 
+    private static SourceOfTruth parseSource(String word) {
+        return switch (word) {
+            case "yes" -> SourceOfTruth.CATALOGUE;
+            case "no" -> SourceOfTruth.TOPIC;
+            default -> SourceOfTruth.NOWHERE;
+        };
+    }
+
+    private String sourceAsWord() {
+        return switch (source) {
+            case CATALOGUE -> "yes";
+            case TOPIC -> "no";
+            case NOWHERE -> "unknown";
+        };
+    }
+
     /** Returns the content of the file. */
     List<String> lines(int brokerId) {
         List<String> lines = new ArrayList<>();
         lines.add("catalogue " + catalogueId);
-        lines.add("source-of-truth " + (authoritative ? "yes" : "no"));
+        lines.add("source-of-truth " + sourceAsWord());
         lines.add("revision " + revision);
         lines.add("address " + address);
         new TreeSet<>(replaced).forEach(id -> lines.add("replaced " + id));
@@ -110,9 +128,14 @@ record CatalogueCheckpoint(
         return lines;
     }
 
+    /** Whether the catalogue was the source of truth. */
+    boolean authoritative() {
+        return source == SourceOfTruth.CATALOGUE;
+    }
+
     /** Whether this catalogue was the source of truth, and is the one that the store has. */
     boolean isAbout(CatalogueProgress progress) {
-        return authoritative && catalogueId.equals(progress.catalogueId());
+        return authoritative() && catalogueId.equals(progress.catalogueId());
     }
 
     /** Returns the ids of all catalogues that were seen. */
@@ -123,7 +146,6 @@ record CatalogueCheckpoint(
     }
 
     CatalogueCheckpoint withCounter(long next) {
-        return new CatalogueCheckpoint(
-                catalogueId, replaced, authoritative, revision, address, next, directoryId, serverId);
+        return new CatalogueCheckpoint(catalogueId, replaced, source, revision, address, next, directoryId, serverId);
     }
 }

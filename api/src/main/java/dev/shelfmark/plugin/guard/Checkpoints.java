@@ -121,7 +121,7 @@ final class Checkpoints {
         seen = new CatalogueCheckpoint(
                 progress.catalogueId(),
                 replaced,
-                AdmissionRules.isAuthoritative(seen, now),
+                AdmissionRules.sourceOfTruth(seen, now),
                 now.cluster().revision(),
                 now.address(),
                 counter,

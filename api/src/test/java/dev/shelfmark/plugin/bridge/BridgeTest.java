@@ -550,7 +550,7 @@ final class BridgeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"BRIDGED,READY", "READY,IMPORTING", "IMPORTING,IMPORTING"})
+    @CsvSource({"BRIDGED,READY", "READY,IMPORTING", "READY,DRAINING_TO_READY", "RESTORING,IMPORTING"})
     void aRevisionThatFallsClosesTheBrokerUntilItIsAccepted(
             ClusterState seen, ClusterState backup, @TempDir Path disk) {
         move(backup);
@@ -576,6 +576,30 @@ final class BridgeTest {
         owner.replaceCatalogueId(cluster, Optional.of(refused), "accepted", Set.of(refused));
         soon(() -> assertThat(broker.isReady(partition)).isTrue());
         broker.close();
+    }
+
+    @Test
+    void aFailoverThatLosesTheDrainingLeavesTheBrokerOnTheTopic() throws Exception {
+        start(ClusterState.IMPORTING);
+        ClusterRecord importing = server.database.clusters().get(0);
+        moveAndAwait(ClusterState.DRAINING_TO_READY);
+        RemoteLogSegmentMetadata segment = started(0);
+        CompletableFuture<Void> waiting = broker.addRemoteLogSegmentMetadata(segment);
+
+        server.database.setBack(importing);
+        revision = importing.revision();
+
+        done(waiting);
+        assertThat(inTopic(segment)).isPresent();
+        assertThat(topic.managers)
+                .as("the topic may be fenced, and only a new manager refuses to answer then")
+                .map(manager -> manager.closed)
+                .containsExactly(true, false);
+
+        moveAndAwait(ClusterState.DRAINING_TO_READY);
+        intoTheCatalogue(segment);
+        moveAndAwait(ClusterState.READY);
+        assertThat(listed()).containsExactly(segment.remoteLogSegmentId().id());
     }
 
     @Test

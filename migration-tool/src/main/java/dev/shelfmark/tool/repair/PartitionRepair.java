@@ -206,13 +206,8 @@ final class PartitionRepair implements Repair {
     }
 
     private void putIntoFence(List<CheckedPartition> partitions) {
-        List<QuarantinedPartition> entries = new ArrayList<>();
-        for (CheckedPartition partition : partitions) {
-            // A recounted head must not end the fence before the rows are repaired.
-            long end = Generations.firstVersionAfter(partition.newestVersion());
-            entries.add(new QuarantinedPartition(
-                    partition.place().key(), partition.place().topic(), Quarantine.underRepair(end)));
-        }
+        List<QuarantinedPartition> entries =
+                partitions.stream().map(CheckedPartition::toFenceEntry).toList();
         long revision = fence.add(entries);
         session.print("brokers keep away from " + Formats.count(entries.size(), "partition")
                 + " until they are repaired, and continue with all others");
