@@ -84,10 +84,13 @@ final class JournalWriter {
                 : ranges.get(ranges.size() - 1).epoch();
     }
 
-    /** Returns the watermark's offset in an epoch, or else in the one before; empty if it has neither. */
+    /**
+     * Returns the offset of the watermark from which an epoch continues. Empty if there is none, and if there are several: an
+     * unclean election has cut one of them off, and the watermark does not say which.
+     */
     private static Map<Integer, Long> lastToldUpTo(int epoch, Watermark watermark) {
-        Map.Entry<Integer, Long> last = watermark.offsets().floorEntry(epoch);
-        return last == null ? Map.of() : Map.ofEntries(last);
+        Map<Integer, Long> told = watermark.offsets().headMap(epoch, true);
+        return told.size() == 1 ? Map.copyOf(told) : Map.of();
     }
 
     private static long offsetOf(Map<Integer, Long> lastTold) {

@@ -1,18 +1,31 @@
 package dev.shelfmark.plugin.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.catalogue.BoundedReads;
+import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
+import dev.shelfmark.catalogue.StoreTrust;
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.plugin.config.PluginEnvironment;
+import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.StateChangeReason;
+import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -87,6 +100,43 @@ class JournalTest {
     }
 
     @Test
+    void anEntryDoesNotStartFromAnEpochThatAnUncleanElectionHasCutOff() throws IOException {
+        Journal journal = start();
+        journal.append(ORDERS, new JournalEntry.Position(Watermark.of(0, 2, 200, now)));
+        journal.append(ORDERS, new JournalEntry.Position(Watermark.of(0, 1, 150, now)));
+        PartitionUpdate update = new PartitionUpdate(PartitionHead.NEW, id -> null);
+        finishUpload(update, SegmentRecord.builder(new UUID(3, 1), 0, 150, LeaderEpochs.of(1, 0)));
+        CatalogueStore store = new InMemoryCatalogueStore(
+                new InMemoryCatalogueStore.Database(Clock.systemUTC()), Retention.NONE, StoreListener.NONE);
+        store.commit(ORDERS, update.commit().orElseThrow());
+        PartitionUpdate next = new PartitionUpdate(update.head(), id -> null);
+        finishUpload(next, SegmentRecord.builder(new UUID(3, 2), 151, 260, LeaderEpochs.of(3, 151)));
+        store.commit(ORDERS, next.commit().orElseThrow());
+        ReadPolicy policy = new ReadPolicy(Duration.ofSeconds(5), Duration.ZERO, true);
+        BoundedReads reads = new BoundedReads(store, StoreTrust.unconditional(), Runnable::run, () -> policy);
+
+        new JournalWriter(journal, reads, Clock.systemUTC()).beforeAcknowledging(ORDERS, next);
+
+        JournalEntry.Uploads entry = journal.uploads(ORDERS).get(0);
+        assertThat(entry.from()).isEmpty();
+        assertThat(entry.segments()).extracting(SegmentRecord::startOffset).containsExactly(0L, 151L);
+    }
+
+    private static void finishUpload(PartitionUpdate update, SegmentRecord.Builder builder) {
+        SegmentRecord segment = builder.state(SegmentState.COPY_SEGMENT_STARTED).build();
+        update.apply("orders", new MetadataEvent.AddSegment(segment));
+        update.apply(
+                "orders",
+                new MetadataEvent.UpdateSegment(
+                        segment.segmentId(),
+                        SegmentState.COPY_SEGMENT_FINISHED,
+                        null,
+                        1,
+                        1,
+                        StateChangeReason.WRITTEN_AGAIN));
+    }
+
+    @Test
     void aJournalOfAnotherCatalogueIsDropped() throws IOException {
         start().append(ORDERS, upload(10));
 
@@ -111,6 +161,24 @@ class JournalTest {
         Files.writeString(file(), Files.readString(file()).replace(",10,19,", ",10,18,"));
 
         assertThat(start().uploads(ORDERS)).containsExactly(upload(20));
+    }
+
+    @Test
+    void whoeverTellsKafkaWaitsForTheSync() throws IOException {
+        Deque<Runnable> writes = new ArrayDeque<>();
+        Journal journal = start("catalogue-1", writes::add);
+        journal.append(ORDERS, upload(10));
+
+        // Only a thread that waits notices an interrupt.
+        Thread.currentThread().interrupt();
+        try {
+            assertThatThrownBy(() -> journal.awaitSync(ORDERS)).hasMessageContaining("waiting for the sync");
+        } finally {
+            Thread.interrupted();
+        }
+
+        writes.remove().run();
+        journal.awaitSync(ORDERS);
     }
 
     @Test
