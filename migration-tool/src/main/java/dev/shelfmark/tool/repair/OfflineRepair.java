@@ -9,6 +9,7 @@ import dev.shelfmark.tool.cli.PartitionFilter;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.cluster.Expiry;
+import dev.shelfmark.tool.cluster.HealingStatus;
 import dev.shelfmark.tool.console.Formats;
 import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.failure.ExitCode;
@@ -68,8 +69,14 @@ record OfflineRepair(
         try (Recovery recovery = closeCatalogue()) {
             awaitBrokers(recovery, brokers);
             Set<PartitionKey> leaderless = leaderlessPartitions();
+            HealingStatus before = checker.readHealingStatus();
             repairRows(recovery, leaderless);
-            requireCoverage(brokers, leaderless);
+            recovery.writeBarrier();
+            if (policy.permits(Permission.LOSE_HISTORY)) {
+                requireNoFailoverSince(before);
+            } else {
+                requireCoverage(brokers, leaderless);
+            }
             unproved = quarantinesOf(leaderless);
             recovery.open(
                     checker.refusals(),
@@ -195,11 +202,15 @@ record OfflineRepair(
         return plan.reasonToStayClosed(clusterId());
     }
 
+    /** Gaps are allowed, so nothing else would show that repaired rows are lost. */
+    private void requireNoFailoverSince(HealingStatus before) {
+        if (before.hasCatalogueId() && !checker.readHealingStatus().hasSameHistoryAs(before)) {
+            throw staysClosed("the database has failed over during the repair; run this again");
+        }
+    }
+
     /** Reads the store as a broker would. The findings have only said what should be there now. */
     private void requireCoverage(Brokers brokers, Set<PartitionKey> leaderless) {
-        if (policy.permits(Permission.LOSE_HISTORY)) {
-            return;
-        }
         List<Coverage.Gap> gaps = gaps(brokers, leaderless);
         if (!gaps.isEmpty()) {
             throw staysClosed("it has no segment for " + Coverage.describe(gaps) + "; run this again for all topics");

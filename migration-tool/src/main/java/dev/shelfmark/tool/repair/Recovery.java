@@ -79,6 +79,14 @@ final class Recovery implements AutoCloseable {
         claim.check();
     }
 
+    /**
+     * Writes a revision of the cluster's record. A failover that loses an earlier write also loses this one, so the next call
+     * fails, and so does {@link #open}. Fails if anybody has touched the record since it was closed.
+     */
+    void writeBarrier() {
+        cluster = records.move(cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
+    }
+
     /** Records that the catalogue agrees with the bucket, and leaves it closed. */
     void markReconciled() {
         cluster = records.move(cluster, ClusterState.RESTORING, CatalogueCondition.RECONCILED, RECONCILED_NOTE);
@@ -91,8 +99,7 @@ final class Recovery implements AutoCloseable {
      * @param unproved the partitions that stay quarantined. From here on only the fence keeps brokers away from them
      */
     void open(Refusals refusals, List<QuarantinedPartition> unproved, PartitionFence fence) {
-        // Fails if anybody has touched the cluster's record since it was closed.
-        cluster = records.move(cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
+        writeBarrier();
         Optional<CatalogueProgress> progress = administration.progress(cluster.clusterId());
         // A catalogue that no broker has used needs an id only for a fence.
         if (progress.isPresent() || !unproved.isEmpty()) {

@@ -77,6 +77,9 @@ public final class MemoryBrokers implements Brokers {
 
     /** Runs before each answer about where logs begin and end. */
     public Runnable onLogRanges = () -> {};
+
+    /** Runs whenever the leaders are asked which offsets are tiered. */
+    public Runnable onTieredOffsets = () -> {};
     /** Done whenever somebody has asked for the topic, before he has the answer. */
     public Runnable onDescribed = () -> {};
     /** Done whenever somebody reads. */
@@ -269,6 +272,12 @@ public final class MemoryBrokers implements Brokers {
     public long firstTimestampSince(TopicPartition partition, long timestampMs) {
         Long first = timestamps.getOrDefault(partition, new TreeSet<>()).ceiling(timestampMs);
         return first == null ? -1 : first;
+    }
+
+    @Override
+    public Map<TopicIdPartition, TieredOffsets> tieredOffsets(Predicate<TopicIdPartition> wanted) {
+        onTieredOffsets.run();
+        return Brokers.super.tieredOffsets(wanted);
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -90,6 +92,43 @@ final class RecoveryTest extends TieredCluster {
                 .containsExactly(
                         DELETE_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED, COPY_SEGMENT_FINISHED, COPY_SEGMENT_FINISHED);
         assertThat(object(orders, halfDeleted, "indexes")).exists();
+    }
+
+    @Test
+    void aFailoverThatLosesTheRepairedRowsAfterTheirProofOpensNothing() {
+        shell.registered();
+        upload(segment(0, 99));
+        localStart(100);
+        brokerRefuses();
+        List<ClusterRecord> closed = new ArrayList<>();
+        shell.provider.beforeRecord = closed::add;
+        shell.brokers.onTieredOffsets = () -> {
+            if (!rows().isEmpty()) {
+                shell.provider.database.setBack(closed.get(0));
+            }
+        };
+
+        repair(" --yes").exits(1);
+
+        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+    }
+
+    @Test
+    void norDoesAFailoverDuringARepairThatAllowsGaps() {
+        shell.registered();
+        upload(segment(0, 99));
+        brokerRefuses();
+        shell.provider.beforeRecord = next -> {
+            if (!rows().isEmpty()) {
+                shell.provider.server = new DatabaseServer("promoted");
+            }
+        };
+
+        assertThat(repair(" --yes --yes-lose-history-of " + Shell.CLUSTER)
+                        .exits(1)
+                        .err())
+                .contains("failed over during the repair");
+        assertThat(state()).isEqualTo(ClusterState.RESTORING);
     }
 
     @Test
