@@ -1,11 +1,15 @@
 package dev.shelfmark.simulation;
 
+import dev.shelfmark.store.PartitionCommit;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.DatabaseServer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The primary, its predecessor, and the faults between them and the brokers. */
@@ -89,6 +93,20 @@ final class Database {
         loop.note("the server is restored from a snapshot");
         primary = snapshot;
         oldPrimary = null;
+    }
+
+    /** Raises a partition's version by one, as the late report of a former leader does. */
+    void commitNothing(PartitionKey key, PartitionHead head) {
+        PartitionHead next = new PartitionHead(
+                head.version() + 1,
+                head.topicName(),
+                head.liveSegments(),
+                head.maxOffsetSpan(),
+                head.deletion(),
+                head.storedOffsets());
+        PartitionCommit commit =
+                new PartitionCommit(head.lastCommit(), next, List.of(), List.of()).stamped(loop.jitter());
+        primary.write(loop.nanoTime(), store -> store.commit(key, commit));
     }
 
     void purgeDeletedRows() {

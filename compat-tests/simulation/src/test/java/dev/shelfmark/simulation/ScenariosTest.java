@@ -373,6 +373,45 @@ class ScenariosTest {
     }
 
     @Test
+    @DisplayName("Late reports take a restored server to the version that the leader has cached, without the rows")
+    void anotherHistoryReachesTheSameVersion() {
+        Partition single = createTopicWithOneReplica(1);
+        run(120);
+        long cachedVersion = operator.head(single).version();
+
+        database.restore(database.snapshot(Duration.ofSeconds(40)));
+        assertThat(operator.head(single).version()).isLessThan(cachedVersion);
+        while (operator.head(single).version() < cachedVersion) {
+            database.commitNothing(single.key(), operator.head(single));
+        }
+
+        assertTiering(single);
+        restart(1, cluster.process(1).disk);
+        assertTiering(single);
+    }
+
+    @Test
+    @DisplayName("A replica that was down while tiering was turned off asks for no offset from before")
+    void aNewGenerationVoidsAWatermark() {
+        Partition partition = ledBy(1);
+        // The entries expire, so no replay could bring the old offsets back.
+        cluster.isProducing = false;
+        loop.runFor(Duration.ofHours(6));
+        cluster.stop(cluster.process(2));
+        cluster.turnTieringOff(partition);
+        run(70);
+        startAgain(2);
+        run(30);
+
+        cluster.elect(partition, 2);
+        cluster.turnTieringOn(partition);
+        cluster.isProducing = true;
+        run(30);
+
+        assertTiering(partition);
+    }
+
+    @Test
     @DisplayName("A repair voids nothing that the leader has uploaded through a second primary afterwards")
     void aRepairBesideASecondPrimary() {
         Partition single = createTopicWithOneReplica(1);
