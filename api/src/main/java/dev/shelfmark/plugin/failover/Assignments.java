@@ -35,6 +35,11 @@ final class Assignments {
         return topicNames.containsKey(key);
     }
 
+    /** Whether Kafka has announced this broker's partitions, and this one is not among them. */
+    boolean isUnassigned(PartitionKey key) {
+        return hasBegun && !isAssigned(key);
+    }
+
     boolean isLed(PartitionKey key) {
         return led.contains(key);
     }

@@ -144,18 +144,30 @@ public final class Failover {
         if (!replayer.isIdle()) {
             return Optional.of("the comparison of its journal with the catalogue");
         }
-        long behind = journal.partitionsBehind();
-        return behind == 0
-                ? Optional.empty()
-                : Optional.of("lost commits of " + behind
-                        + " partitions, which are replayed or repaired while the cluster is ready");
+        List<PartitionKey> behind = partitionsBehind();
+        if (behind.isEmpty()) {
+            return Optional.empty();
+        }
+        PartitionKey first = behind.get(0);
+        String name = assignments.isAssigned(first)
+                ? assignments.topicNameOf(first) + "-" + first.partition()
+                : first.toString();
+        return Optional.of("lost commits of " + behind.size() + " partitions, such as " + name
+                + ", which it replays when it leads them in a ready cluster");
+    }
+
+    private List<PartitionKey> partitionsBehind() {
+        return journal.partitionsBehind().stream()
+                .filter(key -> !assignments.isUnassigned(key))
+                .sorted(KEY_ORDER)
+                .toList();
     }
 
     /** Begins the background work that is due after a poll. Only the polling thread calls it. */
     public void afterPoll() {
         if (nextUpkeep.passed()) {
             nextUpkeep = Deadline.in(UPKEEP_INTERVAL, ticker);
-            journal.expire(key -> assignments.hasBegun() && !assignments.isAssigned(key));
+            journal.expire(assignments::isUnassigned);
             journal.file().retry();
             // No read of Kafka's would show that a deletion is lost.
             replayer.examineSoon(journal.partitionsWith(Kind.DELETIONS));
@@ -242,7 +254,9 @@ public final class Failover {
                 "partitions that wait for a repair",
                 () -> quarantinedPartitions().size());
         metrics.gauge(
-                "partitions-behind", "partitions of which the database has lost uploads", journal::partitionsBehind);
+                "partitions-behind",
+                "partitions of which the database has lost uploads",
+                () -> partitionsBehind().size());
         metrics.gauge("changes-written-again-total", "changes of segments that were replayed", replay::changesReplayed);
         metrics.gauge("journal-records", "entries of the journal", journal::size);
         metrics.gauge(

@@ -212,11 +212,12 @@ final class Journal {
         }
     }
 
-    /** Returns how many partitions were behind when they were last read. */
-    long partitionsBehind() {
-        return partitions.values().stream()
-                .filter(partition -> partition.isBehind)
-                .count();
+    /** Returns the partitions that were behind when they were last read. */
+    List<PartitionKey> partitionsBehind() {
+        return partitions.entrySet().stream()
+                .filter(partition -> partition.getValue().isBehind)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /**

@@ -217,7 +217,7 @@ final class Replayer {
                     key.partition(),
                     key);
         }
-        if (watermark.isReachedBy(head) || !assignments.isAssigned(key)) {
+        if (watermark.isReachedBy(head) || assignments.isUnassigned(key)) {
             journal.onReached(key);
         } else {
             journal.onBehind(key);

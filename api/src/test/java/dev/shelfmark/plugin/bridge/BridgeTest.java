@@ -343,11 +343,30 @@ final class BridgeTest {
 
         move(ClusterState.DRAINING_TO_BRIDGED);
 
-        soon(() -> assertThat(beat().orElseThrow().waitingFor()).contains("lost commits of 1 partitions"));
+        soon(() -> assertThat(beat().orElseThrow().waitingFor())
+                .contains("lost commits of 1 partitions, such as orders-0"));
         assertThat(beat().orElseThrow().acknowledgedRevision()).isEqualTo(revision - 1);
         moveAndAwait(ClusterState.READY);
         soon(() -> assertThat(broker.isReady(partition)).isTrue());
         moveAndAwait(ClusterState.DRAINING_TO_BRIDGED);
+    }
+
+    @Test
+    void norByABrokerThatHasRestartedAndHasNoPartitionsYet(@TempDir Path logs) throws Exception {
+        start(ClusterState.READY, "log.dir", logs.toString());
+        RemoteLogSegmentMetadata segment = started(0);
+        done(broker.addRemoteLogSegmentMetadata(segment));
+        done(broker.updateRemoteLogSegmentMetadata(finished(segment)));
+        broker.close();
+        server.database.loseHead(KafkaMapping.key(cluster, partition));
+        move(ClusterState.DRAINING_TO_BRIDGED);
+
+        try (CatalogueRemoteLogMetadataManager restarted = Plugins.probing(() -> probed)) {
+            restarted.configure(settings("log.dir", logs.toString()));
+
+            soon(() -> assertThat(beat().orElseThrow().waitingFor()).contains("lost commits of 1 partitions"));
+            assertThat(beat().orElseThrow().acknowledgedRevision()).isLessThan(revision);
+        }
     }
 
     @Test

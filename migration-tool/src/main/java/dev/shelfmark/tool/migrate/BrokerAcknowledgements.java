@@ -321,7 +321,7 @@ final class BrokerAcknowledgements {
             if (question == Question.ACKNOWLEDGED) {
                 // No broker acknowledges a revision that the database has lost.
                 run.requireUnchangedRecord();
-                missing.addAll(unexpiredLeases(beats, registered, record, waitedNanos));
+                missing.addAll(goneWithoutAcknowledgement(beats, registered, record, waitedNanos));
             }
             return missing;
         } catch (StoreException.Unavailable | StoreException.OutcomeUnknown e) {
@@ -334,8 +334,8 @@ final class BrokerAcknowledgements {
         }
     }
 
-    /** Returns the brokers that are gone without an acknowledgement, but may still write under their lease. */
-    private List<Missing> unexpiredLeases(
+    /** Returns those that still matter: before a rollback all, and otherwise those that may write under their lease. */
+    private List<Missing> goneWithoutAcknowledgement(
             Map<Integer, BrokerHeartbeat> beats,
             Map<Integer, Boolean> registered,
             ClusterRecord record,
@@ -345,10 +345,15 @@ final class BrokerAcknowledgements {
             boolean serves = registered.getOrDefault(beat.brokerId(), false);
             long left = beat.lease().plus(MARGIN).toNanos() - waitedNanos;
             boolean hasAcknowledged = acknowledges(beat, record) && !hasUnchangedHeartbeat(beat.brokerId(), beat);
-            if (!serves && !run.options.absent.contains(beat.brokerId()) && !hasAcknowledged && left > 0) {
-                String line = "broker " + beat.brokerId() + " is down or frozen; it may still write for another "
-                        + (Duration.ofNanos(left).toSeconds() + 1) + " s";
-                missing.add(new Missing(line, true));
+            if (serves || hasAcknowledged || run.options.absent.contains(beat.brokerId())) {
+                continue;
+            }
+            String gone = "broker " + beat.brokerId() + " is down or frozen; ";
+            if (record.state() == ClusterState.DRAINING_TO_BRIDGED) {
+                missing.add(new Missing(gone + "only its journal shows whether the catalogue has lost commits", true));
+            } else if (left > 0) {
+                long seconds = Duration.ofNanos(left).toSeconds() + 1;
+                missing.add(new Missing(gone + "it may still write for another " + seconds + " s", true));
             }
         }
         return missing;

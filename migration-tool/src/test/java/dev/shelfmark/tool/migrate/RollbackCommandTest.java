@@ -106,6 +106,20 @@ class RollbackCommandTest extends MigratingCluster {
     }
 
     @Test
+    void aBrokerThatStopsBeforeItHasComparedItsJournalIsWaitedFor() {
+        shell.provider.beforeRecord = next -> {
+            if (next.state() == ClusterState.DRAINING_TO_BRIDGED) {
+                brokers.stopAfterNextBeat(Shell.CLUSTER, 3);
+                shell.brokers.registered.put(3, false);
+            }
+        };
+        deadline = "3";
+
+        assertThat(rollback().exits(1).err()).contains("broker 3 is down or frozen; only its journal shows");
+        assertThat(now().state()).isEqualTo(ClusterState.READY);
+    }
+
+    @Test
     void brokersThatAreAllBackOnKafkasManagerStayFenced() {
         brokers.modes.clear();
         minutes = "0";
