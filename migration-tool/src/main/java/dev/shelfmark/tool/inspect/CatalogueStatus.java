@@ -7,7 +7,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.cluster.BrokerProblems;
-import dev.shelfmark.tool.cluster.HealingStatus;
+import dev.shelfmark.tool.cluster.QuarantineStatus;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.SourceOfTruthNotice;
 import dev.shelfmark.tool.cluster.StateMeaning;
@@ -54,9 +54,9 @@ record CatalogueStatus(List<Statement> ofCluster, Map<Integer, Statement> ofLead
         if (!ofCluster.isEmpty()) {
             return new CatalogueStatus(ofCluster, ofLeaders, List.of());
         }
-        HealingStatus healing = HealingStatus.read(administration, topic.clusterId());
+        QuarantineStatus quarantineStatus = QuarantineStatus.read(administration, topic.clusterId());
 
-        return new CatalogueStatus(List.of(), ofLeaders, explainQuarantines(healing, listing, topic));
+        return new CatalogueStatus(List.of(), ofLeaders, explainQuarantines(quarantineStatus, listing, topic));
     }
 
     private static Set<Integer> leadersOf(TopicLookup.Topic topic) {
@@ -67,12 +67,12 @@ record CatalogueStatus(List<Statement> ofCluster, Map<Integer, Statement> ofLead
     }
 
     private static List<Statement> explainQuarantines(
-            HealingStatus healing, CatalogueListing listing, TopicLookup.Topic topic) {
+            QuarantineStatus quarantineStatus, CatalogueListing listing, TopicLookup.Topic topic) {
         Map<String, List<Integer>> byCause = new TreeMap<>();
         for (PartitionKey key : topic.keys()) {
-            List<Quarantine> quarantines = healing.readQuarantines(listing, key);
+            List<Quarantine> quarantines = quarantineStatus.readQuarantines(listing, key);
             if (!quarantines.isEmpty()) {
-                byCause.computeIfAbsent(HealingStatus.describe(quarantines), unused -> new ArrayList<>())
+                byCause.computeIfAbsent(QuarantineStatus.describe(quarantines), unused -> new ArrayList<>())
                         .add(key.partition());
             }
         }
@@ -82,13 +82,13 @@ record CatalogueStatus(List<Statement> ofCluster, Map<Integer, Statement> ofLead
                 "QUARANTINED: " + name(partitions) + ", because " + cause
                         + ". Brokers neither upload, delete nor read its tiered data. Rows may be missing, so the remote"
                         + " figures below may be too low.",
-                "Run '" + HealingStatus.REPAIR_COMMAND + "', which brings the rows back.",
+                "Run '" + QuarantineStatus.REPAIR_COMMAND + "', which brings the rows back.",
                 partitions)));
-        if (healing.omitted() > 0) {
+        if (quarantineStatus.omitted() > 0) {
             statements.add(Statement.of(
                     Situation.QUARANTINED,
                     "Brokers have quarantined more partitions than they can name, so any of this topic may be one.",
-                    "Run '" + HealingStatus.REPAIR_COMMAND + "'."));
+                    "Run '" + QuarantineStatus.REPAIR_COMMAND + "'."));
         }
         return statements;
     }

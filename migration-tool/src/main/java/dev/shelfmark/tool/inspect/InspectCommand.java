@@ -6,7 +6,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.tool.cli.PartitionFilter;
 import dev.shelfmark.tool.cli.SelectionOptions;
 import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.cluster.HealingStatus;
+import dev.shelfmark.tool.cluster.QuarantineStatus;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.SourceOfTruthNotice;
 import dev.shelfmark.tool.console.Formats;
@@ -51,13 +51,13 @@ public abstract class InspectCommand extends ToolCommand {
         if (Refusals.read(administration, clusterId, context().now()).isCatalogueRefused()) {
             return Optional.of("brokers refuse the catalogue of cluster " + clusterId);
         }
-        HealingStatus healing = HealingStatus.read(administration, clusterId);
-        return healing.describeQuarantines(listing, filter()::selects);
+        QuarantineStatus quarantineStatus = QuarantineStatus.read(administration, clusterId);
+        return quarantineStatus.describeQuarantines(listing, filter()::selects);
     }
 
     private void warnOfMissingRows(String why) {
         mayLackRows = true;
-        err().println("warning: rows may be missing, because " + why + "; '" + HealingStatus.REPAIR_COMMAND
+        err().println("warning: rows may be missing, because " + why + "; '" + QuarantineStatus.REPAIR_COMMAND
                 + "' brings them back");
     }
 

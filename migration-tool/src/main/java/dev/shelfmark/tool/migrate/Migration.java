@@ -14,7 +14,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Coverage;
-import dev.shelfmark.tool.cluster.HealingStatus;
+import dev.shelfmark.tool.cluster.QuarantineStatus;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.console.Formats;
@@ -96,7 +96,7 @@ final class Migration {
                         .cluster(clusterId)
                         .filter(cluster -> cluster.state() == ClusterState.READY)
                         .flatMap(ready ->
-                                HealingStatus.read(administration, clusterId).describeQuarantines(store.listing())))
+                                QuarantineStatus.read(administration, clusterId).describeQuarantines(store.listing())))
                 .map(refusal -> Obstacle.error(Obstacle.Kind.CATALOGUE_REFUSED, refusal, RECOVERY));
     }
 

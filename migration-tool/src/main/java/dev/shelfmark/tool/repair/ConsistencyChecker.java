@@ -6,7 +6,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.PartitionFilter;
 import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cluster.HealingStatus;
+import dev.shelfmark.tool.cluster.QuarantineStatus;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.console.Formats;
@@ -154,8 +154,8 @@ public final class ConsistencyChecker {
         return state() == ClusterState.READY && !refusals().isCatalogueRefused();
     }
 
-    HealingStatus readHealingStatus() {
-        return HealingStatus.read(sources.administration(), sources.clusterId());
+    QuarantineStatus readQuarantineStatus() {
+        return QuarantineStatus.read(sources.administration(), sources.clusterId());
     }
 
     /** Fails unless the cluster is ready. */

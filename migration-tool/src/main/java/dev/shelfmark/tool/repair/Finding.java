@@ -6,7 +6,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.bucket.StoredSegment;
-import dev.shelfmark.tool.cluster.HealingStatus;
+import dev.shelfmark.tool.cluster.QuarantineStatus;
 import dev.shelfmark.tool.failure.CommandException;
 import java.time.Instant;
 import java.util.Arrays;
@@ -92,7 +92,7 @@ public record Finding(
     }
 
     static Finding ofQuarantines(Place place, List<Quarantine> quarantines) {
-        return of(FindingType.QUARANTINED, place, HealingStatus.describe(quarantines));
+        return of(FindingType.QUARANTINED, place, QuarantineStatus.describe(quarantines));
     }
 
     boolean isQuarantine() {

@@ -12,7 +12,7 @@ import dev.shelfmark.tool.bucket.Bucket;
 import dev.shelfmark.tool.bucket.SegmentName;
 import dev.shelfmark.tool.bucket.StoredObject;
 import dev.shelfmark.tool.cli.Workers;
-import dev.shelfmark.tool.cluster.HealingStatus;
+import dev.shelfmark.tool.cluster.QuarantineStatus;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.failure.CommandException;
@@ -31,18 +31,18 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
     private static final int BATCH = 200;
 
     /** Returns the status of each cluster of the catalogue, by id. Fails unless all are ready, and used by their brokers. */
-    static Map<String, HealingStatus> requireReadyClusters(ConsistencyChecker checker) {
+    static Map<String, QuarantineStatus> requireReadyClusters(ConsistencyChecker checker) {
         StoreAdministration administration = checker.sources().administration();
-        Map<String, HealingStatus> statuses = new HashMap<>();
+        Map<String, QuarantineStatus> statuses = new HashMap<>();
         for (ClusterRecord cluster : checker.sources().listing().clusters()) {
             String id = cluster.clusterId();
-            HealingStatus healing = HealingStatus.read(administration, id);
+            QuarantineStatus quarantineStatus = QuarantineStatus.read(administration, id);
             if (cluster.state() != ClusterState.READY) {
                 throw untrusted(id, "is " + StateMeaning.name(cluster.state()));
             } else if (Refusals.read(administration, id, checker.now()).isCatalogueRefused()) {
                 throw untrusted(id, "has brokers that refuse the catalogue");
             }
-            statuses.put(id, healing);
+            statuses.put(id, quarantineStatus);
         }
         return statuses;
     }
@@ -60,7 +60,7 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
      */
     void delete(List<Finding> findings, Consumer<Finding> deleted) {
         for (List<Finding> batch : Lists.partition(findings, BATCH)) {
-            Map<String, HealingStatus> clusters = requireReadyClusters(checker);
+            Map<String, QuarantineStatus> clusters = requireReadyClusters(checker);
             for (Finding finding : batch) {
                 SegmentName name = finding.objects().name();
                 if (clusters.entrySet().stream()
@@ -73,7 +73,7 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
     }
 
     /** Whether a cluster has a live row of a segment, or may have lost one. */
-    private boolean mayNeed(String cluster, HealingStatus healing, SegmentName name) {
+    private boolean mayNeed(String cluster, QuarantineStatus quarantineStatus, SegmentName name) {
         CatalogueListing listing = checker.sources().listing();
         PartitionKey key = new PartitionKey(cluster, name.topicId(), name.partition());
         AtomicBoolean live = new AtomicBoolean();
@@ -81,7 +81,8 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
                 key,
                 new Selection.ById(Set.of(name.segmentId())),
                 row -> live.set(row.state().live()));
-        return live.get() || !healing.quarantinesAt(key, head.version()).isEmpty();
+        return live.get()
+                || !quarantineStatus.quarantinesAt(key, head.version()).isEmpty();
     }
 
     /** A new or rewritten object means that somebody is uploading or restoring the segment. */

@@ -9,7 +9,7 @@ import dev.shelfmark.tool.cli.PartitionFilter;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.cluster.Expiry;
-import dev.shelfmark.tool.cluster.HealingStatus;
+import dev.shelfmark.tool.cluster.QuarantineStatus;
 import dev.shelfmark.tool.console.Formats;
 import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.failure.ExitCode;
@@ -69,7 +69,7 @@ record OfflineRepair(
         try (Recovery recovery = closeCatalogue()) {
             awaitBrokers(recovery, brokers);
             Set<PartitionKey> leaderless = leaderlessPartitions();
-            HealingStatus before = checker.readHealingStatus();
+            QuarantineStatus before = checker.readQuarantineStatus();
             repairRows(recovery, leaderless);
             recovery.writeBarrier();
             if (policy.permits(Permission.LOSE_HISTORY)) {
@@ -203,8 +203,8 @@ record OfflineRepair(
     }
 
     /** Gaps are allowed, so nothing else would show that repaired rows are lost. */
-    private void requireNoFailoverSince(HealingStatus before) {
-        if (before.hasCatalogueId() && !checker.readHealingStatus().hasSameHistoryAs(before)) {
+    private void requireNoFailoverSince(QuarantineStatus before) {
+        if (before.hasCatalogueId() && !checker.readQuarantineStatus().hasSameHistoryAs(before)) {
             throw staysClosed("the database has failed over during the repair; run this again");
         }
     }

@@ -9,7 +9,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
-import dev.shelfmark.tool.cluster.HealingStatus;
+import dev.shelfmark.tool.cluster.QuarantineStatus;
 import dev.shelfmark.tool.console.Formats;
 import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.failure.ExitCode;
@@ -36,7 +36,7 @@ final class PartitionRepair implements Repair {
     private final RepairPolicy policy;
     private final BrokerWait brokerWait;
     private final PartitionFence fence;
-    private final HealingStatus atStart;
+    private final QuarantineStatus atStart;
     private final Set<PartitionKey> damaged;
 
     private final Set<PartitionKey> attempted = new HashSet<>();
@@ -59,7 +59,7 @@ final class PartitionRepair implements Repair {
         this.policy = policy;
         this.brokerWait = brokerWait;
         this.damaged = damaged;
-        this.atStart = checker.topics().healing();
+        this.atStart = checker.topics().quarantineStatus();
         this.fence = new PartitionFence(
                 checker.sources().administration(),
                 Objects.requireNonNull(checker.sources().brokers()),
@@ -121,7 +121,7 @@ final class PartitionRepair implements Repair {
 
     /** A run may have been killed between opening a partition and taking it out. */
     private void removeOpenPartitionsFromFence() {
-        HealingStatus status = readStatus();
+        QuarantineStatus status = readStatus();
         fence.remove(fence.partitions().stream()
                 .map(QuarantinedPartition::key)
                 .filter(key ->
@@ -132,7 +132,7 @@ final class PartitionRepair implements Repair {
     /** Returns as many partitions as the fence has room for. Brokers name more of them as the first ones open. */
     private List<PartitionKey> nextBatch() {
         boolean areAllNamed = brokerWait.until(() -> {
-            HealingStatus status = readStatus();
+            QuarantineStatus status = readStatus();
             return status.omitted() == 0 || !pending(status).isEmpty();
         });
         if (!areAllNamed && !checker.sources().filter().isPartial()) {
@@ -154,7 +154,7 @@ final class PartitionRepair implements Repair {
         return batch;
     }
 
-    private List<PartitionKey> pending(HealingStatus status) {
+    private List<PartitionKey> pending(QuarantineStatus status) {
         Stream<PartitionKey> quarantined = status.namedPartitions().stream()
                 .filter(key -> !attempted.contains(key) && !damaged.contains(key))
                 .filter(checker.topics()::isSelected)
@@ -235,7 +235,7 @@ final class PartitionRepair implements Repair {
                                 why -> addFailure(partition.place(), "stays quarantined", why),
                                 () -> complete.add(partition.place())));
 
-        HealingStatus status = readStatus();
+        QuarantineStatus status = readStatus();
         Set<PartitionKey> proved = new HashSet<>();
         for (Finding.Place place : complete) {
             PartitionHead head = heads.get(place.key());
@@ -259,7 +259,8 @@ final class PartitionRepair implements Repair {
     }
 
     /** Returns the version that ends all quarantines of a partition, also those that brokers have not named. */
-    private static long openingVersion(HealingStatus status, PartitionKey key, PartitionHead head, Instant proofBegan) {
+    private static long openingVersion(
+            QuarantineStatus status, PartitionKey key, PartitionHead head, Instant proofBegan) {
         long version = Generations.begin(head.version(), proofBegan);
         for (Quarantine quarantine : status.quarantinesAt(key, head.version())) {
             version = Math.max(version, quarantine.requiredVersion());
@@ -268,8 +269,8 @@ final class PartitionRepair implements Repair {
     }
 
     /** Fails after a failover: it may have lost repaired rows, and the listing of the bucket is older than it. */
-    private HealingStatus readStatus() {
-        HealingStatus status = checker.readHealingStatus();
+    private QuarantineStatus readStatus() {
+        QuarantineStatus status = checker.readQuarantineStatus();
         if (!status.hasSameHistoryAs(atStart)) {
             throw CommandException.refused("the database has failed over during the repair; run this again");
         }

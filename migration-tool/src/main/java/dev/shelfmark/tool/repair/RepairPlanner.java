@@ -43,7 +43,7 @@ record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPol
             return new OnlineRepair(session, checker, policy);
         }
         // Whoever vouches for all topics has no brokers, and expects a closed catalogue.
-        if (checker.topics().healing().hasCatalogueId()
+        if (checker.topics().quarantineStatus().hasCatalogueId()
                 && checker.sources().bucketOwnership() == BucketOwnership.KNOWN_TOPICS) {
             requireRecoverable(plan.reasonToRecover(), CatalogueMode.IN_USE);
             return new PartitionRepair(session, checker, policy, brokerWait, damaged);

@@ -66,7 +66,7 @@ final class SnapshotReader {
                             topics.topic(
                                     key.topicId(),
                                     () -> topicNameIn(objects)
-                                            .or(() -> topics.healing().topicNameOf(key))),
+                                            .or(() -> topics.quarantineStatus().topicNameOf(key))),
                             readRows(partition),
                             logs.getOrDefault(key, LogRange.UNKNOWN),
                             tiered.apply(key),

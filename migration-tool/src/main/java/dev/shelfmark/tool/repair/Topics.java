@@ -12,7 +12,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.bucket.ObjectName;
 import dev.shelfmark.tool.cluster.Actor;
-import dev.shelfmark.tool.cluster.HealingStatus;
+import dev.shelfmark.tool.cluster.QuarantineStatus;
 import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.kafka.Brokers;
 import dev.shelfmark.tool.kafka.LogRange;
@@ -64,7 +64,7 @@ final class Topics {
     private final ConsistencyChecker.Sources sources;
     private final @Nullable Brokers brokers;
     private final boolean ownsAllTopics;
-    private final HealingStatus healing;
+    private final QuarantineStatus quarantineStatus;
     private final Map<UUID, Topic> topics = new HashMap<>();
     private final Map<PartitionKey, PartitionSummary> partitions = new LinkedHashMap<>();
     private final Set<UUID> ofOtherClusters = new HashSet<>();
@@ -82,7 +82,7 @@ final class Topics {
         this.ownsAllTopics = sources.bucketOwnership() == BucketOwnership.ALL_TOPICS;
         this.sources = sources;
         this.brokers = sources.brokers();
-        this.healing = HealingStatus.read(sources.administration(), sources.clusterId());
+        this.quarantineStatus = QuarantineStatus.read(sources.administration(), sources.clusterId());
         CatalogueListing listing = sources.listing();
         for (ClusterRecord cluster : listing.clusters()) {
             String id = cluster.clusterId();
@@ -170,7 +170,7 @@ final class Topics {
                 .filter(partition -> partition.liveSegments() > 0)
                 .forEach(partition -> ids.remove(partition.key().topicId()));
         inBucket.forEach(key -> ids.remove(key.topicId()));
-        healing.namedPartitions().forEach(key -> ids.remove(key.topicId()));
+        quarantineStatus.namedPartitions().forEach(key -> ids.remove(key.topicId()));
         return ids;
     }
 
@@ -234,8 +234,8 @@ final class Topics {
     }
 
     /** What brokers have said about failovers and quarantines, before the partitions were listed. */
-    HealingStatus healing() {
-        return healing;
+    QuarantineStatus quarantineStatus() {
+        return quarantineStatus;
     }
 
     /** The quarantines of a partition at its listed version. */
@@ -245,7 +245,7 @@ final class Topics {
 
     /** The quarantines of a partition at this version. */
     List<Quarantine> quarantinesAt(PartitionKey key, long version) {
-        return healing.quarantinesAt(key, version);
+        return quarantineStatus.quarantinesAt(key, version);
     }
 
     /** Whether the brokers say that a partition's topic does not exist any more. */
@@ -275,7 +275,7 @@ final class Topics {
         // The catalogue's order first, because it is nearly the one that a pass sorts them into.
         Set<PartitionKey> keys = new LinkedHashSet<>(partitions.keySet());
         keys.addAll(tieredWithLeader());
-        healing.namedPartitions().stream()
+        quarantineStatus.namedPartitions().stream()
                 .filter(key -> !quarantinesOf(key).isEmpty())
                 .forEach(keys::add);
         return keys.stream().filter(this::isSelected).toList();

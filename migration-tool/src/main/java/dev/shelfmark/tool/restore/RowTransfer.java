@@ -25,7 +25,7 @@ import dev.shelfmark.tool.cli.StoreHandle;
 import dev.shelfmark.tool.cli.ToolContext;
 import dev.shelfmark.tool.cli.Workers;
 import dev.shelfmark.tool.cluster.ClusterRecords;
-import dev.shelfmark.tool.cluster.HealingStatus;
+import dev.shelfmark.tool.cluster.QuarantineStatus;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.console.Formats;
@@ -110,8 +110,8 @@ final class RowTransfer {
     }
 
     private void requireNoQuarantine(String clusterId) {
-        HealingStatus healing = HealingStatus.read(administration, clusterId);
-        Optional<String> why = healing.describeQuarantines(store.listing());
+        QuarantineStatus quarantineStatus = QuarantineStatus.read(administration, clusterId);
+        Optional<String> why = quarantineStatus.describeQuarantines(store.listing());
         if (why.isPresent()) {
             throw CommandException.refused(
                     why.get() + ". So the catalogue of cluster " + clusterId + " may lack segments;"

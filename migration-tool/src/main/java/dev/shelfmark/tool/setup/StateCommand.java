@@ -7,7 +7,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.cli.ToolCommand;
 import dev.shelfmark.tool.cluster.BrokerProblems;
 import dev.shelfmark.tool.cluster.ClusterRecords;
-import dev.shelfmark.tool.cluster.HealingStatus;
+import dev.shelfmark.tool.cluster.QuarantineStatus;
 import dev.shelfmark.tool.cluster.Refusals;
 import dev.shelfmark.tool.cluster.StateMeaning;
 import dev.shelfmark.tool.console.Column;
@@ -88,17 +88,17 @@ public final class StateCommand extends ToolCommand {
                     .forEach(beat -> err().println("warning  " + id + ": broker " + beat.brokerId() + " waits for "
                             + beat.waitingFor()));
             if (cluster.state() == ClusterState.READY && !refusals.isCatalogueRefused()) {
-                printHealing(id, HealingStatus.read(administration, id));
+                printQuarantines(id, QuarantineStatus.read(administration, id));
             }
         }
         print(CLUSTERS, clusters, ClusterRecords.NO_CLUSTER);
     }
 
-    private void printHealing(String clusterId, HealingStatus healing) {
+    private void printQuarantines(String clusterId, QuarantineStatus quarantineStatus) {
 
-        healing.describeQuarantines(target().listing()).ifPresent(which -> {
+        quarantineStatus.describeQuarantines(target().listing()).ifPresent(which -> {
             err().println("warning  " + clusterId + ": " + which);
-            err().println("next     " + clusterId + ": run '" + HealingStatus.REPAIR_COMMAND + "'");
+            err().println("next     " + clusterId + ": run '" + QuarantineStatus.REPAIR_COMMAND + "'");
         });
     }
 

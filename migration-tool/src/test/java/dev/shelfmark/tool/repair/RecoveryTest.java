@@ -20,7 +20,7 @@ import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.cluster.ClusterRecords;
-import dev.shelfmark.tool.cluster.HealingStatus;
+import dev.shelfmark.tool.cluster.QuarantineStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -441,7 +441,7 @@ final class RecoveryTest extends TieredCluster {
     }
 
     private boolean isQuarantined(AuditFixture partition) {
-        return !HealingStatus.read(shell.provider.administration(), Shell.CLUSTER)
+        return !QuarantineStatus.read(shell.provider.administration(), Shell.CLUSTER)
                 .readQuarantines(shell.store().listing(), partition.key())
                 .isEmpty();
     }

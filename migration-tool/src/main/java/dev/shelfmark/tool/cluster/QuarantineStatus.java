@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The partitions that brokers have quarantined, or that a repair has locked, as of one read. */
-public final class HealingStatus {
+public final class QuarantineStatus {
 
     /** What ends a quarantine. */
     public static final String REPAIR_COMMAND = "shelfmark repair --bootstrap-server ... --bucket ...";
@@ -37,7 +37,7 @@ public final class HealingStatus {
     private final Map<PartitionKey, String> topicNames = new HashMap<>();
     private int omitted;
 
-    private HealingStatus(@Nullable CatalogueProgress progress) {
+    private QuarantineStatus(@Nullable CatalogueProgress progress) {
         this.progress = progress;
         if (progress != null) {
             progress.fence().partitions().forEach(this::add);
@@ -48,8 +48,8 @@ public final class HealingStatus {
     }
 
     /** Reads the status of a cluster. It says nothing while brokers refuse the catalogue: ask {@link Refusals} too. */
-    public static HealingStatus read(StoreAdministration administration, String clusterId) {
-        return new HealingStatus(
+    public static QuarantineStatus read(StoreAdministration administration, String clusterId) {
+        return new QuarantineStatus(
                 Refusals.readableProgress(administration, clusterId).orElse(null));
     }
 
@@ -78,7 +78,7 @@ public final class HealingStatus {
     }
 
     /** Whether both are about the same catalogue on the same server. */
-    public boolean hasSameHistoryAs(HealingStatus other) {
+    public boolean hasSameHistoryAs(QuarantineStatus other) {
         return progress != null
                 && other.progress != null
                 && progress.catalogueId().equals(other.progress.catalogueId())
