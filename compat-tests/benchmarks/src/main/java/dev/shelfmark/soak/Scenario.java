@@ -11,6 +11,9 @@ interface Scenario extends AutoCloseable {
     /** Causes the faults. The run's traffic continues until this returns. */
     void disturb(SoakRun run);
 
+    /** Removes the objects that the faults may leave without a row. Every other object must have one. */
+    default void removeLeftovers(SoakRun run) {}
+
     /** Makes further checks at the end, when the cluster is quiet. */
     default void check(SoakRun run) {}
 

@@ -4,10 +4,12 @@ import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.soak.FailoverScenario.Casualties;
+import dev.shelfmark.soak.FailoverScenario.Route;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -48,14 +50,18 @@ public final class Soak implements Callable<Integer> {
             names = "--failovers",
             paramLabel = "N",
             description = "Instead of the other faults, fails PostgreSQL over N times to an asynchronous standby that"
-                    + " lacks acknowledged commits. The brokers must heal the catalogue. Ignores --minutes.")
+                    + " lacks acknowledged commits. No record may be lost, and no repair needed. Ignores --minutes.")
     private int failovers;
 
     @Option(
             names = "--kill-broker",
-            description =
-                    "With --failovers: also kills a broker at each failover, and then runs 'shelfmark repair' once.")
+            description = "With --failovers: also kills a broker at each failover, and all brokers at every third.")
     private boolean killBroker;
+
+    @Option(
+            names = "--pgbouncer",
+            description = "With --failovers: brokers connect through the installed PgBouncer, in transaction mode.")
+    private boolean pgbouncer;
 
     private Soak() {}
 
@@ -72,8 +78,9 @@ public final class Soak implements Callable<Integer> {
             throw new CommandLine.ParameterException(
                     new CommandLine(this), "--failovers needs --store postgres, and excludes --plant");
         }
-        if (killBroker && failovers <= 0) {
-            throw new CommandLine.ParameterException(new CommandLine(this), "--kill-broker needs --failovers");
+        if ((killBroker || pgbouncer) && failovers <= 0) {
+            throw new CommandLine.ParameterException(
+                    new CommandLine(this), "--kill-broker and --pgbouncer need --failovers");
         }
         System.out.println("Seed " + seed);
         List<String> faults = failovers > 0 ? runFailovers() : runOutages();
@@ -82,12 +89,21 @@ public final class Soak implements Callable<Integer> {
     }
 
     private List<String> runFailovers() {
-        Casualties casualties = killBroker ? Casualties.DATABASE_AND_BROKER : Casualties.DATABASE;
+        List<Casualties> rounds =
+                IntStream.rangeClosed(1, failovers).mapToObj(this::casualties).toList();
+        Route route = pgbouncer ? Route.PGBOUNCER : Route.DIRECT;
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
-                Scenario scenario = new FailoverScenario(catalogue, failovers, casualties, seed);
+                Scenario scenario = new FailoverScenario(catalogue, rounds, route, seed);
                 SoakRun run = new SoakRun(catalogue, scenario)) {
             return run.findFaults();
         }
+    }
+
+    private Casualties casualties(int failover) {
+        if (!killBroker) {
+            return Casualties.NO_BROKER;
+        }
+        return failover % 3 == 0 ? Casualties.ALL_BROKERS : Casualties.ONE_BROKER;
     }
 
     private List<String> runOutages() {

@@ -17,10 +17,14 @@ import dev.shelfmark.store.TextualId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -39,8 +43,8 @@ final class SoakRun implements AutoCloseable {
     private static final int EXPIRED_SEGMENTS = 10;
     private static final int RECORDS_PER_SEGMENT = 40;
 
-    /** A new leader deletes the same amount again if the one before it did not finish its deletions. */
-    private static final int LEAST_KEPT_RECORDS = (KEPT_SEGMENTS - 4 * EXPIRED_SEGMENTS) * RECORDS_PER_SEGMENT;
+    /** Two leaders may upload the same records, and Kafka counts both. One batch that is deleted twice is more. */
+    private static final int LEAST_KEPT_RECORDS = (KEPT_SEGMENTS - EXPIRED_SEGMENTS / 2) * RECORDS_PER_SEGMENT;
 
     private final CatalogueServer catalogue;
     private final Scenario scenario;
@@ -49,6 +53,10 @@ final class SoakRun implements AutoCloseable {
     private final TieredTopic shortened;
     private final long begin;
     private final List<String> found = new CopyOnWriteArrayList<>();
+
+    /** Each step of the traffic holds the read lock. */
+    private final ReadWriteLock traffic = new ReentrantReadWriteLock(true);
+
     private volatile boolean scenarioEnded;
 
     /** Starts the brokers and creates the topics. */
@@ -121,34 +129,61 @@ final class SoakRun implements AutoCloseable {
         }
     }
 
+    /** Holds the traffic back during an outage of all brokers, which may last longer than clients wait. */
+    void withoutTraffic(Runnable outage) {
+        holding(traffic.writeLock(), outage);
+    }
+
+    private void step(Runnable request) {
+        holding(traffic.readLock(), request);
+    }
+
+    private static void holding(Lock lock, Runnable work) {
+        lock.lock();
+        try {
+            work.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private void writeAndRead(Ledger ledger) {
         while (running()) {
             for (int i = 0; i < 10; i++) {
-                ledger.write(20);
+                step(() -> ledger.write(20));
                 pause(Duration.ofMillis(100));
             }
-            ledger.verify();
+            step(ledger::verify);
         }
     }
 
     /** Retention may never delete more than the topic's settings allow, also while the database is away. */
     private void watchRetention(TieredTopic topic) {
+        LongSummaryStatistics keptRecords = new LongSummaryStatistics();
         try (Ledger ledger = new Ledger(topic, 0)) {
-            ledger.write(KEPT_SEGMENTS * RECORDS_PER_SEGMENT);
+            step(() -> ledger.write(KEPT_SEGMENTS * RECORDS_PER_SEGMENT));
             for (int second = 0; running(); second++) {
                 if (second % 8 == 0) {
-                    retain(topic, KEPT_SEGMENTS + EXPIRED_SEGMENTS);
-                    ledger.write(EXPIRED_SEGMENTS * RECORDS_PER_SEGMENT);
+                    step(() -> retain(topic, KEPT_SEGMENTS + EXPIRED_SEGMENTS));
+                    step(() -> ledger.write(EXPIRED_SEGMENTS * RECORDS_PER_SEGMENT));
                 } else if (second % 8 == 4) {
-                    retain(topic, KEPT_SEGMENTS);
+                    step(() -> retain(topic, KEPT_SEGMENTS));
                 }
-                TierOffsets now = topic.await(0, "answering", offsets -> true);
-                if (now.end() - now.start() < LEAST_KEPT_RECORDS) {
-                    throw new AssertionError("retention has deleted too much: " + now);
-                }
+                step(() -> keptRecords.accept(requireEnoughRecords(topic)));
                 pause(Duration.ofSeconds(1));
             }
+            note("retention by size has always kept at least " + keptRecords.getMin() + " of " + ledger.size()
+                    + " records");
         }
+    }
+
+    private static long requireEnoughRecords(TieredTopic topic) {
+        TierOffsets now = topic.await(0, "answering", offsets -> true);
+        long records = now.end() - now.start();
+        if (records < LEAST_KEPT_RECORDS) {
+            throw new AssertionError("retention has deleted too much: " + now);
+        }
+        return records;
     }
 
     private static void retain(TieredTopic topic, int segments) {
@@ -181,6 +216,7 @@ final class SoakRun implements AutoCloseable {
 
     /** Restarted brokers have nothing in memory: every answer comes from the database. */
     private void checkQuietCluster(List<Ledger> ledgers) {
+        scenario.removeLeftovers(this);
         note("no more faults; restart the brokers and read everything");
         cluster.brokers().forEach(cluster::restart);
         int records = 0;

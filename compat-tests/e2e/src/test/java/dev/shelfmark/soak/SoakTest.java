@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.servers.PgBouncer;
+import dev.shelfmark.soak.FailoverScenario.Casualties;
+import dev.shelfmark.soak.FailoverScenario.Route;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,19 +36,21 @@ final class SoakTest {
     }
 
     @Test
-    void brokersHealFailoversWithoutACommand() {
-        assertThat(faultsOfFailovers(2, FailoverScenario.Casualties.DATABASE)).isEmpty();
-    }
-
-    @Test
-    void oneRepairEndsAFailoverInWhichABrokerDied() {
-        assertThat(faultsOfFailovers(1, FailoverScenario.Casualties.DATABASE_AND_BROKER))
+    void failoversNeedNoRepairWhicheverBrokersDie() {
+        assertThat(faultsOfFailovers(Route.DIRECT, Casualties.NO_BROKER, Casualties.ONE_BROKER, Casualties.ALL_BROKERS))
                 .isEmpty();
     }
 
-    private static List<String> faultsOfFailovers(int failovers, FailoverScenario.Casualties casualties) {
+    @Test
+    void failoversBehindPgBouncerNeedNoRepair() {
+        PgBouncer.abortIfMissing();
+        assertThat(faultsOfFailovers(Route.PGBOUNCER, Casualties.ONE_BROKER, Casualties.ALL_BROKERS))
+                .isEmpty();
+    }
+
+    private static List<String> faultsOfFailovers(Route route, Casualties... rounds) {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
-                FailoverScenario scenario = new FailoverScenario(catalogue, failovers, casualties, SEED);
+                FailoverScenario scenario = new FailoverScenario(catalogue, List.of(rounds), route, SEED);
                 SoakRun run = new SoakRun(catalogue, scenario)) {
             return run.findFaults();
         }
