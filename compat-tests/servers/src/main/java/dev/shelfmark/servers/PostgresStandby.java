@@ -58,6 +58,14 @@ public final class PostgresStandby implements AutoCloseable {
         standby.start();
     }
 
+    /** Crashes the primary and promotes the standby at its own address. Returns the standby. Cannot be repeated. */
+    public LocalPostgres promoteAtOwnAddress() {
+        primary.crash();
+        standby.start();
+        standby.promote();
+        return standby;
+    }
+
     private static void startAsStandby(LocalPostgres server, String upstream) {
         try {
             Files.writeString(server.data().resolve("standby.signal"), "");

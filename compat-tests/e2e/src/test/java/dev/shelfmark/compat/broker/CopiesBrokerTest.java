@@ -69,7 +69,7 @@ final class CopiesBrokerTest {
     }
 
     @Test
-    void aBrokerWithoutCheckpointsRefusesAnEmptyCatalogue() throws IOException {
+    void aBrokerWithoutItsFilesRefusesAnEmptyCatalogue() throws IOException {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = on(catalogue).startAfter(clusterId -> registerAndCopy(catalogue, clusterId))) {
             String empty = catalogue.server().url(COPY);
@@ -81,13 +81,13 @@ final class CopiesBrokerTest {
             Broker broker = cluster.broker(1);
             broker.stop();
             Files.delete(broker.data().resolve("shelfmark-catalogue-checkpoint"));
-            Files.delete(broker.data().resolve("shelfmark-partitions-checkpoint"));
+            Files.delete(broker.journal());
 
             broker.configure("rlmm.config.jdbc.url", empty);
             broker.start();
             cluster.awaitUp(broker);
 
-            awaitLine(broker, "was rolled back from version 1 to 0");
+            awaitLine(broker, "is quarantined, because the database has lost commits");
             SingleBroker.stays(
                     "the log start", () -> assertThat(topic.offsets(0).start()).isZero());
         }
@@ -124,10 +124,7 @@ final class CopiesBrokerTest {
         }
     }
 
-    /**
-     * Copies the database before a broker has written to it. With a broker's mark in it, the copy would be taken for a
-     * failover, and the whole cluster would be refused before any partition is read.
-     */
+    /** Copies the database before a broker has written to it. */
     private static void registerAndCopy(JdbcCatalogue catalogue, String clusterId) {
         catalogue.register(clusterId);
         copyDatabase(catalogue);

@@ -2,6 +2,8 @@ package dev.shelfmark.compat.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -10,22 +12,27 @@ import org.junit.jupiter.api.Test;
 /** The catalogue has lost a partition, for example by a truncated table or an incomplete restore. */
 abstract class LostRecordsScenarios {
 
-    /** If the answer is "nothing is tiered", Kafka permanently moves the log start to the first local offset. */
+    /**
+     * If the answer is "nothing is tiered", Kafka permanently moves the log start to the first local offset. Both journals
+     * are lost too, so nobody can replay.
+     */
     @Test
-    void theLogStartStaysWhereItIsAfterARestartAndAnElection(TwoBrokers brokers) {
+    void theLogStartStaysWhereItIsAfterARestartAndAnElection(TwoBrokers brokers) throws IOException {
         TieredTopic topic = brokers.create(TopicSpec.named("loses-records", 1, 2));
         try (Ledger ledger = new Ledger(topic, 0)) {
             ledger.write(600);
             assertThat(topic.awaitTiered(0).hasRemoteOnly()).isTrue();
             Set<String> objects = topic.remoteSegments(0);
-            Broker leader = brokers.broker(1);
-            leader.stop();
-            topic.awaitLeader(0, next -> next.id() == 2);
+            List<Broker> replicas = brokers.cluster().brokers();
+            for (Broker replica : replicas) {
+                replica.stop();
+                Files.delete(replica.journal());
+            }
 
             brokers.loseHead(topic);
 
-            leader.start();
-            brokers.cluster().awaitUp(leader);
+            replicas.forEach(Broker::start);
+            replicas.forEach(brokers.cluster()::awaitUp);
             topic.awaitInSync(0, Set.of(1, 2));
             for (int next : List.of(1, 2)) {
                 topic.lead(0, next, List.of(next, 3 - next));

@@ -7,7 +7,6 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.tools.attach.VirtualMachine;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
-import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.servers.Ports;
 import dev.shelfmark.store.SegmentState;
 import java.io.IOException;
@@ -65,8 +64,9 @@ final class ObservabilityBrokerTest {
                 .collect(Collectors.toCollection(TreeSet::new));
         int exporter = Ports.free();
         HttpServer checked = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        JdbcCatalogue catalogue = JdbcCatalogue.start();
         try (SingleBroker single = new SingleBroker(
-                        JdbcCatalogue::start,
+                        () -> catalogue,
                         Map.of(
                                 "rlmm.config.cache.leader.max.staleness.ms", "200",
                                 "rlmm.config.cache.outage.max.staleness.ms", "15000",
@@ -81,7 +81,12 @@ final class ObservabilityBrokerTest {
             eventually(
                     "a broker that is not registered",
                     () -> assertThat(prometheus.fired()).contains("ShelfmarkNotReady"));
+            catalogue.register(single.cluster().clusterId());
+            damageAPartition(single, catalogue);
+            eventually(
+                    "the quarantine", () -> assertThat(prometheus.fired()).contains("ShelfmarkPartitionsQuarantined"));
             serve(checked, check(single));
+            breakJournal(single.broker());
             provoke(single, prometheus);
             eventually("every alert", () -> assertThat(prometheus.fired()).isEqualTo(alerts));
             for (String query : new ObjectMapper()
@@ -171,25 +176,29 @@ final class ObservabilityBrokerTest {
         }
     }
 
-    private static void quarantine(SingleBroker single) {
-        TieredTopic topic = single.cluster().create(TopicSpec.named("beheaded", 1));
+    /** Nothing can be appended to a directory, and no file replaces it. */
+    private static void breakJournal(Broker broker) throws IOException {
+        Files.delete(broker.journal());
+        Files.createDirectory(broker.journal());
+    }
+
+    /** Makes a head count a segment that has no row. No journal replays that. */
+    private static void damageAPartition(SingleBroker single, JdbcCatalogue catalogue) {
+        TieredTopic topic = single.cluster().create(TopicSpec.named("damaged", 1));
         try (Ledger ledger = new Ledger(topic, 0)) {
             ledger.write(300);
             topic.awaitTiered(0);
-            TopicIdPartition partition = new TopicIdPartition(topic.id(), topic.partition(0));
-            single.catalogue().loseHead(KafkaMapping.key(single.cluster().clusterId(), partition));
+            catalogue.server().execute(JdbcCatalogue.DATABASE, """
+                    update shelfmark.topic_partition set live_segments = live_segments + 1, version = version + 1
+                    where topic_name = 'damaged'
+                    """);
             ledger.write(100);
         }
-        eventually(
-                "the quarantine",
-                () -> assertThat(single.broker().logLines("partitions are quarantined"))
-                        .isNotEmpty());
     }
 
     /** The check's metrics for a catalogue with an unfinished upload, an overdue purge, a gap and a quarantine. */
     private String check(SingleBroker single) throws IOException {
         String cluster = single.cluster().clusterId();
-        single.catalogue().register(cluster);
         TopicIdPartition elsewhere = new TopicIdPartition(Uuid.randomUuid(), new TopicPartition("elsewhere", 0));
         UUID deleted = UUID.randomUUID();
         single.catalogue()
@@ -202,7 +211,6 @@ final class ObservabilityBrokerTest {
                                 Events.updated(deleted, SegmentState.DELETE_SEGMENT_FINISHED, LONG_AGO),
                                 Events.added(UUID.randomUUID(), 0, 9, LONG_AGO)));
         writeGap(single);
-        quarantine(single);
         Path file = directory.resolve("shelfmark.prom");
         ShelfmarkCommand.in(
                         directory,

@@ -50,13 +50,16 @@ final class OnlyLocalBrokerTest {
         long known = writeAndAwaitUploads(topic, ledger);
         RecoveryBrokerTest.copy(catalogue.server(), JdbcCatalogue.DATABASE, "backup");
         long latest = writeAndAwaitUploads(topic, ledger);
-        // The broker would heal a backup that it finds ready, so it must not see this one before it is closed.
+        // An open broker would replay its journal, so it is closed first, and does not see the backup before that is
+        // too.
         Broker leader = topic.leader(0);
+        close(topic.cluster());
+        TwoBrokers.eventually(
+                "the broker to close",
+                () -> assertThat(leader.logLines("is being restored")).isNotEmpty());
         leader.pause();
         RecoveryBrokerTest.copy(catalogue.server(), "backup", JdbcCatalogue.DATABASE);
-        String close = "state set " + topic.cluster().clusterId() + " restoring --yes --note backup --config "
-                + directory.resolve(ShelfmarkCommand.CONFIG);
-        ShelfmarkCommand.inProcess(Clock.systemUTC(), close.split(" ", -1)).exits(0);
+        close(topic.cluster());
         leader.resume();
 
         assertThat(run(topic, "repair --yes --no-bucket-check").exits(1).output())
@@ -69,6 +72,12 @@ final class OnlyLocalBrokerTest {
         TwoBrokers.eventually(
                 "the broker to open",
                 () -> assertThat(run(topic, "explain orders").output()).doesNotContain("Next:"));
+    }
+
+    private void close(TestCluster cluster) {
+        String line = "state set " + cluster.clusterId() + " restoring --yes --note backup --config "
+                + directory.resolve(ShelfmarkCommand.CONFIG);
+        ShelfmarkCommand.inProcess(Clock.systemUTC(), line.split(" ", -1)).exits(0);
     }
 
     /** Kafka has deleted every segment, so the catalogue no longer counts their offsets as tiered. */

@@ -64,9 +64,10 @@ class RecoveryBrokerTest {
 
             copy(catalogue.server(), JdbcCatalogue.DATABASE, "backup");
             site.work();
-            // A broker that has restarted does not remember what the backup lacks.
+            // Without its journal the broker cannot replay, as with a backup that is older than the journal.
             Runnable restoreWhileDown = () -> {
                 cluster.broker(1).stop();
+                FileTrees.delete(cluster.broker(1).journal());
                 restoreBackup.run();
                 site.startBroker();
             };
@@ -90,9 +91,17 @@ class RecoveryBrokerTest {
                 TableBackup.delete(catalogue.ownerSettings());
                 backup.restore();
                 site.startBroker();
+            };
+            site.healFrom(goBack);
+
+            // No journal has a recovery, so from now on the broker refuses the backup.
+            site.follow(CLOSE, DATABASE);
+            site.work();
+            Runnable goBackBeforeTheRecovery = () -> {
+                goBack.run();
                 site.awaitRefusal();
             };
-            site.recoverFrom(goBack, DATABASE);
+            site.recoverFrom(goBackBeforeTheRecovery, DATABASE);
             site.work();
             site.verify();
         }
@@ -226,7 +235,7 @@ class RecoveryBrokerTest {
                     .toList();
         }
 
-        /** Waits until running brokers have written again what a disaster has lost. No command is run. */
+        /** Waits until the brokers have replayed what a disaster has lost. No command is run. */
         void healFrom(Runnable disaster) {
             List<SegmentRecord> rows = liveRows(kept);
             long start = expiring.offsets(0).start();
@@ -417,7 +426,7 @@ class RecoveryBrokerTest {
                     "the broker's refusal",
                     () -> assertThat(shelfmark("shelfmark state --config owner.properties")
                                     .output())
-                            .contains("refuses the catalogue"));
+                            .contains("but this broker has worked with"));
         }
 
         private void awaitInSync(Integer... brokers) {
@@ -433,7 +442,7 @@ class RecoveryBrokerTest {
         }
 
         /** Runs the commands of these sections, which must succeed, and returns what they print. */
-        private String follow(String... sections) throws IOException {
+        String follow(String... sections) throws IOException {
             StringBuilder output = new StringBuilder();
             for (String section : sections) {
                 LostCluster.commands(section).forEach(command -> output.append(run(command)));

@@ -10,6 +10,8 @@ import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.CommitId;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import java.net.URLClassLoader;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -81,7 +84,7 @@ class RollingUpgradeTest {
         CatalogueServer catalogue = releasedCatalogue(store);
         StoreAdministration administration = closeLater(catalogue.administration());
         RemoteLogMetadataManager first = restart(1, old, catalogue);
-        restart(2, old, catalogue);
+        TopicIdPartition writtenByOld = uploadTo(restart(2, old, catalogue));
         startLoad();
         awaitOldBrokers(administration, 2);
 
@@ -93,16 +96,30 @@ class RollingUpgradeTest {
         RemoteLogMetadataManager second = restart(2, THIS_BUILD, catalogue);
         awaitOldBrokers(administration, 1);
 
-        TopicIdPartition foundByOld = loseHead(catalogue, first);
-        awaitRefused(second, foundByOld, "rolled back");
-        TopicIdPartition foundByNew = loseHead(catalogue, second);
-        awaitRefused(first, foundByNew, "rolled back");
+        TopicIdPartition foundByOld = uploadTo(first);
+        loseHead(catalogue, foundByOld);
+        awaitRefused(first, foundByOld, "rolled back");
 
-        restart(1, THIS_BUILD, catalogue);
+        // The old release has left a version, and no rows to replay. It follows the new leader's quarantine.
+        loseHead(catalogue, writtenByOld);
+        second.onPartitionLeadershipChanges(Set.of(writtenByOld), Set.of());
+        awaitRefused(second, writtenByOld, "has lost commits");
+        awaitRefused(first, writtenByOld, "rolled back");
+
+        if (catalogue instanceof JdbcCatalogue) {
+            assertThat(shelfmark("upgrade-schema").exits(1).output())
+                    .contains("still run release 0.2: broker 1 of cluster " + CLUSTER + ".");
+            assertThat(administration.schema().current()).isEqualTo(2);
+        }
+
+        awaitRefused(restart(1, THIS_BUILD, catalogue), foundByOld, "has lost commits");
         awaitOldBrokers(administration, 0);
         shelfmark("upgrade-schema").exits(0);
         awaitUploads();
         assertThat(administration.schema().pending()).isEmpty();
+        assertThat(betweenSteps(() -> stampsOfEachBroker(catalogue)))
+                .doesNotHaveDuplicates()
+                .doesNotContain(CommitId.NO_STAMP);
 
         stopLoad();
         RemoteLogMetadataManager added = ready(start(THIS_BUILD, catalogue, 3));
@@ -111,8 +128,19 @@ class RollingUpgradeTest {
                         .toIterable()
                         .hasSize(uploads.get())
                         .allMatch(segment -> segment.state() == COPY_SEGMENT_FINISHED));
-        awaitRefused(added, foundByOld, "rolled back");
-        awaitRefused(added, foundByNew, "rolled back");
+        awaitRefused(second, writtenByOld, "has lost commits");
+    }
+
+    /** Returns the partition's stamp now, and after an upload of each broker. */
+    private List<Long> stampsOfEachBroker(CatalogueServer catalogue) throws Exception {
+        PartitionKey key = KafkaMapping.key(CLUSTER, orders);
+        List<Long> stamps =
+                new ArrayList<>(List.of(catalogue.head(key).lastCommit().stamp()));
+        for (int i = 0; i < working.size(); i++) {
+            assertThat(uploadAndRead()).isTrue();
+            stamps.add(catalogue.head(key).lastCommit().stamp());
+        }
+        return stamps;
     }
 
     /** Stops a broker if it runs, and starts it with a build. The other one works on. */
@@ -197,15 +225,16 @@ class RollingUpgradeTest {
         return catalogue;
     }
 
-    /** Returns a partition that this broker has written, and then found rolled back. */
-    private static TopicIdPartition loseHead(CatalogueServer catalogue, RemoteLogMetadataManager broker)
-            throws Exception {
-        TopicIdPartition lost = partition("lost");
-        broker.onPartitionLeadershipChanges(Set.of(), Set.of(lost));
-        UpgradeTest.upload(broker, lost, 0);
-        catalogue.loseHead(KafkaMapping.key(CLUSTER, lost));
-        awaitRefused(broker, lost, "version 1");
-        return lost;
+    /** Returns a new partition, in which this broker has begun an upload. */
+    private static TopicIdPartition uploadTo(RemoteLogMetadataManager broker) throws Exception {
+        TopicIdPartition partition = partition("lost");
+        broker.onPartitionLeadershipChanges(Set.of(), Set.of(partition));
+        UpgradeTest.upload(broker, partition, 0);
+        return partition;
+    }
+
+    private static void loseHead(CatalogueServer catalogue, TopicIdPartition partition) {
+        catalogue.loseHead(KafkaMapping.key(CLUSTER, partition));
     }
 
     private RemoteLogMetadataManager start(Callable<RemoteLogMetadataManager> build, CatalogueServer catalogue, int id)
@@ -232,7 +261,7 @@ class RollingUpgradeTest {
     }
 
     private static void awaitRefused(RemoteLogMetadataManager broker, TopicIdPartition partition, String inMessage) {
-        SOON.untilAsserted(() -> assertThatThrownBy(() -> broker.highestOffsetForEpoch(partition, 0))
+        SOON.untilAsserted(() -> assertThatThrownBy(() -> broker.remoteLogSegmentMetadata(partition, 0, 0))
                 .isInstanceOf(RetriableException.class)
                 .hasMessageContaining(inMessage));
     }
