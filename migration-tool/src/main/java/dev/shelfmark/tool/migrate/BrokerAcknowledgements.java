@@ -350,7 +350,8 @@ final class BrokerAcknowledgements {
             }
             String gone = "broker " + beat.brokerId() + " is down or frozen; ";
             if (record.state() == ClusterState.DRAINING_TO_BRIDGED) {
-                missing.add(new Missing(gone + "only its journal shows whether the catalogue has lost commits", true));
+                missing.add(new Missing(
+                        gone + "only its journal shows whether the catalogue has lost commits: start it", true));
             } else if (left > 0) {
                 long seconds = Duration.ofNanos(left).toSeconds() + 1;
                 missing.add(new Missing(gone + "it may still write for another " + seconds + " s", true));

@@ -9,7 +9,6 @@ import dev.shelfmark.tool.cli.PartitionFilter;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Coverage;
 import dev.shelfmark.tool.cluster.Expiry;
-import dev.shelfmark.tool.cluster.QuarantineStatus;
 import dev.shelfmark.tool.console.Formats;
 import dev.shelfmark.tool.failure.CommandException;
 import dev.shelfmark.tool.failure.ExitCode;
@@ -69,14 +68,9 @@ record OfflineRepair(
         try (Recovery recovery = closeCatalogue()) {
             awaitBrokers(recovery, brokers);
             Set<PartitionKey> leaderless = leaderlessPartitions();
-            QuarantineStatus before = checker.readQuarantineStatus();
             repairRows(recovery, leaderless);
             recovery.writeBarrier();
-            if (policy.permits(Permission.LOSE_HISTORY)) {
-                requireNoFailoverSince(before);
-            } else {
-                requireCoverage(brokers, leaderless);
-            }
+            requireCoverage(brokers, leaderless);
             unproved = quarantinesOf(leaderless);
             recovery.open(
                     checker.refusals(),
@@ -202,15 +196,11 @@ record OfflineRepair(
         return plan.reasonToStayClosed(clusterId());
     }
 
-    /** Gaps are allowed, so nothing else would show that repaired rows are lost. */
-    private void requireNoFailoverSince(QuarantineStatus before) {
-        if (before.hasCatalogueId() && !checker.readQuarantineStatus().hasSameHistoryAs(before)) {
-            throw staysClosed("the database has failed over during the repair; run this again");
-        }
-    }
-
     /** Reads the store as a broker would. The findings have only said what should be there now. */
     private void requireCoverage(Brokers brokers, Set<PartitionKey> leaderless) {
+        if (policy.permits(Permission.LOSE_HISTORY)) {
+            return;
+        }
         List<Coverage.Gap> gaps = gaps(brokers, leaderless);
         if (!gaps.isEmpty()) {
             throw staysClosed("it has no segment for " + Coverage.describe(gaps) + "; run this again for all topics");

@@ -8,10 +8,12 @@ import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.tool.cluster.ClusterRecords;
 import dev.shelfmark.tool.cluster.Heartbeats;
 import dev.shelfmark.tool.cluster.Refusals;
+import dev.shelfmark.tool.failure.CommandException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,9 @@ final class Recovery implements AutoCloseable {
     private final RenewedClaim claim;
     private ClusterRecord cluster;
 
+    /** The server on which the catalogue was closed. Only a catalogue that has an id reports one. */
+    private final Optional<DatabaseServer> server;
+
     /** Closes a cluster's catalogue. Registers the cluster if it is unknown. */
     Recovery(
             StoreAdministration administration,
@@ -54,6 +59,7 @@ final class Recovery implements AutoCloseable {
                     cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
             // Not before: only this recovery's proof can stand in for the closures and quarantines that go.
             administration.discardUnreadableProgress(clusterId);
+            server = readServer();
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -80,15 +86,25 @@ final class Recovery implements AutoCloseable {
     }
 
     /**
-     * Writes a revision of the cluster's record. A failover that loses an earlier write also loses this one, so the next call
-     * fails, and so does {@link #open}. Fails if anybody has touched the record since it was closed.
+     * Makes sure that no failover loses this recovery's writes unnoticed. It fails after one, and if anybody has touched the
+     * cluster's record. A later failover that loses an earlier write also loses the revision that this writes, and then the
+     * next change of the record fails.
      */
     void writeBarrier() {
         cluster = records.move(cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
+        if (server.isPresent() && readServer().map(server.get()::differsFrom).orElse(true)) {
+            throw CommandException.refused(
+                    "the catalogue stays closed: the database has failed over during the repair; run this again");
+        }
+    }
+
+    private Optional<DatabaseServer> readServer() {
+        return administration.progress(cluster.clusterId()).map(CatalogueProgress::server);
     }
 
     /** Records that the catalogue agrees with the bucket, and leaves it closed. */
     void markReconciled() {
+        writeBarrier();
         cluster = records.move(cluster, ClusterState.RESTORING, CatalogueCondition.RECONCILED, RECONCILED_NOTE);
     }
 
@@ -107,6 +123,7 @@ final class Recovery implements AutoCloseable {
         }
         if (!unproved.isEmpty()) {
             fence.add(unproved);
+            writeBarrier();
         }
         cluster = records.move(cluster, ClusterState.READY, CatalogueCondition.RECONCILED, RECONCILED_NOTE);
     }

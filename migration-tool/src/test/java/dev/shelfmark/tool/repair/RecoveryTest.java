@@ -34,6 +34,8 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code shelfmark repair} on a catalogue that is lost, or older than the bucket. */
 final class RecoveryTest extends TieredCluster {
@@ -113,21 +115,22 @@ final class RecoveryTest extends TieredCluster {
         assertThat(state()).isEqualTo(ClusterState.RESTORING);
     }
 
-    @Test
-    void norDoesAFailoverDuringARepairThatAllowsGaps() {
-        shell.registered();
-        upload(segment(0, 99));
-        brokerRefuses();
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void norDoesAnEarlierFailover(boolean asksBrokers) {
+        shell.registered(ClusterState.RESTORING);
+        shell.store().initCatalogueId(Shell.CLUSTER, "id");
+        whole(segment(0, 99));
+        upload(segment(100, 199));
         shell.provider.beforeRecord = next -> {
-            if (!rows().isEmpty()) {
+            if (rows().size() == 2) {
                 shell.provider.server = new DatabaseServer("promoted");
             }
         };
 
-        assertThat(repair(" --yes --yes-lose-history-of " + Shell.CLUSTER)
-                        .exits(1)
-                        .err())
-                .contains("failed over during the repair");
+        Shell.Result result = asksBrokers ? repair(" --yes") : offline("repair --yes");
+
+        assertThat(result.exits(1).err()).contains("failed over during the repair");
         assertThat(state()).isEqualTo(ClusterState.RESTORING);
     }
 
