@@ -33,7 +33,9 @@
   </scm>
 
   <modules>
-    <module>api</module>
+    <module>api/spi</module>
+    <module>api/catalogue</module>
+    <module>api/plugin</module>
     <module>compat-tests/tck</module>
     <module>compat-tests/servers</module>
     <module>jdbc-store</module>
@@ -172,12 +174,22 @@
 
       <dependency>
         <groupId>dev.shelfmark</groupId>
-        <artifactId>shelfmark-api</artifactId>
+        <artifactId>shelfmark-benchmarks</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.shelfmark</groupId>
-        <artifactId>shelfmark-benchmarks</artifactId>
+        <artifactId>shelfmark-catalogue</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.shelfmark</groupId>
+        <artifactId>shelfmark-plugin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.shelfmark</groupId>
+        <artifactId>shelfmark-spi</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -22,7 +22,13 @@
   <dependencies>
     <dependency>
       <groupId>dev.shelfmark</groupId>
-      <artifactId>shelfmark-api</artifactId>
+      <artifactId>shelfmark-spi</artifactId>
+    </dependency>
+    <!-- The store is shipped with the plugin, but compiled without it. -->
+    <dependency>
+      <groupId>dev.shelfmark</groupId>
+      <artifactId>shelfmark-plugin</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

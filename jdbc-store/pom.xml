@@ -26,7 +26,13 @@
     </dependency>
     <dependency>
       <groupId>dev.shelfmark</groupId>
-      <artifactId>shelfmark-api</artifactId>
+      <artifactId>shelfmark-spi</artifactId>
+    </dependency>
+    <!-- The store is shipped with the plugin, but compiled without it. -->
+    <dependency>
+      <groupId>dev.shelfmark</groupId>
+      <artifactId>shelfmark-plugin</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.jdbi</groupId>

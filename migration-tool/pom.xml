@@ -31,7 +31,7 @@
     </dependency>
     <dependency>
       <groupId>dev.shelfmark</groupId>
-      <artifactId>shelfmark-api</artifactId>
+      <artifactId>shelfmark-catalogue</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -23,7 +23,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.shelfmark</groupId>
-      <artifactId>shelfmark-api</artifactId>
+      <artifactId>shelfmark-plugin</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- Only for starting PostgreSQL, so its other dependencies are excluded. -->

@@ -24,7 +24,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.shelfmark</groupId>
-      <artifactId>shelfmark-api</artifactId>
+      <artifactId>shelfmark-plugin</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -23,7 +23,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.shelfmark</groupId>
-      <artifactId>shelfmark-api</artifactId>
+      <artifactId>shelfmark-plugin</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

@@ -35,7 +35,9 @@ final class PluginDirectoryIT {
                         "geantyref",
                         "jdbi3-core",
                         "postgresql",
-                        "shelfmark-api",
+                        "shelfmark-catalogue",
+                        "shelfmark-plugin",
+                        "shelfmark-spi",
                         "shelfmark-jdbc-store");
     }
 

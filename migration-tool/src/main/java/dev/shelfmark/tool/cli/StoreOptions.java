@@ -2,7 +2,6 @@ package dev.shelfmark.tool.cli;
 
 import dev.shelfmark.kafka.NearestName;
 import dev.shelfmark.kafka.Placeholders;
-import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.tool.failure.CommandException;
@@ -69,7 +68,7 @@ final class StoreOptions {
             Placeholders.refuseUnresolved(settings, "");
             settings.putAll(login);
             Retention retention = new Retention(
-                    retention(file, RlmmConfig.DELETED_RETENTION_MS), retention(file, RlmmConfig.HISTORY_RETENTION_MS));
+                    retention(file, Retention.DELETED_SEGMENTS_SETTING), retention(file, Retention.HISTORY_SETTING));
             return new StoreHandle(provider, provider.configDef().parse(settings), retention, context, err);
         } catch (ConfigException e) {
             throw CommandException.usage(config + ": " + e.getMessage(), e);

@@ -80,7 +80,7 @@ class BrokerThreadTest {
     }
 
     private static String row(String thread) throws IOException {
-        try (Stream<String> lines = Files.lines(Path.of("..", "docs", "ARCHITECTURE.md"))) {
+        try (Stream<String> lines = Files.lines(Path.of("..", "..", "docs", "ARCHITECTURE.md"))) {
             List<String> rows =
                     lines.filter(line -> line.startsWith("| " + thread)).toList();
             assertThat(rows).as("rows of " + thread).hasSize(1);

@@ -6,11 +6,12 @@
     <groupId>dev.shelfmark</groupId>
     <artifactId>shelfmark</artifactId>
     <version>0.3.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>shelfmark-api</artifactId>
-  <name>Shelfmark: plugin, catalogue and store SPI</name>
-  <description>The RemoteLogMetadataManager, the catalogue with its rules, and the interface of stores.</description>
+  <artifactId>shelfmark-plugin</artifactId>
+  <name>Shelfmark: plugin</name>
+  <description>The RemoteLogMetadataManager that a broker loads.</description>
 
   <properties>
     <!-- A test that fails once has found a race. -->
@@ -19,8 +20,8 @@
 
   <dependencies>
     <dependency>
-      <groupId>com.github.ben-manes.caffeine</groupId>
-      <artifactId>caffeine</artifactId>
+      <groupId>dev.shelfmark</groupId>
+      <artifactId>shelfmark-catalogue</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

@@ -51,8 +51,6 @@ public final class RlmmConfig {
     public static final String MIGRATION_MODE = "migration.mode";
     public static final String MIGRATION_LEASE_MS = "migration.lease.ms";
     public static final String MIGRATION_WRITE_WAIT_MS = "migration.write.wait.ms";
-    public static final String DELETED_RETENTION_MS = "deleted.segments.retention.ms";
-    public static final String HISTORY_RETENTION_MS = "history.retention.ms";
     public static final String PURGE_INTERVAL_MS = "purge.interval.ms";
     public static final String CLOSE_TIMEOUT_MS = "close.timeout.ms";
 
@@ -226,14 +224,14 @@ public final class RlmmConfig {
                                 + "take, in milliseconds, including the wait during a cutover or rollback. After "
                                 + "that the write fails.")
                 .define(
-                        DELETED_RETENTION_MS,
+                        Retention.DELETED_SEGMENTS_SETTING,
                         LONG,
                         7 * DAY_MS,
                         atLeastMs(60_000),
                         MEDIUM,
                         "How long the record of a deleted segment is kept for audits, in milliseconds.")
                 .define(
-                        HISTORY_RETENTION_MS,
+                        Retention.HISTORY_SETTING,
                         LONG,
                         7 * DAY_MS,
                         atLeastMs(0),
@@ -388,7 +386,7 @@ public final class RlmmConfig {
 
     /** Returns how long the records of deleted segments and the history are kept. */
     public Retention retention() {
-        return new Retention(duration(DELETED_RETENTION_MS), duration(HISTORY_RETENTION_MS));
+        return new Retention(duration(Retention.DELETED_SEGMENTS_SETTING), duration(Retention.HISTORY_SETTING));
     }
 
     /** Returns the size of the cache and the limits of its staleness. */

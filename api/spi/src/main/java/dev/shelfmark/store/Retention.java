@@ -10,6 +10,12 @@ import java.time.Duration;
  */
 public record Retention(Duration deletedSegments, Duration history) {
 
+    /** The name of the setting for {@link #deletedSegments}. */
+    public static final String DELETED_SEGMENTS_SETTING = "deleted.segments.retention.ms";
+
+    /** The name of the setting for {@link #history}. */
+    public static final String HISTORY_SETTING = "history.retention.ms";
+
     /** For callers that commit nothing, or must leave no history. */
     public static final Retention NONE = new Retention(Duration.ZERO, Duration.ZERO);
 
