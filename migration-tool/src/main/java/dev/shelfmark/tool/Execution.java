@@ -1,11 +1,11 @@
 package dev.shelfmark.tool;
 
 import com.google.common.base.Throwables;
-import dev.shelfmark.tool.console.EscapingWriter;
-import dev.shelfmark.tool.failure.CommandException;
-import dev.shelfmark.tool.failure.ExitCode;
-import dev.shelfmark.tool.failure.NativeCodecs;
-import dev.shelfmark.tool.failure.Secrets;
+import dev.shelfmark.tool.support.console.EscapingWriter;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.support.failure.NativeCodecs;
+import dev.shelfmark.tool.support.failure.Secrets;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package dev.shelfmark.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.tool.failure.ExitCode;
+import dev.shelfmark.tool.support.failure.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.shelfmark.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.tool.cli.ToolContext;
+import dev.shelfmark.tool.support.cli.ToolContext;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.tool.Shell.Result;
-import dev.shelfmark.tool.console.Column;
-import dev.shelfmark.tool.console.OutputOption;
-import dev.shelfmark.tool.console.Table;
-import dev.shelfmark.tool.failure.CommandException;
-import dev.shelfmark.tool.failure.FileErrors;
+import dev.shelfmark.tool.support.console.Column;
+import dev.shelfmark.tool.support.console.OutputOption;
+import dev.shelfmark.tool.support.console.Table;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;

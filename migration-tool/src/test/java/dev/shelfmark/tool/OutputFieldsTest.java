@@ -3,7 +3,7 @@ package dev.shelfmark.tool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.ClassPath;
-import dev.shelfmark.tool.console.Column;
+import dev.shelfmark.tool.support.console.Column;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.shelfmark.bench;
 
 import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
-import dev.shelfmark.tool.console.Formats;
+import dev.shelfmark.tool.support.console.Formats;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -11,7 +11,7 @@ import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.console.OutputOption;
+import dev.shelfmark.tool.support.console.OutputOption;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;

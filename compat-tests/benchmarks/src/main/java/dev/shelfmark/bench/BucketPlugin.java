@@ -1,9 +1,9 @@
 package dev.shelfmark.bench;
 
-import dev.shelfmark.tool.bucket.DirectoryStorage;
-import dev.shelfmark.tool.bucket.ObjectStorage;
-import dev.shelfmark.tool.bucket.S3Bucket;
-import dev.shelfmark.tool.bucket.UnreadableSegmentException;
+import dev.shelfmark.tool.storage.bucket.DirectoryStorage;
+import dev.shelfmark.tool.storage.bucket.ObjectStorage;
+import dev.shelfmark.tool.storage.bucket.S3Bucket;
+import dev.shelfmark.tool.storage.bucket.UnreadableSegmentException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

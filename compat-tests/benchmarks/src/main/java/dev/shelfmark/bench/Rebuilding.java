@@ -4,7 +4,7 @@ import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
 import dev.shelfmark.servers.S3Server;
-import dev.shelfmark.tool.bucket.S3Bucket;
+import dev.shelfmark.tool.storage.bucket.S3Bucket;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

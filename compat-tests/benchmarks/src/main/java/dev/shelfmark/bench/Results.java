@@ -1,7 +1,7 @@
 package dev.shelfmark.bench;
 
-import dev.shelfmark.tool.console.Column;
-import dev.shelfmark.tool.console.OutputOption;
+import dev.shelfmark.tool.support.console.Column;
+import dev.shelfmark.tool.support.console.OutputOption;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.math.MathContext;

@@ -198,7 +198,7 @@ final class ArchitectureTest {
         noClasses()
                 .that()
                 // The tool lists a bucket to find objects that no record names.
-                .resideOutsideOfPackages("dev.shelfmark.dynamodb..", "dev.shelfmark.tool.bucket..")
+                .resideOutsideOfPackages("dev.shelfmark.dynamodb..", "dev.shelfmark.tool.storage.bucket..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("software.amazon..")
@@ -226,7 +226,7 @@ final class ArchitectureTest {
                     .resideInAPackage("dev.shelfmark.tool." + task + "..")
                     .should()
                     .dependOnClassesThat(resideInAnyPackage(
-                                    "dev.shelfmark.tool.setup..",
+                                    "dev.shelfmark.tool.migrate.setup..",
                                     "dev.shelfmark.tool.migrate..",
                                     "dev.shelfmark.tool.repair..")
                             .and(resideOutsideOfPackages("dev.shelfmark.tool." + task + "..")))

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
-import dev.shelfmark.tool.console.OutputOption;
+import dev.shelfmark.tool.support.console.OutputOption;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.console.Formats;
-import dev.shelfmark.tool.console.OutputOption;
-import dev.shelfmark.tool.failure.ExitCode;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.OutputOption;
+import dev.shelfmark.tool.support.failure.ExitCode;
 import java.io.PrintWriter;
 import java.util.List;
 

@@ -2,9 +2,9 @@ package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.tool.failure.CommandException;
-import dev.shelfmark.tool.kafka.MetadataRecord;
-import dev.shelfmark.tool.kafka.MetadataTopic;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.MetadataRecord;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;

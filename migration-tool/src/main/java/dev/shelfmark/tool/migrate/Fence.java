@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.kafka.MetadataReader;
-import dev.shelfmark.tool.kafka.MetadataRecord;
-import dev.shelfmark.tool.kafka.MetadataTopic;
-import dev.shelfmark.tool.kafka.MetadataTopic.Offsets;
+import dev.shelfmark.tool.support.kafka.MetadataReader;
+import dev.shelfmark.tool.support.kafka.MetadataRecord;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import dev.shelfmark.tool.support.kafka.MetadataTopic.Offsets;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

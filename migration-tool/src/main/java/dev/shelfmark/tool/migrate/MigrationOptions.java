@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.cli.BrokerOptions;
-import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.console.OutputOption;
-import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.console.OutputOption;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;

@@ -5,7 +5,7 @@ import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.support.failure.CommandException;
 
 /**
  * Something that stands in the way of a migration or a rollback, or that the operator should know before.

@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.console.Column;
-import dev.shelfmark.tool.console.Column.Form;
-import dev.shelfmark.tool.console.Formats;
-import dev.shelfmark.tool.console.ProgressDisplay;
+import dev.shelfmark.tool.support.console.Column;
+import dev.shelfmark.tool.support.console.Column.Form;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
 import java.io.PrintWriter;
 import java.util.Collection;
 import java.util.Comparator;

@@ -12,7 +12,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.PartitionLoad;
-import dev.shelfmark.tool.kafka.MetadataRecord;
+import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import dev.shelfmark.tool.migrate.SkippedEvents.Reason;
 import java.util.ArrayList;
 import java.util.HashMap;

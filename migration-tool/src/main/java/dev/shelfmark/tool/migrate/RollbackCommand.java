@@ -4,9 +4,9 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.failure.CommandException;
-import dev.shelfmark.tool.kafka.Brokers;
+import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

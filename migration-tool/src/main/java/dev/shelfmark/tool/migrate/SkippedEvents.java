@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.console.Json;
-import dev.shelfmark.tool.failure.CommandException;
-import dev.shelfmark.tool.failure.FileErrors;
-import dev.shelfmark.tool.kafka.MetadataRecord;
+import dev.shelfmark.tool.support.console.Json;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.FileErrors;
+import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.bucket.Bucket;
-import dev.shelfmark.tool.bucket.BucketOptions;
-import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.cli.Workers;
-import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.storage.bucket.Bucket;
+import dev.shelfmark.tool.storage.bucket.BucketOptions;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cli.Workers;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

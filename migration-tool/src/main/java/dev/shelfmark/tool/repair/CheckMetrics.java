@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.cli.ResultFile;
-import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.support.cli.ResultFile;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;

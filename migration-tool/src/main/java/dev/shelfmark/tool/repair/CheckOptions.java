@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.cluster.UploadProgress;
+import dev.shelfmark.tool.support.cluster.UploadProgress;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 

@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.cli.ResultFile;
-import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.support.cli.ResultFile;
+import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.repair.FindingType.Remedy;
 import java.nio.file.Path;
 import java.util.EnumSet;

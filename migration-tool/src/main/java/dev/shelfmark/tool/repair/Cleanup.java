@@ -1,11 +1,11 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.bucket.Bucket;
-import dev.shelfmark.tool.cli.ResultFile;
-import dev.shelfmark.tool.cli.Workers;
-import dev.shelfmark.tool.console.Formats;
-import dev.shelfmark.tool.failure.CommandException;
-import dev.shelfmark.tool.failure.ExitCode;
+import dev.shelfmark.tool.storage.bucket.Bucket;
+import dev.shelfmark.tool.support.cli.ResultFile;
+import dev.shelfmark.tool.support.cli.Workers;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.repair.CheckSummary.Unexamined;
 import dev.shelfmark.tool.repair.FindingType.Remedy;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.verify.DataCheck;
+import dev.shelfmark.tool.check.data.DataCheck;
 import java.util.List;
 import java.util.function.Consumer;
 

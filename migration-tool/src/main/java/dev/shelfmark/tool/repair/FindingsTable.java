@@ -1,10 +1,10 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.console.Column;
-import dev.shelfmark.tool.console.Column.Form;
-import dev.shelfmark.tool.console.Formats;
-import dev.shelfmark.tool.console.ProgressDisplay;
-import dev.shelfmark.tool.console.Table;
+import dev.shelfmark.tool.support.console.Column;
+import dev.shelfmark.tool.support.console.Column.Form;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.console.Table;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentRecord.EpochRange;
-import dev.shelfmark.tool.cluster.Coverage;
-import dev.shelfmark.tool.kafka.TieredOffsets;
+import dev.shelfmark.tool.support.cluster.Coverage;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -6,7 +6,7 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 
 import com.google.common.collect.Lists;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.tool.cluster.Actor;
+import dev.shelfmark.tool.support.cluster.Actor;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

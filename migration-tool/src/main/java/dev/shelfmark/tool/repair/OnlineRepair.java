@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.failure.ExitCode;
+import dev.shelfmark.tool.support.failure.ExitCode;
 
 /** Repairs a catalogue that has lost nothing, while brokers keep using it. */
 record OnlineRepair(CheckSession session, ConsistencyChecker checker, RepairPolicy policy) implements Repair {

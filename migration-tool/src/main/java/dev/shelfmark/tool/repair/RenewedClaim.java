@@ -3,7 +3,7 @@ package dev.shelfmark.tool.repair;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
-import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;

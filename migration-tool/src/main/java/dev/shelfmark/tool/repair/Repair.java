@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.failure.ExitCode;
+import dev.shelfmark.tool.support.failure.ExitCode;
 
 /** A way to repair a cluster's catalogue. {@link RepairPlanner} chooses one. */
 interface Repair {

@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.failure.CommandException;
-import dev.shelfmark.tool.failure.ExitCode;
+import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import java.time.Duration;
 import java.util.ArrayList;

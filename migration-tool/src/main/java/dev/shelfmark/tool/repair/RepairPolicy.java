@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.cli.PartitionFilter;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.repair.FindingType.Remedy;
 import java.util.HashSet;
 import java.util.List;

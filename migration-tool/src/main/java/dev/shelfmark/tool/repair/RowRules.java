@@ -4,7 +4,7 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.tool.console.Formats;
+import dev.shelfmark.tool.support.console.Formats;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.tool.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.LogRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,11 +1,11 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.bucket.BucketOptions;
-import dev.shelfmark.tool.bucket.S3Bucket;
-import dev.shelfmark.tool.cli.BrokerOptions;
-import dev.shelfmark.tool.cli.SelectionOptions;
-import dev.shelfmark.tool.console.OutputOption;
-import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.storage.bucket.BucketOptions;
+import dev.shelfmark.tool.storage.bucket.S3Bucket;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.SelectionOptions;
+import dev.shelfmark.tool.support.console.OutputOption;
+import dev.shelfmark.tool.support.failure.CommandException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

@@ -2,9 +2,9 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.tool.bucket.AivenCustomMetadata;
-import dev.shelfmark.tool.bucket.StoredObject;
-import dev.shelfmark.tool.bucket.StoredSegment;
+import dev.shelfmark.tool.storage.bucket.AivenCustomMetadata;
+import dev.shelfmark.tool.storage.bucket.StoredObject;
+import dev.shelfmark.tool.storage.bucket.StoredSegment;
 import java.util.List;
 import java.util.OptionalLong;
 

@@ -3,10 +3,10 @@ package dev.shelfmark.tool.repair;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.tool.cluster.UploadProgress;
-import dev.shelfmark.tool.console.Formats;
-import dev.shelfmark.tool.kafka.Brokers;
-import dev.shelfmark.tool.kafka.PartitionLog;
+import dev.shelfmark.tool.support.cluster.UploadProgress;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

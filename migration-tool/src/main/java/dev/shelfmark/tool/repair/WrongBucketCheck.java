@@ -3,7 +3,7 @@ package dev.shelfmark.tool.repair;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.tool.console.Formats;
+import dev.shelfmark.tool.support.console.Formats;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

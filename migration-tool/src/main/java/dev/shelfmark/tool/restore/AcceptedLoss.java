@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.restore;
 
-import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.support.failure.CommandException;
 
 /** Which missing offsets the operator accepts in a restored cluster. */
 enum AcceptedLoss {

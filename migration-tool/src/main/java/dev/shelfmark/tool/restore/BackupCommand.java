@@ -1,14 +1,14 @@
 package dev.shelfmark.tool.restore;
 
-import dev.shelfmark.tool.cli.BrokerOptions;
-import dev.shelfmark.tool.cli.ResultFile;
-import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.failure.CommandException;
-import dev.shelfmark.tool.kafka.KafkaClients;
-import dev.shelfmark.tool.kafka.KafkaConnection;
-import dev.shelfmark.tool.kafka.LogRange;
-import dev.shelfmark.tool.kafka.MetadataTopic;
-import dev.shelfmark.tool.kafka.TopicInfo;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.ResultFile;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.KafkaClients;
+import dev.shelfmark.tool.support.kafka.KafkaConnection;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

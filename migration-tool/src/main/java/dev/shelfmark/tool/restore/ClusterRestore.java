@@ -1,11 +1,11 @@
 package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.tool.cli.ResultFile;
-import dev.shelfmark.tool.cli.ToolContext;
-import dev.shelfmark.tool.console.ProgressDisplay;
-import dev.shelfmark.tool.failure.CommandException;
-import dev.shelfmark.tool.failure.FileErrors;
+import dev.shelfmark.tool.support.cli.ResultFile;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.tool.console.Formats;
-import dev.shelfmark.tool.failure.CommandException;
-import dev.shelfmark.tool.kafka.KafkaClients;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.KafkaClients;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.tool.cluster.RetentionLimits;
+import dev.shelfmark.tool.support.cluster.RetentionLimits;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.shelfmark.tool.restore;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.tool.failure.CommandException;
-import dev.shelfmark.tool.failure.ExitCode;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.tool.failure.CommandException;
-import dev.shelfmark.tool.kafka.Brokers;
-import dev.shelfmark.tool.kafka.KafkaConnection;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.KafkaConnection;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Properties;

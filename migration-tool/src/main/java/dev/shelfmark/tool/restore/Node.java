@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.restore;
 
-import dev.shelfmark.tool.cli.ConfigFile;
-import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.support.cli.ConfigFile;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

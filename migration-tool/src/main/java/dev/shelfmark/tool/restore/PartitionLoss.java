@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.restore;
 
-import dev.shelfmark.tool.reader.OffsetRange;
+import dev.shelfmark.tool.storage.reader.OffsetRange;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

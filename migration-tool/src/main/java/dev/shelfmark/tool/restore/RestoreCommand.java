@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.restore;
 
-import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.restore.topic.RestoreTopicCommand;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

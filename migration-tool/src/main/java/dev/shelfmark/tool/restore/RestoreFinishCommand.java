@@ -1,11 +1,11 @@
 package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.cli.BrokerOptions;
-import dev.shelfmark.tool.cli.ToolCommand;
-import dev.shelfmark.tool.console.Formats;
-import dev.shelfmark.tool.failure.CommandException;
-import dev.shelfmark.tool.kafka.KafkaClients;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.KafkaClients;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

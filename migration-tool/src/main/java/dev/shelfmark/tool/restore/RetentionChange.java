@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.tool.cluster.RetentionLimits;
-import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.support.cluster.RetentionLimits;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.tool.reader.Lineage;
+import dev.shelfmark.tool.storage.reader.Lineage;
 import java.util.List;
 import java.util.NavigableMap;
 

@@ -17,7 +17,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
-import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.lang.reflect.Proxy;
 import java.time.Clock;
 import java.util.ArrayList;

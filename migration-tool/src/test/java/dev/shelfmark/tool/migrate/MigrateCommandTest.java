@@ -12,7 +12,7 @@ import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.Tampering;
-import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Tampering;
-import dev.shelfmark.tool.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.tool.Shell.Result;
-import dev.shelfmark.tool.console.Json;
+import dev.shelfmark.tool.support.console.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

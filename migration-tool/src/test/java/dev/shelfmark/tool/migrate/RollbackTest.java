@@ -2,7 +2,7 @@ package dev.shelfmark.tool.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.tool.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.LongStream;

@@ -7,7 +7,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.PartitionLoad;
-import dev.shelfmark.tool.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.migrate.ImportFixture.Kept;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.Shell;
-import dev.shelfmark.tool.console.Json;
+import dev.shelfmark.tool.support.console.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

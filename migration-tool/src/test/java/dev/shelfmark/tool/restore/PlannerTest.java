@@ -10,7 +10,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.PartitionSummary;
-import dev.shelfmark.tool.reader.Lineage;
+import dev.shelfmark.tool.storage.reader.Lineage;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;

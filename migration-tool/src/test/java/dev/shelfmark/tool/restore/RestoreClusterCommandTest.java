@@ -20,7 +20,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.tool.Shell;
-import dev.shelfmark.tool.cli.ResultFile;
+import dev.shelfmark.tool.support.cli.ResultFile;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.shelfmark.compat.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.shelfmark.tool.console.Json;
+import dev.shelfmark.tool.support.console.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

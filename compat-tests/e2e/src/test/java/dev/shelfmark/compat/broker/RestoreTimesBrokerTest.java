@@ -6,7 +6,7 @@ import dev.shelfmark.compat.broker.LostCluster.Step;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
-import dev.shelfmark.tool.console.Formats;
+import dev.shelfmark.tool.support.console.Formats;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

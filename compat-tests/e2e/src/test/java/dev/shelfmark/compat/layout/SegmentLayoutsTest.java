@@ -1,10 +1,10 @@
 package dev.shelfmark.compat.layout;
 
 import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
-import dev.shelfmark.tool.bucket.AivenCustomMetadata;
-import dev.shelfmark.tool.bucket.AivenLayout;
-import dev.shelfmark.tool.bucket.Bucket;
-import dev.shelfmark.tool.bucket.ObjectStorage;
+import dev.shelfmark.tool.storage.bucket.AivenCustomMetadata;
+import dev.shelfmark.tool.storage.bucket.AivenLayout;
+import dev.shelfmark.tool.storage.bucket.Bucket;
+import dev.shelfmark.tool.storage.bucket.ObjectStorage;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.restore.topic;
 
-import dev.shelfmark.tool.failure.CommandException;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;

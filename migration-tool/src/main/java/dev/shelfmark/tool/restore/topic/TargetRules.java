@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.restore.topic;
 
-import dev.shelfmark.tool.console.Formats;
-import dev.shelfmark.tool.kafka.TopicInfo;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.restore.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.tool.kafka.TopicInfo;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.clients.admin.Config;

@@ -1,0 +1,97 @@
+package dev.shelfmark.tool.audit;
+
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
+import dev.shelfmark.tool.support.cli.SelectionOptions;
+import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.QuarantineStatus;
+import dev.shelfmark.tool.support.cluster.Refusals;
+import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+
+/**
+ * The base of the commands that read the catalogue: opens the store's listings, selects clusters, topics and partitions, and limits the
+ * read rate.
+ */
+public abstract class InspectCommand extends ToolCommand {
+
+    @Mixin
+    private final SelectionOptions selection = new SelectionOptions();
+
+    private boolean mayLackRows;
+
+    @Override
+    protected final void run() {
+        CatalogueListing listing = selection.openListing(target());
+        SourceOfTruthNotice.ofAll(
+                        listing.clusters(), filter().cluster(), context().now())
+                .forEach(this::printNote);
+        listing.clusters().stream()
+                .map(ClusterRecord::clusterId)
+                .filter(id -> filter().cluster() == null || id.equals(filter().cluster()))
+                .forEach(id -> whyRowsMayBeMissing(id, listing).ifPresent(this::warnOfMissingRows));
+        CatalogueReader reader = new CatalogueReader(listing, context(), progress());
+        run(reader);
+        if (reader.unreadableRows() > 0) {
+            throw CommandException.refused("the result is incomplete, because "
+                    + Formats.count(reader.unreadableRows(), "row") + " cannot be read; run 'shelfmark check'");
+        }
+    }
+
+    private Optional<String> whyRowsMayBeMissing(String clusterId, CatalogueListing listing) {
+        StoreAdministration administration = target().administration();
+        if (Refusals.read(administration, clusterId, context().now()).isCatalogueRefused()) {
+            return Optional.of("brokers refuse the catalogue of cluster " + clusterId);
+        }
+        QuarantineStatus quarantineStatus = QuarantineStatus.read(administration, clusterId);
+        return quarantineStatus.describeQuarantines(listing, filter()::selects);
+    }
+
+    private void warnOfMissingRows(String why) {
+        mayLackRows = true;
+        err().println("warning: rows may be missing, because " + why + "; '" + QuarantineStatus.REPAIR_COMMAND
+                + "' brings them back");
+    }
+
+    /** Whether brokers doubt that the selected partitions have all their rows. The operator has been warned. */
+    protected final boolean mayLackRows() {
+        return mayLackRows;
+    }
+
+    /** Does the work. If the reader meets unreadable rows, the command fails afterwards. */
+    protected abstract void run(CatalogueReader reader);
+
+    /** Returns the filter that the options describe. */
+    protected final PartitionFilter filter() {
+        return selection.filter();
+    }
+
+    /** Prints and returns a notice if brokers are named and the catalogue does not know their cluster. */
+    protected final Optional<String> noteIfUnregistered(@Nullable Brokers brokers) {
+        if (brokers == null
+                || target().administration().cluster(brokers.clusterId()).isPresent()) {
+            return Optional.empty();
+        }
+        Optional<String> notice = SourceOfTruthNotice.of(
+                brokers.clusterId(), Optional.empty(), context().now());
+        notice.ifPresent(this::printNote);
+        return notice;
+    }
+
+    final void printNote(String note) {
+        err().println("note: " + note);
+    }
+
+    /** Converts a timestamp of Kafka, which is negative if it is not known. */
+    static @Nullable Instant instant(long ms) {
+        return ms < 0 ? null : Instant.ofEpochMilli(ms);
+    }
+}

@@ -1,0 +1,254 @@
+package dev.shelfmark.tool.audit;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.support.cluster.Coverage;
+import dev.shelfmark.tool.support.cluster.UploadProgress;
+import dev.shelfmark.tool.support.cluster.UploadProgress.Stall;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.audit.Statement.Situation;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import dev.shelfmark.tool.repair.FindingType;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Explains the uploads and deletions of one partition. */
+record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalledAfter) {
+
+    private static final long DAY_MS = Duration.ofDays(1).toMillis();
+    private static final String RUN_CHECK = "Run 'shelfmark check'.";
+
+    Optional<PartitionNote> damage() {
+        if (!partition.damaged()) {
+            return Optional.empty();
+        }
+        return note(
+                Situation.DAMAGED,
+                0,
+                "DAMAGED: rows were lost or changed by hand. The remote figures below may be wrong.",
+                RUN_CHECK);
+    }
+
+    /** Names the offsets that the leader counts as tiered, that no segment holds, and that are still on its disk. */
+    Optional<PartitionNote> onlyLocal(List<Coverage.Gap> gaps) {
+        return offsets(gaps.stream()
+                        .filter(gap -> gap.position() == Coverage.Position.LOCAL)
+                        .toList())
+                .flatMap(offsets -> note(
+                        Situation.ONLY_LOCAL,
+                        0,
+                        "AT RISK: the leader counts " + offsets
+                                + " as tiered, but no segment holds them. It does not upload"
+                                + " them again, and local retention deletes them.",
+                        FindingType.ONLY_LOCAL.advice()));
+    }
+
+    /** Names the offsets that neither a segment nor the leader's disk holds. */
+    Optional<PartitionNote> notCovered(List<Coverage.Gap> gaps) {
+        return offsets(gaps.stream()
+                        .filter(gap -> gap.position() != Coverage.Position.LOCAL)
+                        .toList())
+                .flatMap(offsets -> note(
+                        Situation.NOT_COVERED,
+                        0,
+                        "UNREADABLE: " + offsets + " are no longer on the leader's disk, and no segment holds them.",
+                        "Run 'shelfmark check' with --bootstrap-server and --bucket."));
+    }
+
+    private static Optional<String> offsets(List<Coverage.Gap> gaps) {
+        String more = gaps.size() > 1 ? " and " + Formats.count(gaps.size() - 1L, "later range") : "";
+        return gaps.stream().findFirst().map(first -> "offsets " + first.start() + " to " + first.end() + more);
+    }
+
+    /** Tells why the newest records are not tiered. Empty if damage or the topic's settings explain that. */
+    Optional<PartitionNote> uploads(@Nullable Brokers brokers) {
+        PartitionLog log = partition.log();
+        if (partition.damaged() || (log != null && !log.topic().uploadsEnabled())) {
+            return Optional.empty();
+        }
+        Optional<Stall> stall = partition.uploads().stall(now, stalledAfter, brokers);
+        if (stall.isPresent()) {
+            return stall.map(this::stalled);
+        }
+        if (log != null && log.end() < 0) {
+            return note(Situation.NO_LEADER, 0, "no leader answers.", "Start one of its replicas.");
+        }
+        SegmentRecord attempt = partition.uploads().lastAttempt();
+        if (attempt != null) {
+            return lastAttempt(attempt);
+        }
+        return log == null || brokers == null ? Optional.empty() : waitingRecords(log, brokers);
+    }
+
+    private PartitionNote stalled(Stall stall) {
+        Optional<Instant> since = Optional.ofNullable(stall.since());
+        String text =
+                "STALLED" + since.map(time -> " since " + Formats.time(time)).orElse("") + ": " + stall.detail() + ".";
+        return new PartitionNote(
+                partition.number(),
+                Situation.STALLED,
+                since.orElse(Instant.EPOCH).toEpochMilli(),
+                text,
+                stall.advice(),
+                stall.cause() + " " + stall.broker());
+    }
+
+    private Optional<PartitionNote> lastAttempt(SegmentRecord attempt) {
+        long changedMs = attempt.eventTimestampMs();
+        String broker = "broker " + attempt.brokerId();
+        String upload = offsets(attempt) + " " + RelativeTime.of(changedMs, now) + ".";
+        if (attempt.state() == SegmentState.COPY_SEGMENT_STARTED) {
+            return note(Situation.UPLOADING, changedMs, broker + " began to upload " + upload, "");
+        }
+        return note(Situation.UPLOAD_FAILED, changedMs, broker + " failed to upload " + upload, "");
+    }
+
+    private Optional<PartitionNote> waitingRecords(PartitionLog log, Brokers brokers) {
+        UploadProgress uploads = partition.uploads();
+        if (!uploads.recordsWait()) {
+            return note(Situation.UP_TO_DATE, 0, "no record waits for an upload.", "");
+        }
+        long bytes = uploads.waitingBytes();
+        String askAgain = "Ask again in " + Formats.duration(stalledAfter.toMillis()) + ".";
+        boolean inClosedSegments = bytes > log.topic().segmentBytes();
+        if (uploads.waitsForTransaction() && (inClosedSegments || bytes < 0)) {
+            return note(
+                    Situation.OPEN_TRANSACTION,
+                    0,
+                    "a transaction is open at offset " + log.stable() + ", and Kafka uploads nothing beyond it.",
+                    askAgain);
+        }
+        if (inClosedSegments) {
+            return note(Situation.BACKLOG, 0, Formats.bytes(bytes) + " wait, in part in closed segments.", askAgain);
+        }
+        if (UploadProgress.isInTheFuture(log.newestMs(), now)) {
+            String text = "a record on disk is dated " + Formats.time(Instant.ofEpochMilli(log.newestMs()))
+                    + ", in the future. Kafka counts segment.ms and local.retention.ms from the records' dates, so the"
+                    + " active segment may roll only by segment.bytes, at "
+                    + Formats.bytes(log.topic().segmentBytes()) + ".";
+            return note(
+                    Situation.LOCAL_FUTURE_TIMESTAMP,
+                    0,
+                    text,
+                    "Correct the producer's timestamps. message.timestamp.after.max.ms rejects such records.");
+        }
+        return activeSegment(log.topic(), bytes, uploads.firstWaitingMs(brokers));
+    }
+
+    private Optional<PartitionNote> activeSegment(TopicInfo topic, long bytes, long firstMs) {
+        String state = bytes < 0
+                ? "records wait, but without their size it is not known whether all are in the active segment."
+                : "the active segment (" + Formats.bytes(bytes) + ") has not rolled.";
+        String text = state + " It rolls by segment.bytes at " + Formats.bytes(topic.segmentBytes())
+                + ", or by segment.ms " + rollByTime(topic.segmentMs(), firstMs) + ".";
+        long localMs = topic.localRetentionMs();
+        if (localMs >= 0 && localMs < topic.segmentMs()) {
+            text += " By local.retention.ms it also rolls after " + Formats.duration(localMs) + " without a record.";
+        }
+
+        long ageMs = firstMs < 0 ? 0 : now.toEpochMilli() - firstMs;
+        String next = "";
+        if (bytes >= 0 && localMs >= 0 && ageMs > Math.max(DAY_MS, localMs) && topic.segmentMs() > DAY_MS) {
+            next = Formats.duration(ageMs)
+                    + " of data stay on disk only because the segment does not roll. Set segment.ms=" + DAY_MS
+                    + " (1 d) or less.";
+        }
+        return note(Situation.ACTIVE_SEGMENT, now.toEpochMilli() - ageMs, text, next);
+    }
+
+    private String rollByTime(long segmentMs, long firstMs) {
+        if (firstMs < 0) {
+            return "after " + Formats.duration(segmentMs);
+        }
+        if (now.toEpochMilli() - firstMs > segmentMs) {
+            return "with the next record";
+        }
+        return "with a record " + RelativeTime.after(firstMs, segmentMs, now);
+    }
+
+    /** Names the finished segments that are left although tiering is off. */
+    Optional<PartitionNote> leftovers() {
+        PartitionLog log = partition.log();
+        int segments = partition.segmentsIn(SegmentState.COPY_SEGMENT_FINISHED).size();
+        if (log == null || !log.topic().isTieringOff() || segments == 0) {
+            return Optional.empty();
+        }
+        String text = "tiering is off, but Kafka has not deleted " + Formats.count(segments, "segment")
+                + ", and does not try again.";
+        return note(Situation.LEFT_BEHIND, 0, text, RUN_CHECK);
+    }
+
+    /** Names the oldest deletion that takes too long. */
+    Optional<PartitionNote> unfinishedDeletion() {
+        return partition.segmentsIn(SegmentState.DELETE_SEGMENT_STARTED).stream()
+                .min(Comparator.comparingLong(SegmentRecord::eventTimestampMs))
+                .filter(segment ->
+                        segment.eventTimestampMs() < now.minus(stalledAfter).toEpochMilli())
+                .flatMap(segment -> note(
+                        Situation.DELETION_UNFINISHED,
+                        segment.eventTimestampMs(),
+                        "the deletion of " + offsets(segment) + " began "
+                                + RelativeTime.of(segment.eventTimestampMs(), now) + " and has not ended.",
+                        RUN_CHECK));
+    }
+
+    /** Tells what the topic's own retention deletes next. */
+    Optional<PartitionNote> retention() {
+        PartitionLog log = partition.log();
+        if (log == null || !log.topic().tiered()) {
+            return Optional.empty();
+        }
+        RetentionPass pass = RetentionPass.of(partition, RetentionPass.Overrides.NONE, now);
+        if (pass.segments() > 0) {
+            String text = (pass.exact() ? "" : "at least ") + Formats.bytes(pass.bytes()) + " in "
+                    + Formats.count(pass.segments(), "segment")
+                    + " are due for deletion. The leader deletes every 30 s by default.";
+            return note(
+                    Situation.DELETION_DUE,
+                    0,
+                    text,
+                    "If they stay, search the leader's log for 'RLMExpirationTask' and failed deletions.");
+        }
+        return Optional.ofNullable(pass.oldestKept())
+                .flatMap(oldest -> nextDeletion(oldest, pass, log.topic().retentionMs()));
+    }
+
+    private Optional<PartitionNote> nextDeletion(SegmentRecord oldest, RetentionPass pass, long retentionMs) {
+        long newestMs = oldest.maxTimestampMs();
+        List<String> conditions = new ArrayList<>();
+        if (retentionMs >= 0) {
+            conditions.add(RelativeTime.after(newestMs, retentionMs, now) + ", because its newest record is dated "
+                    + Formats.time(Instant.ofEpochMilli(newestMs)));
+        }
+        if (pass.bytesToGrow() >= 0) {
+            conditions.add("when the partition has grown by " + (pass.exact() ? "" : "at most ")
+                    + Formats.bytes(pass.bytesToGrow()));
+        }
+        if (conditions.isEmpty()) {
+            return Optional.empty();
+        }
+        String text =
+                "the oldest segment (" + offsets(oldest) + ") is deleted " + String.join(", or ", conditions) + ".";
+        if (retentionMs >= 0 && UploadProgress.isInTheFuture(newestMs, now.plus(stalledAfter))) {
+            String next = "That date keeps all later segments too. If you no longer need the segment's records,"
+                    + " kafka-delete-records.sh with offset " + (oldest.endOffset() + 1) + " deletes them.";
+            return note(Situation.REMOTE_FUTURE_TIMESTAMP, newestMs, text, next);
+        }
+        return note(Situation.NEXT_DELETION, newestMs, text, "");
+    }
+
+    private Optional<PartitionNote> note(Situation situation, long sinceMs, String text, String next) {
+        return Optional.of(new PartitionNote(partition.number(), situation, sinceMs, text, next, ""));
+    }
+
+    private static String offsets(SegmentRecord segment) {
+        return "offsets " + segment.startOffset() + " to " + segment.endOffset();
+    }
+}

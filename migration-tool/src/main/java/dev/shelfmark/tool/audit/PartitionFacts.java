@@ -1,0 +1,46 @@
+package dev.shelfmark.tool.audit;
+
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.tool.support.cluster.UploadProgress;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the catalogue and the leader know of a partition.
+ *
+ * @param log null if the brokers were not asked, or do not have the topic
+ * @param live the segments that are not deleted, by start offset
+ * @param damaged whether the head counts other segments than these, so that brokers refuse the partition
+ */
+record PartitionFacts(
+        int number,
+        @Nullable PartitionLog log,
+        PartitionHead head,
+        List<SegmentRecord> live,
+        UploadProgress uploads,
+        boolean damaged) {
+
+    static PartitionFacts read(CatalogueListing listing, PartitionKey key, @Nullable PartitionLog log) {
+        PartitionHead head = listing.head(key);
+        List<SegmentRecord> rows = new ArrayList<>();
+        listing.segments(key, Kept.LIVE).forEach(rows::add);
+        List<SegmentRecord> live = List.copyOf(rows);
+        listing.segments(key, Kept.DELETED).forEach(rows::add);
+        // A commit between the reads changes the count too.
+        boolean damaged =
+                head.liveSegments() != live.size() && listing.head(key).version() == head.version();
+        return new PartitionFacts(key.partition(), log, head, live, new UploadProgress(head, rows, log), damaged);
+    }
+
+    /** Returns the live segments in a state, by start offset. */
+    List<SegmentRecord> segmentsIn(SegmentState state) {
+        return live.stream().filter(segment -> segment.state() == state).toList();
+    }
+}

@@ -1,0 +1,62 @@
+package dev.shelfmark.tool.audit;
+
+import com.google.common.collect.Iterables;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that select segments. */
+final class SegmentOptions {
+
+    @Option(
+            names = "--state",
+            paramLabel = "STATE",
+            split = ",",
+            description =
+                    "Only segments in these states: ${COMPLETION-CANDIDATES}. By default 'topics' counts COPY_SEGMENT_FINISHED,"
+                            + " and 'segments' shows all but DELETE_SEGMENT_FINISHED, whose rows are kept for a while.")
+    private Set<SegmentState> states = EnumSet.noneOf(SegmentState.class);
+
+    @Option(
+            names = "--since",
+            paramLabel = "WHEN",
+            description = "Only segments whose last change, by the broker's clock, was at this moment or later: such as"
+                    + " 2026-05-03, '2026-05-03 10:15' (UTC) or '6h ago'.")
+    private @Nullable Instant since;
+
+    @Option(
+            names = "--until",
+            paramLabel = "WHEN",
+            description = "Only segments whose last change was before this moment.")
+    private @Nullable Instant until;
+
+    @Option(
+            names = "--older-than",
+            paramLabel = "WHEN",
+            description =
+                    "Only segments whose newest record is older than this moment, such as 2026-05-03T10:15:00Z or 90d ago:"
+                            + " all that they hold is older. In each partition the next segment may begin with older records, too.")
+    private @Nullable Instant olderThan;
+
+    boolean given() {
+        return !states.isEmpty() || since != null || until != null || olderThan != null;
+    }
+
+    /** Returns the states that {@code --state} names, or else the command's default. */
+    Set<SegmentState> statesOr(Set<SegmentState> byDefault) {
+        return states.isEmpty() ? byDefault : states;
+    }
+
+    /** Returns the segments that the options about times select. */
+    Iterable<SegmentRecord> selectByTime(Iterable<SegmentRecord> segments) {
+        return Iterables.filter(
+                segments,
+                segment -> (since == null || segment.eventTimestampMs() >= since.toEpochMilli())
+                        && (until == null || segment.eventTimestampMs() < until.toEpochMilli())
+                        && (olderThan == null || segment.maxTimestampMs() < olderThan.toEpochMilli()));
+    }
+}

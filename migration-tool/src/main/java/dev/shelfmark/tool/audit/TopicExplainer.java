@@ -1,0 +1,151 @@
+package dev.shelfmark.tool.audit;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.tool.support.cluster.Coverage;
+import dev.shelfmark.tool.support.cluster.Expiry;
+import dev.shelfmark.tool.audit.Statement.Situation;
+import dev.shelfmark.tool.audit.TopicExplanation.Preview;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Explains a topic, with the rows of one partition in memory at a time.
+ *
+ * @param brokers null if they are not asked
+ */
+record TopicExplainer(
+        TopicLookup.Topic topic,
+        CatalogueStatus catalogue,
+        @Nullable Brokers brokers,
+        Instant now,
+        Duration stalledAfter) {
+
+    TopicExplanation explain(
+            CatalogueListing listing, RetentionPass.Overrides overrides, Consumer<PartitionKey> beforeEachPartition) {
+        TopicSizes sizes = new TopicSizes(now);
+        List<PartitionNote> notes = new ArrayList<>();
+        List<RetentionPass> passes = new ArrayList<>();
+        Map<TopicPartition, Long> latestTiered = readLatestTieredOffsets();
+        for (PartitionKey key : topic.keys()) {
+            beforeEachPartition.accept(key);
+            PartitionFacts partition =
+                    PartitionFacts.read(listing, key, topic.logs().get(key));
+            sizes.add(partition);
+            notes.addAll(explainPartition(partition, gaps(listing, key, partition, latestTiered)));
+            passes.add(RetentionPass.of(partition, overrides, now));
+        }
+        List<Statement> statements = explainTopic(sizes);
+        statements.addAll(PartitionNote.merge(notes));
+        return new TopicExplanation(
+                statements,
+                passes.stream().map(pass -> preview(pass, statements)).toList());
+    }
+
+    /** Asks the leaders that have answered before, if the catalogue's rows can be compared with their answers. */
+    private Map<TopicPartition, Long> readLatestTieredOffsets() {
+        if (brokers == null || !catalogue.isSourceOfTruth()) {
+            return Map.of();
+        }
+        return brokers.latestTieredOffsets(topic.logs().values().stream()
+                .filter(log -> log.topic().tiered() && log.start() >= 0 && log.localStart() >= 0)
+                .map(PartitionLog::partition)
+                .collect(Collectors.toSet()));
+    }
+
+    private List<Coverage.Gap> gaps(
+            CatalogueListing listing,
+            PartitionKey key,
+            PartitionFacts partition,
+            Map<TopicPartition, Long> latestTiered) {
+        PartitionLog log = partition.log();
+        if (brokers == null
+                || log == null
+                || partition.damaged()
+                || catalogue.mayLackRows(log)
+                || !latestTiered.containsKey(log.partition())) {
+            return List.of();
+        }
+        TopicIdPartition id = new TopicIdPartition(KafkaMapping.uuid(key.topicId()), log.partition());
+        TieredOffsets ofLeader = new TieredOffsets(log.localStart(), latestTiered.get(log.partition()));
+        Function<LogRange, List<Coverage.Gap>> gapsIn = range ->
+                Coverage.gaps(id, range, Coverage.expectedBy(ofLeader, partition.head(), range), partition.live());
+        if (gapsIn.apply(new LogRange(log.start(), -1, Long.MAX_VALUE)).isEmpty()) {
+            return List.of();
+        }
+        // Retention may have deleted the segments since the log start was asked for.
+        LogRange current = brokers.logRanges(Set.of(log.partition())).get(log.partition());
+        return current == null ? List.of() : Expiry.leaveOut(gapsIn.apply(current), brokers, listing, now);
+    }
+
+    private List<PartitionNote> explainPartition(PartitionFacts partition, List<Coverage.Gap> gaps) {
+        if (!catalogue.isSourceOfTruth()) {
+            return List.of();
+        }
+        PartitionExplainer explainer = new PartitionExplainer(partition, now, stalledAfter);
+        List<PartitionNote> notes = new ArrayList<>();
+        explainer.damage().ifPresent(notes::add);
+        explainer.onlyLocal(gaps).ifPresent(notes::add);
+        explainer.notCovered(gaps).ifPresent(notes::add);
+        explainer.unfinishedDeletion().ifPresent(notes::add);
+        explainer.leftovers().ifPresent(notes::add);
+        explainer.retention().ifPresent(notes::add);
+        if (!isDeleted() && !catalogue.blocksUploads(partition.log())) {
+            explainer.uploads(brokers).ifPresent(notes::add);
+        }
+        return notes;
+    }
+
+    private List<Statement> explainTopic(TopicSizes sizes) {
+        List<Statement> statements = new ArrayList<>(catalogue.statements());
+        String id = TextualId.of(topic.keys().get(0).topicId());
+        statements.add(Statement.of(
+                Situation.IDENTITY,
+                topic.name() + ", id " + id + ", cluster " + topic.clusterId() + ", partitions: "
+                        + topic.keys().size()));
+        statements.add(sizes.remote());
+        if (brokers == null) {
+            statements.add(Statement.of(
+                    Situation.BROKERS_NOT_ASKED,
+                    "The brokers were not asked: whether the topic exists and is tiered, its retention, what is on disk.",
+                    "Add --bootstrap-server HOST:PORT."));
+        } else if (isDeleted()) {
+            statements.add(Statement.of(
+                    Situation.DELETED,
+                    "DELETED: the brokers no longer have it, and delete nothing more.",
+                    "If segments remain, see UNKNOWN_TOPIC in docs/repair.md."));
+        } else {
+            statements.addAll(TopicSettings.explain(topic.settings().orElseThrow()));
+            statements.add(sizes.local(catalogue));
+        }
+        return statements;
+    }
+
+    private Preview preview(RetentionPass pass, List<Statement> statements) {
+        List<String> warnings = statements.stream()
+                .filter(statement -> statement.warnsAbout(pass.partition()))
+                .map(Statement::text)
+                .toList();
+        return new Preview(pass, pass.exact() && catalogue.isSourceOfTruth(), warnings);
+    }
+
+    private boolean isDeleted() {
+        return brokers != null && topic.logs().isEmpty();
+    }
+}

@@ -1,0 +1,42 @@
+package dev.shelfmark.tool.audit;
+
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.audit.Statement.Situation;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * What {@code explain} says about a topic.
+ *
+ * @param preview what a retention would delete of each partition
+ */
+record TopicExplanation(List<Statement> statements, List<Preview> preview) {
+
+    /**
+     * The preview of one partition.
+     *
+     * @param exact false if the brokers may delete more
+     * @param warnings the texts of the statements that call for action
+     */
+    record Preview(RetentionPass pass, boolean exact, List<String> warnings) {}
+
+    TopicExplanation {
+        statements = statements.stream()
+                .sorted(Comparator.comparing(Statement::subject))
+                .toList();
+    }
+
+    /** Returns this explanation with a statement that sums up the preview. */
+    TopicExplanation withPreviewTotal() {
+        long bytes = preview.stream().mapToLong(row -> row.pass().bytes()).sum();
+        String bound = preview.stream().allMatch(Preview::exact) ? "" : "at least ";
+        List<Statement> all = new ArrayList<>(statements);
+        all.add(Statement.of(
+                Situation.PREVIEW,
+                "That retention would delete " + bound + Formats.bytes(bytes)
+                        + " from the remote storage now. Nothing was changed.",
+                "Set it with kafka-configs.sh. local.retention.ms and local.retention.bytes must not be greater."));
+        return new TopicExplanation(all, preview);
+    }
+}

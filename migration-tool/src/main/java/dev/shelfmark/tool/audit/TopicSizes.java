@@ -1,0 +1,74 @@
+package dev.shelfmark.tool.audit;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.audit.Statement.Situation;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import java.time.Instant;
+
+/** Adds up what the partitions of a topic have in the remote storage and on the leaders' disks. */
+final class TopicSizes {
+
+    private final Instant now;
+    private final SegmentTotals remote;
+    private long lastUploadMs;
+    private long newestRemoteOnlyMs = -1;
+    private long localBytes;
+    private long waitingBytes;
+    private int unknownLocalSizes;
+
+    TopicSizes(Instant now) {
+        this.now = now;
+        this.remote = new SegmentTotals(now);
+    }
+
+    void add(PartitionFacts partition) {
+        PartitionLog log = partition.log();
+        for (SegmentRecord segment : partition.segmentsIn(SegmentTotals.COUNTED_STATE)) {
+            remote.add(segment);
+            lastUploadMs = Math.max(lastUploadMs, segment.eventTimestampMs());
+            if (log != null && segment.endOffset() < log.localStart()) {
+                // A record is no newer than its upload, whatever its timestamp says.
+                newestRemoteOnlyMs =
+                        Math.max(newestRemoteOnlyMs, Math.min(segment.eventTimestampMs(), segment.maxTimestampMs()));
+            }
+        }
+        if (log == null || partition.uploads().waitingBytes() < 0) {
+            unknownLocalSizes++;
+        } else {
+            localBytes += log.bytes();
+            waitingBytes += partition.uploads().waitingBytes();
+        }
+    }
+
+    Statement remote() {
+        if (remote.segments() == 0) {
+            return Statement.of(Situation.REMOTE_SIZE, "Nothing in the catalogue.");
+        }
+        String text = Formats.bytes(remote.bytes()) + " in " + Formats.count(remote.segments(), "segment");
+        Instant oldest = remote.oldest();
+        if (oldest != null) {
+            text += ", back to " + Formats.time(oldest) + " at least";
+        }
+        return Statement.of(
+                Situation.REMOTE_SIZE, text + ". The last upload finished " + RelativeTime.of(lastUploadMs, now) + ".");
+    }
+
+    Statement local(CatalogueStatus catalogue) {
+        if (unknownLocalSizes > 0) {
+            return Statement.of(
+                    Situation.LOCAL_SIZE_UNKNOWN,
+                    "The size on disk is not known for " + Formats.count(unknownLocalSizes, "partition") + ".",
+                    "Each partition needs a leader, and this login needs Describe on the cluster.");
+        }
+        String text = Formats.bytes(localBytes) + " on the leaders' disks";
+        if (!catalogue.isSourceOfTruth()) {
+            return Statement.of(Situation.LOCAL_SIZE, text + ".");
+        }
+        text += ", " + Formats.bytes(waitingBytes) + " of it not tiered.";
+        if (newestRemoteOnlyMs >= 0) {
+            text += " Records after " + Formats.time(Instant.ofEpochMilli(newestRemoteOnlyMs)) + " are read from disk.";
+        }
+        return Statement.of(Situation.LOCAL_SIZE, text);
+    }
+}

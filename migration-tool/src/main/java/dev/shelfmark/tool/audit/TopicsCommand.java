@@ -1,0 +1,234 @@
+package dev.shelfmark.tool.audit;
+
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.tool.storage.bucket.Bucket;
+import dev.shelfmark.tool.storage.bucket.BucketOptions;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.console.Column;
+import dev.shelfmark.tool.support.console.Column.Form;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.OutputOption;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.TopicStatus;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code shelfmark topics}: lists the topics, or their partitions, with segments, sizes and costs. */
+@Command(
+        name = "topics",
+        description = {
+            "Shows for each topic how many finished segments and bytes it has in the remote storage, of which time, and"
+                    + " how much of it is new. A name that was used again shows once for each topic id.",
+            "SIZE is that of Kafka's log segments. STORED is that of their objects, with indexes and compression; it"
+                    + " needs --bucket or --aiven-remote-size. All figures follow the filters.",
+            "Needs an auditor's privileges. With --bootstrap-server it tells deleted topics from empty ones."
+        },
+        footer = {
+            "",
+            "Example: what do the payment topics cost?",
+            "  shelfmark topics --config auditor.properties --topic 'payments*' \\",
+            "      --aiven-remote-size --price 0.023"
+        })
+public final class TopicsCommand extends InspectCommand {
+
+    private static final double GIB = 1024.0 * 1024 * 1024;
+
+    private static final List<Column<Row>> COLUMNS = List.of(
+            Column.of("cluster", row -> row.key.clusterId()),
+            Column.of("topic", row -> row.topic),
+            Column.of("topicId", row -> TextualId.of(row.key.topicId()), Form.WIDE),
+            Column.of("partitions", row -> row.partitions, Form.COUNT, Form.WIDE),
+            Column.of("partition", row -> row.ifByPartition(row.key.partition())),
+            Column.of("segments", row -> row.totals.segments(), Form.COUNT),
+            Column.titled("bytes", "SIZE", row -> row.totals.bytes(), Form.BYTES),
+            Column.titled("storedBytes", "STORED", Row::storedBytes, Form.BYTES),
+            Column.titled("costPerMonth", "COST", Row::cost),
+            Column.of("startOffset", row -> row.ifByPartition(row.totals.startOffset()), Form.WIDE),
+            Column.of("endOffset", row -> row.ifByPartition(row.totals.endOffset()), Form.WIDE),
+            Column.of("oldest", row -> row.totals.oldest(), Form.DATE),
+            Column.of("newest", row -> row.totals.newest(), Form.DATE, Form.WIDE),
+            Column.titled("newBytes", "NEW IN 24H", row -> row.totals.newBytes(), Form.BYTES),
+            Column.of("status", Row::status));
+
+    @Option(names = "--by-partition", description = "Show a row for each partition.")
+    private boolean byPartition;
+
+    @Option(
+            names = "--aiven-remote-size",
+            description = "Take the stored size from the custom metadata of Aiven's RemoteStorageManager, whose"
+                    + " custom.metadata.fields.include names REMOTE_SIZE.")
+    private boolean aivenRemoteSize;
+
+    @Option(
+            names = "--price",
+            paramLabel = "PRICE",
+            description = "Show the cost a month at PRICE for a GiB: of STORED if it is asked for, else of SIZE.")
+    private @Nullable Double price;
+
+    @Mixin
+    private final SegmentOptions segments = new SegmentOptions();
+
+    @Mixin
+    private final BucketOptions bucket = new BucketOptions();
+
+    @Mixin
+    private final BrokerOptions brokers = new BrokerOptions();
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    @Override
+    protected void run(CatalogueReader reader) {
+        if (price != null && !(price >= 0 && Double.isFinite(price))) {
+            throw CommandException.usage("--price must be 0 or more");
+        } else if (bucket.given() && aivenRemoteSize) {
+            throw CommandException.usage("--bucket and --aiven-remote-size exclude each other");
+        }
+        output.require(COLUMNS);
+        try (Brokers cluster = brokers.connect(context(), null)) {
+            noteIfUnregistered(cluster);
+            List<PartitionSummary> partitions = reader.partitions(filter());
+            TopicPresence presence = TopicPresence.ask(cluster, partitions);
+            if (bucket.given()) {
+                printWithBucket(reader, partitions, presence);
+            } else if (aivenRemoteSize) {
+                printWithCustomMetadata(reader, partitions, presence);
+            } else {
+                output.print(COLUMNS, sumUp(reader, partitions, presence, StoredSizes.UNKNOWN), out());
+            }
+        }
+    }
+
+    private void printWithCustomMetadata(
+            CatalogueReader reader, List<PartitionSummary> partitions, TopicPresence presence) {
+        List<Row> rows = sumUp(reader, partitions, presence, StoredSizes.FROM_CUSTOM_METADATA);
+        output.print(COLUMNS, rows, out());
+        long unknown = rows.stream().filter(row -> row.storedBytes() == null).count();
+        if (unknown > 0) {
+            printNote("segments without REMOTE_SIZE leave STORED unknown in " + Formats.count(unknown, "row")
+                    + "; --bucket finds their size");
+        }
+    }
+
+    private void printWithBucket(CatalogueReader reader, List<PartitionSummary> partitions, TopicPresence presence) {
+        try (Bucket opened = bucket.open();
+                BucketSizes sizes = new BucketSizes(bucket.workDirectory())) {
+            opened.list(segment -> {
+                context().requireRunning();
+                progress().showStatus(() -> "listing " + opened + ": " + segment.name());
+                sizes.add(segment);
+            });
+            if (sizes.isEmpty()) {
+                throw CommandException.usage(opened + " has no segment; correct --bucket, --prefix or --layout");
+            }
+            List<Row> rows = sumUp(reader, partitions, presence, sizes);
+            output.print(COLUMNS, rows, out());
+            long uncounted = sizes.totalOf(partitions)
+                    - rows.stream().mapToLong(row -> row.knownStoredBytes).sum();
+            if (uncounted > 0 && !segments.given()) {
+                printNote("these partitions have another " + Formats.bytes(uncounted)
+                        + " in objects of no finished segment; 'shelfmark check --bucket' tells what they are");
+            }
+        }
+    }
+
+    /** Returns the rows, the biggest first. */
+    private List<Row> sumUp(
+            CatalogueReader reader, List<PartitionSummary> partitions, TopicPresence presence, StoredSizes sizes) {
+        Map<PartitionKey, Row> rows = new LinkedHashMap<>();
+        reader.readSegments(partitions, segments.statesOr(Set.of(SegmentTotals.COUNTED_STATE)), (partition, found) -> {
+            PartitionKey key = partition.key();
+            PartitionKey group = byPartition ? key : new PartitionKey(key.clusterId(), key.topicId(), 0);
+            rows.computeIfAbsent(group, unused -> new Row(partition, presence.of(key)))
+                    .add(partition, segments.selectByTime(found), sizes.of(key));
+        });
+        progress().end();
+        return rows.values().stream()
+                .sorted(Comparator.comparingLong((Row row) -> -row.totals.bytes()))
+                .toList();
+    }
+
+    private boolean asksForStoredSize() {
+        return bucket.given() || aivenRemoteSize;
+    }
+
+    /** The totals of a topic, or of a partition. */
+    private final class Row {
+
+        private final PartitionKey key;
+        private final String topic;
+        private final Optional<TopicStatus.Presence> presence;
+        private final SegmentTotals totals = new SegmentTotals(context().now());
+        private long partitions;
+        private long liveSegments;
+        private long knownStoredBytes;
+        private long unknownStoredSizes;
+
+        Row(PartitionSummary first, Optional<TopicStatus.Presence> presence) {
+            this.key = first.key();
+            this.topic = first.topicName();
+            this.presence = presence;
+        }
+
+        void add(
+                PartitionSummary partition,
+                Iterable<SegmentRecord> selected,
+                Function<SegmentRecord, OptionalLong> storedSize) {
+            partitions++;
+            liveSegments += partition.liveSegments();
+            for (SegmentRecord segment : selected) {
+                totals.add(segment);
+                storedSize
+                        .apply(segment)
+                        .ifPresentOrElse(bytes -> knownStoredBytes += bytes, () -> unknownStoredSizes++);
+            }
+        }
+
+        @Nullable
+        Object ifByPartition(@Nullable Object value) {
+            return byPartition ? value : null;
+        }
+
+        @Nullable
+        Long storedBytes() {
+            return asksForStoredSize() && unknownStoredSizes == 0 ? knownStoredBytes : null;
+        }
+
+        @Nullable
+        BigDecimal cost() {
+            Long billedBytes = asksForStoredSize() ? storedBytes() : Long.valueOf(totals.bytes());
+            if (price == null || billedBytes == null) {
+                return null;
+            }
+            return BigDecimal.valueOf(billedBytes / GIB * price).setScale(2, RoundingMode.HALF_UP);
+        }
+
+        @Nullable
+        String status() {
+            if (presence.isEmpty()) {
+                return liveSegments == 0 ? "empty or deleted" : null;
+            }
+            return switch (presence.get()) {
+                case GONE -> "deleted";
+                case HIDDEN -> "hidden from this login";
+                case PRESENT -> null;
+            };
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package dev.shelfmark.tool.audit.dump;
+
+import com.google.common.math.LongMath;
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.audit.CatalogueReader;
+import dev.shelfmark.tool.audit.InspectCommand;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.storage.reader.Lineage;
+import dev.shelfmark.tool.storage.reader.OffsetRange;
+import dev.shelfmark.tool.storage.reader.PartitionReader;
+import dev.shelfmark.tool.storage.reader.PluginOptions;
+import dev.shelfmark.tool.storage.reader.RecordSelection;
+import dev.shelfmark.tool.storage.reader.RemoteStorage;
+import dev.shelfmark.tool.storage.reader.TopicRows;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.record.internal.Record;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code shelfmark dump}: prints the tiered records of a topic. */
+@Command(
+        name = "dump",
+        description = {
+            "Prints the tiered records of one topic as JSON lines, partition by partition. It reads them through the"
+                    + " brokers' storage plugin, so no broker needs to run. Records that are not tiered yet are missing.",
+            "Changes nothing. Needs an auditor's privileges, and the plugin's credentials and keys. Kafka's ACLs do not"
+                    + " apply. docs/reading.md has more."
+        },
+        footer = {
+            "",
+            "Example:",
+            "  shelfmark dump --config server.properties --topic orders \\",
+            "      --partition 7 --from-offset 84213 --to-offset 84300"
+        })
+public final class DumpCommand extends InspectCommand {
+
+    @Option(names = "--from-offset", paramLabel = "N", description = "Begin at this offset.")
+    private long fromOffset;
+
+    @Option(names = "--to-offset", paramLabel = "N", description = "End with this offset.")
+    private long toOffset = Long.MAX_VALUE;
+
+    @Option(
+            names = "--from-time",
+            paramLabel = "TIME",
+            description = "Begin at the first record of this time or later, such as 2026-05-03T10:00:00Z, or 2d for"
+                    + " two days ago.")
+    private @Nullable Instant fromTime;
+
+    @Option(
+            names = "--to-time",
+            paramLabel = "TIME",
+            description = "End before the first record of this time or later.")
+    private @Nullable Instant toTime;
+
+    @Option(
+            names = "--isolation-level",
+            paramLabel = "LEVEL",
+            description = "read_committed (the default), or read_uncommitted for aborted and open transactions too.")
+    private IsolationLevel isolation = IsolationLevel.READ_COMMITTED;
+
+    @Option(
+            names = "--encoding",
+            paramLabel = "FORM",
+            description = "How keys, values and the values of headers are printed: text (the default), which must be"
+                    + " UTF-8, or base64.")
+    private RecordPrinter.Encoding encoding = RecordPrinter.Encoding.TEXT;
+
+    @Mixin
+    private final BrokerOptions brokers = new BrokerOptions();
+
+    @Mixin
+    private final PluginOptions plugin = new PluginOptions();
+
+    @Override
+    protected void run(CatalogueReader catalogue) {
+        RecordSelection selection = selection();
+        List<PartitionSummary> partitions = catalogue.partitions(filter(), List.of()).stream()
+                .filter(partition -> partition.liveSegments() > 0)
+                .toList();
+        TopicRows.requireOneTopic(partitions);
+        Map<Integer, Long> logStarts = logStarts(partitions);
+        RecordPrinter printer = new RecordPrinter(out(), encoding);
+        try (RemoteStorage storage = plugin.open()) {
+            for (PartitionSummary partition : partitions) {
+                long logStart = logStarts.getOrDefault(partition.key().partition(), 0L);
+                Lineage log = new Lineage(TopicRows.live(catalogue.listing(), partition), logStart);
+                try (PartitionReader reader =
+                        new PartitionReader(storage, partition, log.slices(), selection, context()::requireRunning)) {
+                    for (Record record = reader.next(); record != null; record = reader.next()) {
+                        printer.print(partition, record);
+                    }
+                    printOmissions(partition, reader);
+                }
+            }
+        } finally {
+            out().flush();
+        }
+        err().println("printed " + Formats.count(printer.printed(), "record"));
+        if (mayLackRows()) {
+            exitWith(ExitCode.REFUSED.code());
+        }
+    }
+
+    private RecordSelection selection() {
+        if (filter().topic() == null) {
+            throw CommandException.usage("--topic is missing: give the name or the id of one topic");
+        }
+        if (fromOffset < 0 || toOffset < fromOffset) {
+            throw CommandException.usage("--from-offset must be 0 or more, and not above --to-offset");
+        }
+        return new RecordSelection(
+                new OffsetRange(fromOffset, LongMath.saturatedAdd(toOffset, 1)),
+                fromTime == null ? Long.MIN_VALUE : fromTime.toEpochMilli(),
+                toTime == null ? Long.MAX_VALUE : toTime.toEpochMilli(),
+                isolation == IsolationLevel.READ_UNCOMMITTED
+                        ? RecordSelection.Isolation.UNCOMMITTED
+                        : RecordSelection.Isolation.COMMITTED_UNTIL_OPEN);
+    }
+
+    private Map<Integer, Long> logStarts(List<PartitionSummary> partitions) {
+        try (Brokers cluster =
+                brokers.connect(context(), partitions.get(0).key().clusterId())) {
+            Map<Integer, Long> starts = cluster == null ? Map.of() : TopicRows.logStarts(cluster, partitions);
+            if (starts.size() < partitions.size()) {
+                err().println("note: the log start is unknown, so records that delete-records has removed may be"
+                        + " printed; "
+                        + (cluster == null ? "--bootstrap-server finds it" : "the brokers do not show this topic"));
+            }
+            return starts;
+        }
+    }
+
+    private void printOmissions(PartitionSummary partition, PartitionReader reader) {
+        out().flush();
+        String name = partition.topicName() + "-" + partition.key().partition();
+        for (OffsetRange offsets : reader.undecided()) {
+            err().println("note: offsets " + offsets + " of " + name + " are left out, because a transaction there"
+                    + " does not end in the remote storage; --isolation-level read_uncommitted prints them");
+        }
+        for (OffsetRange offsets : reader.gaps()) {
+            err().println("warning: no segment holds offsets " + offsets + " of " + name + "; run 'shelfmark check'");
+            exitWith(ExitCode.REFUSED.code());
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package dev.shelfmark.tool.audit.report;
+
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
+import dev.shelfmark.tool.support.cli.ResultFile;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.audit.CatalogueReader;
+import dev.shelfmark.tool.audit.TopicPresence;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.repair.Finding;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the findings and warnings of an HTML report, and then reads the catalogue's figures for it. */
+public final class Report {
+
+    private final ReportFindings findings = new ReportFindings();
+    private final List<String> warnings = new ArrayList<>();
+    private final List<Section> summary = new ArrayList<>();
+
+    /** Lines of plain text under a title. */
+    public record Section(String title, List<String> lines) {}
+
+    /** Adds a section to the summary at the top of the page. */
+    public void summarize(Section section) {
+        summary.add(section);
+    }
+
+    /** Adds a finding. */
+    public void add(Finding finding) {
+        findings.add(finding);
+    }
+
+    /** Adds whole sentences that the page shows at its top. */
+    public void warn(String warning) {
+        warnings.add(warning);
+    }
+
+    /** Writes the report about all of one cluster to a file. */
+    public void write(ResultFile file, CatalogueReader reader, Brokers brokers, Instant now) {
+        file.write(readPage(reader, PartitionFilter.ALL, brokers, "Cluster " + brokers.clusterId(), now)::writeTo);
+    }
+
+    ReportPage readPage(
+            CatalogueReader reader, PartitionFilter filter, @Nullable Brokers brokers, String scope, Instant now) {
+        List<PartitionSummary> partitions = reader.partitions(filter, findings.partitions());
+        ReportFigures figures =
+                new ReportFigures(now, partitions.size(), TopicPresence.ask(brokers, partitions), findings);
+        reader.readSegments(
+                partitions, EnumSet.complementOf(EnumSet.of(SegmentState.DELETE_SEGMENT_FINISHED)), figures::add);
+        if (reader.unreadableRows() > 0) {
+            warn("The figures are incomplete: " + Formats.count(reader.unreadableRows(), "row") + " cannot be read.");
+        }
+        return new ReportPage(scope, now, warnings, summary, figures, findings);
+    }
+}

@@ -1,0 +1,96 @@
+package dev.shelfmark.tool.audit.report;
+
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.ResultFile;
+import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.audit.CatalogueReader;
+import dev.shelfmark.tool.audit.InspectCommand;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.repair.CheckOptions;
+import dev.shelfmark.tool.repair.CheckSummary;
+import dev.shelfmark.tool.repair.ConsistencyChecker;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code shelfmark report}: writes an HTML file about the catalogue. */
+@Command(
+        name = "report",
+        description = {
+            "Writes one self-contained HTML file about the catalogue: totals, uploads by day, the biggest topics, every "
+                    + "partition as a map along its offsets by leader epoch and state, and the findings of 'check', "
+                    + "with their explanation. It needs no network to be read.",
+            "Needs an auditor's privileges; contacts brokers only with --bootstrap-server. The exit code is 1 if"
+                    + " something could not be examined; findings do not change it."
+        },
+        footer = {"", "Example:", "  shelfmark report --config auditor.properties --file tiered.html"})
+public final class ReportCommand extends InspectCommand {
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            defaultValue = "shelfmark-report.html",
+            description = "The file to write; an existing one is replaced. The default is ${DEFAULT-VALUE}.")
+    private Path file = Path.of("shelfmark-report.html");
+
+    @Mixin
+    private final BrokerOptions brokerOptions = new BrokerOptions();
+
+    @Mixin
+    private final CheckOptions options = new CheckOptions();
+
+    @Override
+    protected void run(CatalogueReader reader) {
+        ResultFile result = new ResultFile("--file", file);
+        try (Brokers brokers = brokerOptions.connect(context(), null)) {
+            ReportPage page = readPage(reader, brokers);
+            progress().end();
+            result.write(page::writeTo);
+            err().println("wrote " + file + ": " + Formats.count(page.figures().partitions(), "partition") + ", "
+                    + Formats.count(page.findings().count(), "finding"));
+        }
+    }
+
+    private ReportPage readPage(CatalogueReader reader, @Nullable Brokers brokers) {
+        Instant now = context().now();
+        CatalogueListing listing = reader.listing();
+        Report report = new Report();
+        SourceOfTruthNotice.ofAll(listing.clusters(), filter().cluster(), now).forEach(report::warn);
+        noteIfUnregistered(brokers).ifPresent(report::warn);
+
+        List<String> clusters = filter().clusters(listing);
+        for (String cluster : clusters) {
+            CheckSummary summary = checker(cluster, listing, brokers).check(found -> found.forEach(report::add));
+            for (String warning : summary.warnings()) {
+                err().println("warning: " + warning);
+                report.warn("Not everything was examined: " + warning + ".");
+            }
+            if (!summary.isComplete()) {
+                exitWith(ExitCode.REFUSED.code());
+            }
+        }
+
+        return report.readPage(reader, filter(), brokers, scope(clusters), now);
+    }
+
+    private ConsistencyChecker checker(String cluster, CatalogueListing listing, @Nullable Brokers brokers) {
+        Brokers own = brokers != null && brokers.clusterId().equals(cluster) ? brokers : null;
+        return new ConsistencyChecker(
+                new ConsistencyChecker.Sources(cluster, filter(), listing, target().administration(), own),
+                options,
+                context(),
+                progress());
+    }
+
+    private String scope(List<String> clusters) {
+        String scope = "Cluster " + String.join(" and ", clusters);
+        return filter().isPartial() ? scope + ", only " + filter() : scope;
+    }
+}

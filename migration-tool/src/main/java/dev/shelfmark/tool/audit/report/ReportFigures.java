@@ -1,0 +1,132 @@
+package dev.shelfmark.tool.audit.report;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.Json;
+import dev.shelfmark.tool.audit.SegmentTotals;
+import dev.shelfmark.tool.audit.TopicPresence;
+import dev.shelfmark.tool.support.kafka.TopicStatus;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** Adds up the figures of a report. Its memory grows with the number of partitions, not with that of segments. */
+final class ReportFigures {
+
+    private static final int DAYS = 60;
+    private static final int MAP_CELLS = 192;
+
+    /** Above this number of partitions the maps are coarser, so that a browser can still open the file. */
+    private static final int MANY_PARTITIONS = 10_000;
+
+    private static final int COARSE_MAP_CELLS = 24;
+
+    /**
+     * A topic with its partitions.
+     *
+     * @param partitions each as the JSON array that the page's script reads
+     */
+    record Topic(
+            String cluster, String name, String id, boolean deleted, SegmentTotals totals, List<String> partitions) {}
+
+    private record TopicKey(String clusterId, UUID topicId) {}
+
+    private final Instant now;
+    private final TopicPresence presence;
+    private final ReportFindings findings;
+    private final int mapCells;
+    private final SegmentTotals totals;
+    private final Multiset<SegmentState> states = HashMultiset.create();
+    private final Map<TopicKey, Topic> topics = new LinkedHashMap<>();
+    private final NavigableMap<LocalDate, Long> bytesByDay = new TreeMap<>();
+
+    ReportFigures(Instant now, int partitions, TopicPresence presence, ReportFindings findings) {
+        this.now = now;
+        this.presence = presence;
+        this.findings = findings;
+        this.mapCells = partitions > MANY_PARTITIONS ? COARSE_MAP_CELLS : MAP_CELLS;
+        this.totals = new SegmentTotals(now);
+        for (int i = 0; i < DAYS; i++) {
+            bytesByDay.put(Formats.day(now).minusDays(i), 0L);
+        }
+    }
+
+    /** Adds a partition with its live segments, by start offset. */
+    void add(PartitionSummary partition, Iterable<SegmentRecord> live) {
+        PartitionKey key = partition.key();
+        Topic topic =
+                topics.computeIfAbsent(new TopicKey(key.clusterId(), key.topicId()), unused -> newTopic(partition));
+        CoverageMap map = new CoverageMap(mapCells);
+        SegmentTotals own = new SegmentTotals(now);
+        for (SegmentRecord segment : live) {
+            map.add(segment);
+            states.add(segment.state());
+            if (segment.state() == SegmentTotals.COUNTED_STATE) {
+                own.add(segment);
+                topic.totals().add(segment);
+                totals.add(segment);
+                LocalDate day = Formats.day(Instant.ofEpochMilli(segment.eventTimestampMs()));
+                bytesByDay.computeIfPresent(day, (unused, bytes) -> bytes + segment.sizeInBytes());
+            }
+        }
+        // Offsets are strings, because they may exceed the range of JavaScript's numbers.
+        topic.partitions()
+                .add(Json.line(List.of(
+                        key.partition(),
+                        own.segments(),
+                        own.bytes(),
+                        findings.countOf(key),
+                        Long.toString(map.start()),
+                        Long.toString(map.end()),
+                        Long.toString(map.width()),
+                        map.runs())));
+    }
+
+    private Topic newTopic(PartitionSummary partition) {
+        PartitionKey key = partition.key();
+        boolean deleted = presence.of(key).equals(Optional.of(TopicStatus.Presence.GONE))
+                || partition.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;
+        return new Topic(
+                key.clusterId(),
+                partition.topicName(),
+                TextualId.of(key.topicId()),
+                deleted,
+                new SegmentTotals(now),
+                new ArrayList<>());
+    }
+
+    SegmentTotals totals() {
+        return totals;
+    }
+
+    int segmentsIn(SegmentState state) {
+        return states.count(state);
+    }
+
+    Collection<Topic> topics() {
+        return topics.values();
+    }
+
+    int partitions() {
+        return topics().stream().mapToInt(topic -> topic.partitions().size()).sum();
+    }
+
+    NavigableMap<LocalDate, Long> bytesByDay() {
+        return bytesByDay;
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * The remote storage. Commands use {@link dev.shelfmark.tool.bucket.Bucket}, which joins an {@code ObjectStorage} (S3
- * or a directory) with a {@code SegmentLayout} (how a RemoteStorageManager names and describes its objects).
- */
-@NullMarked
-package dev.shelfmark.tool.bucket;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,178 @@
+package dev.shelfmark.tool.check.data;
+
+import com.google.common.collect.Streams;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cli.Workers;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.storage.reader.RemoteStorage;
+import dev.shelfmark.tool.storage.reader.SegmentFault;
+import dev.shelfmark.tool.storage.reader.SegmentIndexes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+
+/** Reads the finished segments of partitions side by side, and reports those that are not intact. Changes nothing. */
+public final class DataCheck implements AutoCloseable {
+
+    /** After so many segments in a row without an answer, the fault is the storage's or the plugin's. */
+    private static final int MOST_FAILURES_IN_A_ROW = 25;
+
+    /** Keeps the other readers busy while the oldest one has a large segment. */
+    private static final int BACKLOG = 1_000;
+
+    /** How much of a segment is read. */
+    enum Depth {
+        NOTHING,
+        ONE_INDEX,
+        EVERYTHING
+    }
+
+    /** A segment that is not known to be intact. */
+    public record Problem(PartitionSummary partition, SegmentRecord row, SegmentFault fault) {}
+
+    private final RemoteStorage storage;
+    private final Function<UUID, Depth> depths;
+    private final ToolContext context;
+    private final ProgressDisplay progress;
+    private final Workers workers;
+
+    private long plannedBytes;
+    private long intactBytes;
+    private long intactSegments;
+    private long openedSegments;
+    private int failuresInARow;
+
+    DataCheck(
+            RemoteStorage storage,
+            Function<UUID, Depth> depths,
+            int readers,
+            ToolContext context,
+            ProgressDisplay progress) {
+        this.storage = storage;
+        this.depths = depths;
+        this.context = context;
+        this.progress = progress;
+        // Workers ask this several times a second while they wait, on the command's thread.
+        this.workers = new Workers(readers, BACKLOG, () -> {
+            progress.showStatus(this::progressText);
+            return context.stopped().getAsBoolean();
+        });
+    }
+
+    /**
+     * Reads the selected segments of a cluster. Unreadable rows are left out, because other checks report them.
+     *
+     * @param found receives the problems of one partition after another
+     * @throws CommandException if the storage seems to be down, or the command is stopped
+     */
+    public void run(CatalogueListing listing, String clusterId, PartitionFilter filter, Consumer<List<Problem>> found) {
+        List<PartitionSummary> partitions = Streams.stream(
+                        listing.partitions(clusterId).onUnreadable(row -> {}))
+                .filter(partition -> filter.selects(partition.key(), partition.topicName()))
+                .toList();
+        plannedBytes += partitions.stream()
+                .flatMap(partition -> selectedRows(listing, partition))
+                .filter(row -> depths.apply(row.segmentId()) == Depth.EVERYTHING)
+                .mapToLong(SegmentRecord::sizeInBytes)
+                .sum();
+        for (PartitionSummary partition : partitions) {
+            List<Problem> problems = new ArrayList<>();
+            selectedRows(listing, partition)
+                    .forEachOrdered(row -> workers.start(
+                            () -> read(partition, row),
+                            fault -> receive(listing, partition, row, fault).ifPresent(problems::add)));
+            // Results come in the order of their tasks, so this one follows those of the partition.
+            workers.start(() -> problems, found);
+        }
+        workers.finish();
+        progress.end();
+    }
+
+    private Stream<SegmentRecord> selectedRows(CatalogueListing listing, PartitionSummary partition) {
+        return Streams.stream(listing.segments(partition.key(), CatalogueListing.Kept.LIVE)
+                        .onUnreadable(row -> {})
+                        .beforeEachPage(context::requireRunning))
+                .filter(row -> row.finished() && depths.apply(row.segmentId()) != Depth.NOTHING);
+    }
+
+    private Optional<SegmentFault> read(PartitionSummary partition, SegmentRecord row) {
+        RemoteLogSegmentMetadata segment = RemoteStorage.metadata(partition, row);
+        try {
+            if (depths.apply(row.segmentId()) == Depth.EVERYTHING) {
+                new SegmentVerifier(storage, segment).verify();
+            } else {
+                new SegmentIndexes(storage, segment).leaderEpochs();
+            }
+            return Optional.empty();
+        } catch (SegmentFault e) {
+            return Optional.of(e);
+        }
+    }
+
+    private Optional<Problem> receive(
+            CatalogueListing listing, PartitionSummary partition, SegmentRecord row, Optional<SegmentFault> fault) {
+        if (fault.isEmpty()) {
+            countSuccess(row);
+            return Optional.empty();
+        }
+        if (!isStillFinished(listing, partition.key(), row)) {
+            return Optional.empty();
+        }
+        failuresInARow = fault.get().kind() == SegmentFault.Kind.NOT_READ ? failuresInARow + 1 : 0;
+        if (failuresInARow == MOST_FAILURES_IN_A_ROW) {
+            CommandException last = fault.get().toFailure(RemoteStorage.metadata(partition, row));
+            throw CommandException.as(
+                    last, "gave up after " + failuresInARow + " segments in a row: " + last.getMessage());
+        }
+        return Optional.of(new Problem(partition, row, fault.get()));
+    }
+
+    private void countSuccess(SegmentRecord row) {
+        failuresInARow = 0;
+        if (depths.apply(row.segmentId()) == Depth.EVERYTHING) {
+            intactSegments++;
+            intactBytes += row.sizeInBytes();
+        } else {
+            openedSegments++;
+        }
+    }
+
+    /** Retention may have deleted the segment since it was listed. */
+    private static boolean isStillFinished(CatalogueListing listing, PartitionKey key, SegmentRecord row) {
+        List<SegmentRecord> current = new ArrayList<>();
+        listing.read(key, new Selection.ById(Set.of(row.segmentId())), current::add);
+        return current.stream().anyMatch(SegmentRecord::finished);
+    }
+
+    private String progressText() {
+        return "read " + Formats.bytes(storage.bytesRead()) + " of " + Formats.bytes(plannedBytes) + ", "
+                + Formats.count(intactSegments + openedSegments, "segment");
+    }
+
+    /** Says for the operator what was proved so far. */
+    public String summary() {
+        return "read in full and intact: " + Formats.count(intactSegments, "segment") + ", "
+                + Formats.bytes(intactBytes)
+                + (openedSegments == 0 ? "" : "; only opened: " + Formats.count(openedSegments, "segment"));
+    }
+
+    @Override
+    public void close() {
+        workers.close();
+        storage.close();
+    }
+}

@@ -1,0 +1,71 @@
+package dev.shelfmark.tool.check.data;
+
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.storage.reader.PluginOptions;
+import java.time.Instant;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that make {@code check} read segments. */
+public final class ReadDataOptions {
+
+    private static final int MOST_READERS = 256;
+
+    @Option(
+            names = "--read-data",
+            description = "Read every finished segment through the brokers' storage plugin, and verify its size, CRCs,"
+                    + " offsets, leader epochs and indexes.")
+    private boolean readData;
+
+    @Option(
+            names = "--read-data-subset",
+            paramLabel = "N/M",
+            description = "Read only part N of M. With day/M the part follows the date, so that M daily runs read"
+                    + " everything.")
+    private @Nullable String subset;
+
+    @Option(
+            names = "--verify-keys",
+            description = "Read one small index of every segment that is not read in full. This proves that the"
+                    + " plugin finds it, and that its encryption keys open it.")
+    private boolean verifyKeys;
+
+    @Option(
+            names = "--readers",
+            paramLabel = "N",
+            defaultValue = "4",
+            description = "Read up to N segments at once. The default is ${DEFAULT-VALUE}.")
+    private int readers = 4;
+
+    /**
+     * Starts the storage plugin if the options ask for any segment to be read; returns null otherwise.
+     *
+     * @throws CommandException if an option is wrong, or the plugin does not start
+     */
+    public @Nullable DataCheck start(PluginOptions plugin, ToolContext context, ProgressDisplay progress) {
+        if (readData && subset != null) {
+            throw CommandException.usage("give either --read-data or --read-data-subset");
+        }
+        if (readers < 1 || readers > MOST_READERS) {
+            throw CommandException.usage("--readers must be from 1 to " + MOST_READERS);
+        }
+        if (!readData && subset == null && !verifyKeys) {
+            return null;
+        }
+        Function<UUID, DataCheck.Depth> depths = depths(context.now());
+        return new DataCheck(plugin.open(), depths, readers, context, progress);
+    }
+
+    private Function<UUID, DataCheck.Depth> depths(Instant now) {
+        DataCheck.Depth otherwise = verifyKeys ? DataCheck.Depth.ONE_INDEX : DataCheck.Depth.NOTHING;
+        if (!readData && subset == null) {
+            return id -> otherwise;
+        }
+        Share share = subset == null ? Share.ALL : Share.parse(subset, now);
+        return id -> share.contains(id) ? DataCheck.Depth.EVERYTHING : otherwise;
+    }
+}

@@ -1,5 +1,0 @@
-/** What commands must know of a cluster: its record, what its brokers report, and whether it may be opened. */
-@NullMarked
-package dev.shelfmark.tool.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The terminal, for all commands: tables, progress, and signals. */
-@NullMarked
-package dev.shelfmark.tool.console;
-
-import org.jspecify.annotations.NullMarked;

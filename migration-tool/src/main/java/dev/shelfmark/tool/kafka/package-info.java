@@ -1,8 +1,0 @@
-/**
- * Access to a Kafka cluster: its id, brokers and topics, and reading and writing the topic in which Kafka's default
- * manager keeps metadata. {@link dev.shelfmark.tool.kafka.BrokerErrors} translates the exceptions of Kafka's clients.
- */
-@NullMarked
-package dev.shelfmark.tool.kafka;
-
-import org.jspecify.annotations.NullMarked;

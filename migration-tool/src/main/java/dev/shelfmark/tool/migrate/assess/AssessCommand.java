@@ -1,0 +1,101 @@
+package dev.shelfmark.tool.migrate.assess;
+
+import dev.shelfmark.tool.storage.bucket.BucketOptions;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.ResultFile;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.console.EscapingWriter;
+import dev.shelfmark.tool.support.console.Json;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.KafkaConnection;
+import dev.shelfmark.tool.migrate.Obstacle;
+import dev.shelfmark.tool.repair.BucketComparison;
+import dev.shelfmark.tool.repair.CheckOptions;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code shelfmark assess}: says what Shelfmark would do for a cluster that knows nothing of it. */
+@Command(
+        name = "assess",
+        description = {
+            "Reads __remote_log_metadata of a cluster that uses Kafka's own manager, and prints its size, each broker's"
+                    + " estimated heap, what is wrong already, what a catalogue would need, and what stands in the way of a"
+                    + " migration.",
+            "Changes nothing, and needs neither a database nor the plugin. The login needs Describe and DescribeConfigs on"
+                    + " every topic, and Read on __remote_log_metadata. The exit code is 1 if something stands in the way."
+        },
+        footer = {"", "Example:", "  shelfmark assess --bootstrap-server broker:9092"})
+public final class AssessCommand implements Callable<Integer> {
+
+    private enum Format {
+        TABLE,
+        JSON
+    }
+
+    @Mixin
+    private final BrokerOptions brokers = new BrokerOptions();
+
+    @Mixin
+    private final BucketOptions bucket = new BucketOptions();
+
+    @Mixin
+    private final CheckOptions thresholds = new CheckOptions();
+
+    @Option(
+            names = "--output",
+            paramLabel = "FORM",
+            defaultValue = "table",
+            description = "${COMPLETION-CANDIDATES}; the default is ${DEFAULT-VALUE}.")
+    private Format format = Format.TABLE;
+
+    @Option(
+            names = "--report",
+            paramLabel = "FILE",
+            description = "Also write the HTML report to FILE; an existing one is replaced.")
+    private @Nullable Path report;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() {
+        ToolContext context = ToolContext.of(spec);
+        KafkaConnection connection = brokers.required();
+        Optional<ResultFile> file = Optional.ofNullable(report).map(path -> new ResultFile("--report", path));
+        ProgressDisplay progress =
+                new ProgressDisplay(spec.commandLine().getErr(), context.terminal(), System::nanoTime);
+        try (BucketComparison objects = bucket.given() ? new BucketComparison(bucket, context) : null;
+                Brokers kafka = context.brokers().connect(connection)) {
+            Assessor assessor = new Assessor(kafka, context, progress);
+            Assessor.Result result = assessor.assess(thresholds, objects);
+            if (file.isPresent()) {
+                assessor.writeReport(result, file.get());
+                progress.line("wrote " + report);
+            }
+            print(result.assessment());
+            boolean blocked = result.assessment().obstacles().stream().anyMatch(Obstacle::blocks);
+            return blocked ? ExitCode.REFUSED.code() : ExitCode.OK.code();
+        } finally {
+            progress.end();
+        }
+    }
+
+    private void print(Assessment assessment) {
+        PrintWriter out = spec.commandLine().getOut();
+        if (format == Format.JSON) {
+            out.println(Json.pretty(assessment));
+        } else {
+            new AssessmentPrinter(assessment).print(new EscapingWriter(out));
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package dev.shelfmark.tool.migrate.assess;
+
+import dev.shelfmark.tool.migrate.Obstacle;
+import dev.shelfmark.tool.repair.FindingType;
+import dev.shelfmark.tool.repair.RecentLeftovers;
+import java.util.List;
+
+/**
+ * What {@code assess} has found. The names of the components are the fields of its JSON, which docs/assess.md explains.
+ *
+ * @param bucketCompared whether the findings include the bucket's objects
+ * @param notExamined what the findings leave out, as clauses
+ */
+record Assessment(
+        String clusterId,
+        Counts counts,
+        List<TopicSize> largestTopics,
+        List<BrokerHeap> brokers,
+        CatalogueNeeds catalogue,
+        boolean bucketCompared,
+        List<FindingCount> findings,
+        RecentLeftovers recent,
+        List<String> notExamined,
+        List<Obstacle> obstacles,
+        boolean defaultSuffices) {
+
+    /**
+     * What the metadata topic holds.
+     *
+     * @param liveSegments all that are not deleted, in any state
+     * @param finishedSegments those that can be read, as {@code topics} counts them
+     * @param deadSegments those that are deleted, but whose events brokers still replay
+     */
+    record Counts(
+            long events,
+            long skippedEvents,
+            long readMs,
+            long partitions,
+            long liveSegments,
+            long finishedSegments,
+            long finishedBytes,
+            long deadSegments) {}
+
+    /** The finished segments of a topic. */
+    record TopicSize(String topic, String topicId, long segments, long bytes) {}
+
+    /** A broker's estimated heap with Kafka's own manager, and at most with Shelfmark. */
+    record BrokerHeap(int broker, long segments, long defaultHeapBytes, long shelfmarkHeapBytes) {}
+
+    /** What the catalogue would need on each store, with the plugin's default settings. */
+    record CatalogueNeeds(
+            long segmentsPerDay,
+            long postgresBytes,
+            long postgresConnections,
+            long dynamoDbBytes,
+            double dynamoDbDollarsPerMonth) {}
+
+    /**
+     * The findings of one kind.
+     *
+     * @param bytes the size of the objects that could be deleted
+     */
+    record FindingCount(FindingType kind, FindingType.Severity severity, long count, long bytes, String example) {
+
+        FindingCount plus(FindingCount other) {
+            return new FindingCount(kind, severity, count + other.count, bytes + other.bytes, example);
+        }
+    }
+}

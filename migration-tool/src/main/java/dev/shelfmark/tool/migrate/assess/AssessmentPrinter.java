@@ -1,0 +1,142 @@
+package dev.shelfmark.tool.migrate.assess;
+
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import dev.shelfmark.tool.migrate.Obstacle;
+import dev.shelfmark.tool.repair.RecentLeftovers;
+import dev.shelfmark.tool.audit.report.Report;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+
+/** Words an assessment for people: for one screen, and for the HTML report. */
+final class AssessmentPrinter {
+
+    private static final int LABEL_WIDTH = 14;
+    private static final int SHOWN_BROKERS = 3;
+
+    private final Assessment assessment;
+
+    AssessmentPrinter(Assessment assessment) {
+        this.assessment = assessment;
+    }
+
+    void print(PrintWriter out) {
+        for (Report.Section section : sections()) {
+            String label = section.title();
+            for (String line : section.lines()) {
+                Formats.wrap(out, label + " ".repeat(LABEL_WIDTH - label.length()), LABEL_WIDTH + 2, " ", line);
+                label = "";
+            }
+        }
+    }
+
+    List<Report.Section> sections() {
+        return List.of(
+                new Report.Section("Cluster", List.of(assessment.clusterId())),
+                new Report.Section("Metadata", metadata()),
+                new Report.Section("Largest", largestTopics()),
+                new Report.Section("Heap", heaps()),
+                new Report.Section("Catalogue", catalogue()),
+                new Report.Section("Findings", findings()),
+                new Report.Section("Migration", migration()),
+                new Report.Section("Verdict", List.of(verdict())));
+    }
+
+    private List<String> largestTopics() {
+        return assessment.largestTopics().stream()
+                .map(topic -> topic.topic() + ": " + Formats.bytes(topic.bytes()) + " in "
+                        + Formats.count(topic.segments(), "segment"))
+                .toList();
+    }
+
+    private List<String> metadata() {
+        Assessment.Counts counts = assessment.counts();
+        return List.of(
+                Formats.count(counts.events(), "event") + " in " + MetadataTopic.NAME + ", read in "
+                        + Formats.duration(counts.readMs()),
+                Formats.count(counts.liveSegments(), "live segment") + " in "
+                        + Formats.count(counts.partitions(), "partition") + "; "
+                        + Formats.count(counts.finishedSegments()) + " are finished, with "
+                        + Formats.bytes(counts.finishedBytes()),
+                Formats.count(counts.deadSegments(), "deleted segment")
+                        + ", whose events brokers still replay at each start");
+    }
+
+    private List<String> heaps() {
+        List<String> lines = new ArrayList<>();
+        assessment.brokers().stream()
+                .sorted(Comparator.comparingLong(Assessment.BrokerHeap::defaultHeapBytes)
+                        .reversed())
+                .limit(SHOWN_BROKERS)
+                .forEach(heap -> lines.add("broker " + heap.broker() + ": about "
+                        + Formats.bytes(heap.defaultHeapBytes()) + " with Kafka's own manager, up to "
+                        + Formats.bytes(heap.shelfmarkHeapBytes()) + " with Shelfmark"));
+        if (assessment.brokers().size() > SHOWN_BROKERS) {
+            lines.add("the other brokers need no more; --output json lists all "
+                    + assessment.brokers().size());
+        }
+        return lines;
+    }
+
+    private List<String> catalogue() {
+        Assessment.CatalogueNeeds needs = assessment.catalogue();
+        return List.of(
+                "at " + Formats.count(needs.segmentsPerDay(), "new segment") + " a day:",
+                "PostgreSQL: " + Formats.bytes(needs.postgresBytes()) + " of disk without WAL, and up to "
+                        + needs.postgresConnections() + " connections",
+                String.format(
+                        Locale.ROOT,
+                        "DynamoDB: %s, about $%,.2f a month on demand",
+                        Formats.bytes(needs.dynamoDbBytes()),
+                        needs.dynamoDbDollarsPerMonth()));
+    }
+
+    private List<String> findings() {
+        List<String> lines = new ArrayList<>();
+        for (Assessment.FindingCount found : assessment.findings()) {
+            lines.add(Formats.count(found.count()) + " " + found.kind() + inBucket(found.bytes()) + ", such as "
+                    + found.example());
+        }
+        RecentLeftovers recent = assessment.recent();
+        if (recent.segments() > 0) {
+            lines.add(Formats.count(recent.segments(), "unfinished segment") + inBucket(recent.bytes())
+                    + ", younger than --age: uploads or deletions that are in progress, or have failed");
+        }
+        assessment.notExamined().forEach(reason -> lines.add("not examined: " + reason));
+        if (lines.isEmpty()) {
+            lines.add("none");
+        } else if (!assessment.findings().isEmpty()) {
+            lines.add("--report FILE and docs/repair.md explain them");
+        }
+        if (!assessment.bucketCompared()) {
+            lines.add("the bucket was not compared; --bucket finds orphaned and missing objects");
+        }
+        return lines;
+    }
+
+    private static String inBucket(long bytes) {
+        return bytes == 0 ? "" : " (" + Formats.bytes(bytes) + " in the bucket)";
+    }
+
+    private List<String> migration() {
+        List<String> lines = new ArrayList<>();
+        assessment
+                .obstacles()
+                .forEach(each -> lines.add((each.blocks() ? "error: " : "warning: ") + each.text() + "."));
+        if (assessment.obstacles().stream().noneMatch(Obstacle::blocks)) {
+            lines.add(
+                    "nothing in Kafka stands in the way. 'shelfmark migrate --check' also tests the database, and the ACLs"
+                            + " Write and Delete");
+        }
+        return lines;
+    }
+
+    private String verdict() {
+        return assessment.defaultSuffices()
+                ? "Kafka's default will do at this size. Migrate only if you want queries, audits, or a restore from the bucket."
+                : "Shelfmark would save the brokers heap, or time at each start. docs/migration.md has the steps.";
+    }
+}

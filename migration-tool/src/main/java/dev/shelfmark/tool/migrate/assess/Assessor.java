@@ -1,0 +1,159 @@
+package dev.shelfmark.tool.migrate.assess;
+
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.memory.InMemoryCatalogueStore;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
+import dev.shelfmark.tool.support.cli.ResultFile;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.audit.CatalogueReader;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.ClusterLayout;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import dev.shelfmark.tool.migrate.Obstacle;
+import dev.shelfmark.tool.migrate.TrialImport;
+import dev.shelfmark.tool.repair.BucketComparison;
+import dev.shelfmark.tool.repair.CheckOptions;
+import dev.shelfmark.tool.repair.ConsistencyChecker;
+import dev.shelfmark.tool.repair.RecentLeftovers;
+import dev.shelfmark.tool.audit.report.Report;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** One assessment of a cluster: imports its metadata topic into a store in memory, and examines that copy. */
+final class Assessor {
+
+    private static final int LARGEST_TOPICS = 5;
+
+    private final Brokers kafka;
+    private final ToolContext context;
+    private final ProgressDisplay progress;
+    private final CatalogueStore copy;
+    private final EventCounter events;
+    private final TrialImport trial;
+
+    /** An assessment, and the findings for its HTML report. */
+    record Result(Assessment assessment, Report report) {}
+
+    Assessor(Brokers kafka, ToolContext context, ProgressDisplay progress) {
+        this.kafka = kafka;
+        this.context = context;
+        this.progress = progress;
+        this.copy = new InMemoryCatalogueStore(
+                new InMemoryCatalogueStore.Database(context.clock()), Retention.NONE, StoreListener.NONE);
+        EventCounter counter = new EventCounter(context.now());
+        HeapGuard heap = new HeapGuard();
+        this.events = counter;
+        this.trial = new TrialImport(kafka, copy, context, progress, (record, event) -> {
+            counter.count(record, event);
+            heap.check(counter.events());
+        });
+    }
+
+    /**
+     * Assesses the cluster.
+     *
+     * @param bucket null if none is compared
+     */
+    Result assess(CheckOptions options, @Nullable BucketComparison bucket) {
+        ClusterLayout layout = kafka.layout();
+        List<Obstacle> obstacles = new ArrayList<>(trial.checkLayout(layout));
+        long began = System.nanoTime();
+        trial.importAll();
+        Duration readTime = Duration.ofNanos(System.nanoTime() - began);
+        progress.end();
+        if (events.events() == 0 && layout.topics().stream().noneMatch(ClusterLayout.Topic::tiered)) {
+            throw CommandException.refused(
+                    "the cluster does not tier: " + MetadataTopic.NAME
+                            + " is empty, and no topic has remote.storage.enable=true. To begin with Shelfmark, run 'shelfmark init'");
+        }
+
+        if (obstacles.stream().noneMatch(each -> each.kind() == Obstacle.Kind.PARTITION_WITHOUT_LEADER)) {
+            trial.missingOffsets().ifPresent(obstacles::add);
+        }
+        ConsistencyChecker checker = checker(options, bucket);
+        FindingTally findings = FindingTally.of(checker, trial::catchUp);
+        trial.unreadableRecords().ifPresent(obstacles::add);
+
+        List<PartitionTotals> partitions = new ArrayList<>();
+        copy.listing()
+                .partitions(kafka.clusterId())
+                .forEach(partition -> partitions.add(PartitionTotals.read(copy, partition)));
+        Assessment.Counts counts = counts(partitions, readTime);
+        List<Assessment.BrokerHeap> heaps = Estimates.heaps(kafka.clusterId(), layout, partitions);
+        Assessment assessment = new Assessment(
+                kafka.clusterId(),
+                counts,
+                largestTopics(partitions),
+                heaps,
+                Estimates.catalogue(layout, counts.liveSegments(), events.uploadsPerDay()),
+                bucket != null,
+                findings.counts(),
+                RecentLeftovers.of(checker),
+                findings.notExamined(),
+                obstacles,
+                Estimates.defaultSuffices(counts.events(), heaps));
+        return new Result(assessment, findings.report());
+    }
+
+    private ConsistencyChecker checker(CheckOptions options, @Nullable BucketComparison bucket) {
+        progress.line("checking the segments");
+        ConsistencyChecker.Sources sources = new ConsistencyChecker.Sources(
+                kafka.clusterId(), PartitionFilter.ALL, copy.listing(), copy.administration(), kafka);
+        ConsistencyChecker checker = new ConsistencyChecker(sources, options, context, progress);
+        if (bucket != null) {
+            bucket.listFor(checker);
+        }
+        return checker;
+    }
+
+    private Assessment.Counts counts(List<PartitionTotals> partitions, Duration readTime) {
+        long live = partitions.stream().mapToLong(PartitionTotals::live).sum();
+        return new Assessment.Counts(
+                events.events(),
+                trial.skippedEvents(),
+                readTime.toMillis(),
+                partitions.size(),
+                live,
+                partitions.stream().mapToLong(PartitionTotals::finished).sum(),
+                partitions.stream().mapToLong(PartitionTotals::finishedBytes).sum(),
+                events.uploads() - live);
+    }
+
+    private static List<Assessment.TopicSize> largestTopics(List<PartitionTotals> partitions) {
+        Map<UUID, List<PartitionTotals>> byTopic = partitions.stream()
+                .collect(Collectors.groupingBy(each -> each.key().topicId()));
+        return byTopic.values().stream()
+                .map(topic -> new Assessment.TopicSize(
+                        topic.get(0).topic(),
+                        TextualId.of(topic.get(0).key().topicId()),
+                        topic.stream().mapToLong(PartitionTotals::finished).sum(),
+                        topic.stream().mapToLong(PartitionTotals::finishedBytes).sum()))
+                .filter(topic -> topic.segments() > 0)
+                .sorted(Comparator.comparingLong(Assessment.TopicSize::bytes)
+                        .reversed()
+                        .thenComparing(Assessment.TopicSize::topic))
+                .limit(LARGEST_TOPICS)
+                .toList();
+    }
+
+    /** Writes the HTML report about the copy. */
+    void writeReport(Result result, ResultFile file) {
+        Report report = result.report();
+        new AssessmentPrinter(result.assessment()).sections().forEach(report::summarize);
+        report.warn(
+                "This is a copy of Kafka's metadata topic, made by 'shelfmark assess'. Commands that the findings name need a"
+                        + " migrated cluster.");
+        report.write(file, new CatalogueReader(copy.listing(), context, progress), kafka, context.now());
+    }
+}

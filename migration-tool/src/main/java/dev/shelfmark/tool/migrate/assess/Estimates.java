@@ -1,0 +1,98 @@
+package dev.shelfmark.tool.migrate.assess;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.tool.support.kafka.ClusterLayout;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** Estimates heap, disk and cost. The factors are those of docs/performance.md, docs/capacity.md and docs/dynamodb.md. */
+final class Estimates {
+
+    private static final long DEFAULT_HEAP_PER_SEGMENT = 583;
+    private static final long SHELFMARK_HEAP_PER_SEGMENT = 81;
+
+    /** The three objects that hold a segment's custom metadata in Kafka's cache, without its bytes. */
+    private static final long HEAP_PER_CUSTOM_METADATA = 48;
+
+    /** Up to this heap on a broker and this many events to replay, a database is hard to justify. */
+    private static final long HARMLESS_HEAP = 128L << 20;
+
+    private static final long HARMLESS_EVENTS = 1_000_000;
+
+    private static final long POSTGRES_BYTES_PER_SEGMENT = 308;
+    private static final long POSTGRES_HISTORY_BYTES_PER_SEGMENT = 4 * 157;
+    private static final long CONNECTIONS_PER_BROKER = 10;
+
+    private static final long DYNAMODB_BYTES_PER_SEGMENT = 3_000;
+    private static final long DYNAMODB_HISTORY_BYTES_PER_SEGMENT = 1_400;
+    private static final double DOLLARS_PER_UPLOAD = 43 * 0.625 / 1e6;
+    private static final double DOLLARS_PER_REPLICA_AND_MONTH = 2_592_000 / 30.0 * 0.125 / 1e6;
+    private static final double DOLLARS_PER_BYTE_AND_MONTH = (0.25 + 0.20) / 1e9;
+    private static final double DOLLARS_PER_BROKER_AND_MONTH = 0.12;
+    private static final int DAYS_PER_MONTH = 30;
+
+    private Estimates() {}
+
+    /** Kafka's own manager holds the segments of every partition with a replica on the broker; Shelfmark those it leads. */
+    static List<Assessment.BrokerHeap> heaps(String clusterId, ClusterLayout layout, List<PartitionTotals> partitions) {
+        Map<PartitionKey, PartitionTotals> byKey = new HashMap<>();
+        partitions.forEach(partition -> byKey.put(partition.key(), partition));
+        Map<Integer, Assessment.BrokerHeap> heaps = new TreeMap<>();
+        layout.knownBrokers().forEach(broker -> heaps.put(broker, new Assessment.BrokerHeap(broker, 0, 0, 0)));
+        for (ClusterLayout.Topic topic : layout.topics()) {
+            for (ClusterLayout.Partition partition : topic.partitions()) {
+                PartitionTotals totals =
+                        byKey.get(new PartitionKey(clusterId, KafkaMapping.uuid(topic.id()), partition.number()));
+                if (totals != null) {
+                    partition
+                            .replicas()
+                            .forEach(broker ->
+                                    heaps.computeIfPresent(broker, (id, heap) -> add(heap, partition, totals)));
+                }
+            }
+        }
+        return List.copyOf(heaps.values());
+    }
+
+    private static Assessment.BrokerHeap add(
+            Assessment.BrokerHeap heap, ClusterLayout.Partition partition, PartitionTotals totals) {
+        long custom = totals.withCustomMetadata() * HEAP_PER_CUSTOM_METADATA + totals.customMetadataBytes();
+        boolean leads = Objects.equals(partition.leader(), heap.broker());
+        return new Assessment.BrokerHeap(
+                heap.broker(),
+                heap.segments() + totals.live(),
+                heap.defaultHeapBytes() + totals.live() * DEFAULT_HEAP_PER_SEGMENT + custom,
+                heap.shelfmarkHeapBytes() + (leads ? totals.live() * SHELFMARK_HEAP_PER_SEGMENT + custom : 0));
+    }
+
+    static boolean defaultSuffices(long events, List<Assessment.BrokerHeap> heaps) {
+        return events <= HARMLESS_EVENTS && heaps.stream().allMatch(heap -> heap.defaultHeapBytes() <= HARMLESS_HEAP);
+    }
+
+    /** Assumes that segments are deleted as fast as they are uploaded, and so errs on the large side. */
+    static Assessment.CatalogueNeeds catalogue(ClusterLayout layout, long liveSegments, double uploadsPerDay) {
+        long recent = Math.round(uploadsPerDay * EventCounter.RECENT.toDays());
+        long rows = liveSegments + recent;
+        long brokers = layout.knownBrokers().size();
+        long replicas = layout.topics().stream()
+                .filter(ClusterLayout.Topic::tiered)
+                .flatMap(topic -> topic.partitions().stream())
+                .mapToLong(partition -> partition.replicas().size())
+                .sum();
+        long dynamoDbBytes = rows * DYNAMODB_BYTES_PER_SEGMENT + recent * DYNAMODB_HISTORY_BYTES_PER_SEGMENT;
+        double dollars = uploadsPerDay * DAYS_PER_MONTH * DOLLARS_PER_UPLOAD
+                + replicas * DOLLARS_PER_REPLICA_AND_MONTH
+                + dynamoDbBytes * DOLLARS_PER_BYTE_AND_MONTH
+                + brokers * DOLLARS_PER_BROKER_AND_MONTH;
+        return new Assessment.CatalogueNeeds(
+                Math.round(uploadsPerDay),
+                rows * POSTGRES_BYTES_PER_SEGMENT + recent * POSTGRES_HISTORY_BYTES_PER_SEGMENT,
+                brokers * CONNECTIONS_PER_BROKER,
+                dynamoDbBytes,
+                Math.round(dollars * 100) / 100.0);
+    }
+}

@@ -1,0 +1,84 @@
+package dev.shelfmark.tool.migrate.assess;
+
+import dev.shelfmark.tool.support.kafka.MetadataRecord;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+
+/** Counts the events of the metadata topic, each once, and the uploads of the last days. */
+final class EventCounter {
+
+    /** How long the catalogue keeps deleted segments and history by default. */
+    static final Duration RECENT = Duration.ofDays(7);
+
+    /** A rate from a shorter history would be a guess. */
+    private static final Duration SHORTEST_HISTORY = Duration.ofHours(1);
+
+    private final Instant now;
+    private final Map<Integer, Long> nextOffsets = new HashMap<>();
+    private long events;
+    private long uploads;
+    private final Map<TopicIdPartition, History> histories = new HashMap<>();
+    private boolean lacksBeginning;
+
+    /** The time of the first upload, and the number of recent ones. */
+    private record History(long firstMs, long recentUploads) {
+        History plus(History other) {
+            return new History(Math.min(firstMs, other.firstMs), recentUploads + other.recentUploads);
+        }
+    }
+
+    EventCounter(Instant now) {
+        this.now = now;
+    }
+
+    void count(MetadataRecord record, RemoteLogMetadata event) {
+        if (record.offset() < nextOffsets.getOrDefault(record.partition(), 0L)) {
+            return;
+        }
+        lacksBeginning |= record.offset() > 0 && !nextOffsets.containsKey(record.partition());
+        nextOffsets.put(record.partition(), record.offset() + 1);
+        events++;
+        if (event instanceof RemoteLogSegmentMetadata) {
+            uploads++;
+            long timeMs = event.eventTimestampMs();
+            // What a rollback writes to keep a highest offset has no time.
+            if (timeMs > 0) {
+                boolean isRecent = timeMs > now.minus(RECENT).toEpochMilli();
+                histories.merge(event.topicIdPartition(), new History(timeMs, isRecent ? 1 : 0), History::plus);
+            }
+        }
+    }
+
+    long events() {
+        return events;
+    }
+
+    /** Returns how many uploads were ever begun. */
+    long uploads() {
+        return uploads;
+    }
+
+    /**
+     * Returns the rate of the last seven days, or of the whole history if that is shorter. A rollback leaves only the live
+     * segments in the topic, so each partition's history is then as long as its own retention.
+     */
+    double uploadsPerDay() {
+        if (lacksBeginning) {
+            return histories.values().stream().mapToDouble(this::rateOf).sum();
+        }
+        return histories.values().stream()
+                .reduce(History::plus)
+                .map(this::rateOf)
+                .orElse(0.0);
+    }
+
+    private double rateOf(History history) {
+        long lengthMs = Math.max(now.toEpochMilli() - history.firstMs(), SHORTEST_HISTORY.toMillis());
+        return (double) history.recentUploads() * Duration.ofDays(1).toMillis() / Math.min(lengthMs, RECENT.toMillis());
+    }
+}

@@ -1,0 +1,96 @@
+package dev.shelfmark.tool.migrate.assess;
+
+import dev.shelfmark.tool.repair.CheckSummary;
+import dev.shelfmark.tool.repair.ConsistencyChecker;
+import dev.shelfmark.tool.repair.Finding;
+import dev.shelfmark.tool.repair.FindingType;
+import dev.shelfmark.tool.audit.report.Report;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The findings of one pass of the checker, counted by kind and kept for the HTML report. */
+final class FindingTally {
+
+    private final Map<FindingType, Assessment.FindingCount> counts = new EnumMap<>(FindingType.class);
+    private final Report report = new Report();
+    private final List<String> notExamined = new ArrayList<>();
+
+    /** What identifies a finding in a later pass. The end of a range moves on a partition that is being written. */
+    private record Identity(
+            FindingType kind,
+            Finding.Place place,
+            @Nullable String segmentId,
+            @Nullable Long startOffset) {
+        static Identity of(Finding finding) {
+            return new Identity(finding.kind(), finding.place(), finding.segmentId(), finding.startOffset());
+        }
+    }
+
+    /**
+     * Checks the imported copy. Brokers upload and delete meanwhile, which looks like damage. So a serious finding counts
+     * only if it is still there after the copy has caught up.
+     */
+    static FindingTally of(ConsistencyChecker checker, Runnable catchUp) {
+        catchUp.run();
+        Set<Identity> suspects = new HashSet<>();
+        FindingTally first = pass(checker, finding -> {
+            if (isSerious(finding)) {
+                suspects.add(Identity.of(finding));
+            }
+            return true;
+        });
+        if (suspects.isEmpty()) {
+            return first;
+        }
+        catchUp.run();
+        return pass(checker, finding -> !isSerious(finding) || suspects.contains(Identity.of(finding)));
+    }
+
+    private static boolean isSerious(Finding finding) {
+        return finding.kind().severity() != FindingType.Severity.WARNING;
+    }
+
+    private static FindingTally pass(ConsistencyChecker checker, Predicate<Finding> counted) {
+        FindingTally tally = new FindingTally();
+        CheckSummary summary =
+                checker.checkPartitions(found -> found.stream().filter(counted).forEach(tally::add));
+        summary.warnings().forEach(tally::omit);
+        return tally;
+    }
+
+    private void add(Finding finding) {
+        Finding.Place place = finding.place();
+        String where = place.partition() == null ? place.topic() : place.topic() + "-" + place.partition();
+        Assessment.FindingCount one = new Assessment.FindingCount(
+                finding.kind(),
+                finding.kind().severity(),
+                1,
+                finding.deletableBytes(),
+                where + ": " + finding.detail());
+        counts.merge(finding.kind(), one, Assessment.FindingCount::plus);
+        report.add(finding);
+    }
+
+    private void omit(String reason) {
+        notExamined.add(reason);
+        report.warn("Not everything was examined: " + reason + ".");
+    }
+
+    List<Assessment.FindingCount> counts() {
+        return List.copyOf(counts.values());
+    }
+
+    List<String> notExamined() {
+        return List.copyOf(notExamined);
+    }
+
+    Report report() {
+        return report;
+    }
+}

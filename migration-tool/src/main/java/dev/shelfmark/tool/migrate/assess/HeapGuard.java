@@ -1,0 +1,40 @@
+package dev.shelfmark.tool.migrate.assess;
+
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.util.List;
+
+/** Stops the import before the heap is full. Java would first collect garbage for minutes. */
+final class HeapGuard {
+
+    private static final double FULL = 0.85;
+    private static final int EVENTS_PER_LOOK = 10_000;
+
+    /** The pools of long-lived objects: only they support a usage threshold. */
+    private final List<MemoryPoolMXBean> pools = ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+            .toList();
+
+    /** Fails if live objects nearly fill the heap. Call it after each event. */
+    void check(long events) {
+        if (events % EVENTS_PER_LOOK != 0 || !isFull()) {
+            return;
+        }
+        System.gc();
+        if (isFull()) {
+            throw CommandException.usage("the cluster's segments do not fit into "
+                    + Formats.bytes(Runtime.getRuntime().maxMemory()) + " of heap (full after "
+                    + Formats.count(events, "event")
+                    + "); give Java 1 GB for each million live segments, for example with SHELFMARK_JAVA_OPTS=-Xmx4g");
+        }
+    }
+
+    private boolean isFull() {
+        return pools.stream()
+                .map(MemoryPoolMXBean::getUsage)
+                .anyMatch(usage -> usage.getMax() > 0 && usage.getUsed() > FULL * usage.getMax());
+    }
+}

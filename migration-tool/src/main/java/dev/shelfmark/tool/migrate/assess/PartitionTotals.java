@@ -1,0 +1,45 @@
+package dev.shelfmark.tool.migrate.assess;
+
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.CustomMetadata;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.admin.PartitionSummary;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The live segments of one partition, added up.
+ *
+ * @param withCustomMetadata how many of them have the storage plugin's custom metadata
+ */
+record PartitionTotals(
+        PartitionKey key,
+        String topic,
+        long live,
+        long finished,
+        long finishedBytes,
+        long withCustomMetadata,
+        long customMetadataBytes) {
+
+    static PartitionTotals read(CatalogueStore store, PartitionSummary partition) {
+        List<SegmentRecord> live = new ArrayList<>();
+        store.read(partition.key(), new Selection.All(), live::add);
+        List<SegmentRecord> finished =
+                live.stream().filter(SegmentRecord::finished).toList();
+        List<CustomMetadata> custom = live.stream()
+                .map(SegmentRecord::customMetadata)
+                .filter(Objects::nonNull)
+                .toList();
+        return new PartitionTotals(
+                partition.key(),
+                partition.topicName(),
+                live.size(),
+                finished.size(),
+                finished.stream().mapToLong(SegmentRecord::sizeInBytes).sum(),
+                custom.size(),
+                custom.stream().mapToLong(CustomMetadata::size).sum());
+    }
+}

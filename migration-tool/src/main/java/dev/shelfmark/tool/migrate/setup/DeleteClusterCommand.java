@@ -1,0 +1,109 @@
+package dev.shelfmark.tool.migrate.setup;
+
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.Heartbeats;
+import dev.shelfmark.tool.support.cluster.Refusals;
+import dev.shelfmark.tool.support.cluster.StateMeaning;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code shelfmark state delete}: deletes the catalogue of a cluster that no longer exists. */
+@Command(
+        name = "delete",
+        description = {
+            "Deletes everything that the catalogue holds of a cluster that no longer exists. Its objects stay in the remote storage.",
+            "Refuses if a broker has written a heartbeat within a day, or within five minutes if the cluster is restoring. If it is interrupted, run it again."
+        },
+        footer = {"", "Example:", "  shelfmark state delete MkU3OEVBNTcwNTJENDM2Qg --config owner.properties"})
+public final class DeleteClusterCommand extends ToolCommand {
+
+    private static final int TOPICS_SHOWN = 10;
+
+    @Parameters(paramLabel = "CLUSTER", description = "The cluster's id.")
+    private String clusterId = "";
+
+    @Option(names = "--yes", description = "Delete it. Without this, the command shows what it would delete.")
+    private boolean yes;
+
+    @Option(
+            names = "--brokers-are-gone",
+            description = "Confirm that brokers which have refused the catalogue no longer run.")
+    private boolean brokersAreGone;
+
+    @Override
+    protected void run() {
+        ClusterRecord cluster = target().administration()
+                .cluster(clusterId)
+                .orElseThrow(() -> CommandException.refused(
+                        "the catalogue has no cluster " + clusterId + "; see 'shelfmark state'"));
+        out().println("cluster " + clusterId + " is " + StateMeaning.name(cluster.state()) + ": " + cluster.note());
+        showContents();
+        requireNoRunningBrokers(cluster);
+        if (yes) {
+            delete(cluster);
+        } else {
+            out().println("nothing was changed; --yes deletes all of it");
+        }
+    }
+
+    private void requireNoRunningBrokers(ClusterRecord cluster) {
+        StoreAdministration administration = target().administration();
+        if (!brokersAreGone
+                && Refusals.read(administration, clusterId, context().now()).isCatalogueRefused()) {
+            throw CommandException.refused(
+                    "brokers of cluster " + clusterId + " may still run: they refuse the catalogue, and then"
+                            + " write no heartbeat. Follow docs/restore.md, or add --brokers-are-gone");
+        }
+        // A day outlasts maintenance and outages.
+        Duration silence = cluster.state() == ClusterState.RESTORING ? Heartbeats.SILENT : Duration.ofDays(1);
+        administration.heartbeats(clusterId).stream()
+                .max(Comparator.comparing(BrokerHeartbeat::at))
+                .ifPresent(last -> {
+                    Heartbeats.requireSilence(
+                            administration, last, silence, context().now());
+                    out().println("its last heartbeat was at " + Formats.time(last.at()));
+                });
+    }
+
+    private void delete(ClusterRecord cluster) {
+        // Closed first: a broker that does come back must not be answered from half a catalogue.
+        target().clusters()
+                .move(cluster, ClusterState.RESTORING, "deleted in part; 'shelfmark state delete' finishes it");
+        target().administration().deleteCluster(clusterId, partitions -> {
+            progress().showStatus(() -> "deleted " + partitions + " partitions");
+            if (context().stopped().getAsBoolean()) {
+                throw CommandException.refused(
+                        "stopped after " + partitions + " partitions; run this again to delete the rest");
+            }
+        });
+        progress().end();
+        out().println("deleted; its objects are still in the remote storage");
+    }
+
+    private void showContents() {
+        Set<String> topics = new TreeSet<>();
+        long segments = 0;
+        for (PartitionSummary partition :
+                target().listing().partitions(clusterId).onUnreadable(row -> topics.add("(unreadable)"))) {
+            topics.add(partition.topicName());
+            segments += partition.liveSegments();
+        }
+        out().println("it has " + segments + " segments of " + topics.size() + " topics");
+        topics.stream().limit(TOPICS_SHOWN).forEach(topic -> out().println("  " + topic));
+        if (topics.size() > TOPICS_SHOWN) {
+            out().println("  and " + (topics.size() - TOPICS_SHOWN) + " more");
+        }
+    }
+}

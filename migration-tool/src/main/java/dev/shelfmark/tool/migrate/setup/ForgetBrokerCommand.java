@@ -1,0 +1,81 @@
+package dev.shelfmark.tool.migrate.setup;
+
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.Heartbeats;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code shelfmark state forget-broker}: forgets a broker that has left its cluster. */
+@Command(
+        name = "forget-broker",
+        description = {
+            "Forgets a broker that has left the cluster permanently: it is no longer listed, and nobody waits for it. The segments that it copied stay.",
+            "Refuses a broker that is registered with Kafka, or has written a heartbeat within five minutes."
+        },
+        footer = {
+            "",
+            "Example:",
+            "  shelfmark state forget-broker MkU3OEVBNTcwNTJENDM2Qg 3 --yes \\",
+            "      --config owner.properties --bootstrap-server broker:9092"
+        })
+public final class ForgetBrokerCommand extends ToolCommand {
+
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "The cluster's id.")
+    private String clusterId = "";
+
+    @Parameters(index = "1", paramLabel = "BROKER", description = "The broker's id.")
+    private int brokerId;
+
+    @Mixin
+    private final BrokerOptions brokers = new BrokerOptions();
+
+    @Option(names = "--yes", description = "Forget it. Without this, nothing is changed.")
+    private boolean yes;
+
+    @Override
+    protected void run() {
+        String broker = "broker " + brokerId + " of cluster " + clusterId;
+        StoreAdministration administration = target().administration();
+        requireUnregistered();
+        Optional<BrokerHeartbeat> last = administration.heartbeats(clusterId).stream()
+                .filter(beat -> beat.brokerId() == brokerId)
+                .findFirst();
+        if (last.isEmpty() && !hasProgress(administration)) {
+            throw CommandException.refused("the catalogue knows no " + broker + "; see 'shelfmark state --brokers'");
+        }
+        last.ifPresent(beat -> Heartbeats.requireSilence(
+                administration, beat, Heartbeats.SILENT, context().now()));
+        if (yes) {
+            administration.forgetBroker(clusterId, brokerId);
+        }
+        out().println(broker + (yes ? " is forgotten" : " is gone. Nothing was changed; --yes forgets it"));
+    }
+
+    /** Silence in this database is no proof: the broker may be using a copy of it. */
+    private void requireUnregistered() {
+        try (Brokers cluster = brokers.connect(context(), clusterId)) {
+            if (cluster == null) {
+                throw CommandException.usage("--bootstrap-server HOST:PORT is missing");
+            } else if (cluster.registeredBrokers().containsKey(brokerId)) {
+                throw CommandException.refused(
+                        "broker " + brokerId + " is registered with Kafka; once it has stopped permanently,"
+                                + " run 'kafka-cluster.sh unregister --id " + brokerId + "'");
+            }
+        }
+    }
+
+    /** A broker may have been killed before its first heartbeat. */
+    private boolean hasProgress(StoreAdministration administration) {
+        return administration.progress(clusterId).stream()
+                .flatMap(progress -> progress.brokers().stream())
+                .anyMatch(progress -> progress.brokerId() == brokerId);
+    }
+}

@@ -1,0 +1,189 @@
+package dev.shelfmark.tool.migrate.setup;
+
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.CatalogueCondition;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.storage.bucket.Bucket;
+import dev.shelfmark.tool.storage.bucket.BucketOptions;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.Coverage;
+import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
+import dev.shelfmark.tool.support.cluster.StateMeaning;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code shelfmark init}: creates the schema and registers a new cluster. */
+@Command(
+        name = "init",
+        description = {
+            "Prepares the store's schema and registers a NEW Kafka cluster as ready: brokers with this cluster "
+                    + "id use the catalogue from then on. An empty catalogue means to them that nothing is tiered.",
+            "A cluster that has tiered before would lose its tiered data; use 'shelfmark migrate' for it. With "
+                    + "--bootstrap-server the command asks the brokers for the cluster's id and checks that it has "
+                    + "no such history. Name the remote storage, and the command refuses while segments are in it.",
+            "Running it again is harmless."
+        },
+        footer = {
+            "",
+            "Example: with the brokers' own configuration file and the schema owner's login",
+            "  SHELFMARK_PASSWORD=... shelfmark init --config server.properties \\",
+            "      --user shelfmark_owner --bootstrap-server broker:9092",
+            "",
+            "Example: refused while the bucket holds segments",
+            "  SHELFMARK_PASSWORD=... shelfmark init --config server.properties \\",
+            "      --user shelfmark_owner --bootstrap-server broker:9092 \\",
+            "      --bucket s3://tier --prefix PREFIX",
+            "",
+            "Example: before the first broker has started",
+            "  shelfmark init --config server.properties --no-broker-check \\",
+            "      --cluster-id MkU3OEVBNTcwNTJENDM2Qg"
+        })
+public final class InitCommand extends ToolCommand {
+
+    @Mixin
+    private final BrokerOptions brokers = new BrokerOptions();
+
+    @Mixin
+    private final BucketOptions storage = new BucketOptions();
+
+    @Option(
+            names = "--cluster-id",
+            paramLabel = "ID",
+            description = "The Kafka cluster's id; not needed with --bootstrap-server.")
+    private @Nullable String clusterId;
+
+    @Option(
+            names = "--no-broker-check",
+            description =
+                    "Without --bootstrap-server: you confirm that the cluster is new and has never tiered anything.")
+    private boolean noBrokerCheck;
+
+    @Option(
+            names = "--yes-lose-history-of",
+            paramLabel = "CLUSTER",
+            description = "Register the cluster although it has tiered before, and confirm by its id that this data"
+                    + " is lost: brokers move their log start offsets and may delete it.")
+    private @Nullable String loseHistoryOf;
+
+    @Override
+    protected void run() {
+        StoreAdministration administration = target().schemaAdministration();
+        NewCluster cluster;
+        try (Brokers kafka = brokers.connect(context(), clusterId)) {
+            cluster = kafka == null ? confirmedByOperator() : checkWithBrokers(kafka);
+        }
+        String id = cluster.id();
+        boolean known = administration.schema().current() > 0
+                && target().clusters().find(id).isPresent();
+        if (!known) {
+            requireNew(cluster);
+        }
+        SchemaUpgrade upgrade = SchemaUpgrade.read(administration, context().now());
+        upgrade.requireNoObjection();
+        upgrade.warning().ifPresent(warning -> err().println("warning  " + warning));
+        administration.migrate().forEach(step -> out().println("done: " + step));
+        out().println("the schema is at version " + administration.schema().current());
+        administration.privileges().forEach(out()::println);
+
+        String note = "registered as new; " + cluster.howChecked()
+                + (cluster.objection() == null ? "" : "; given up: " + cluster.objection());
+        if (!known
+                && target().clusters()
+                        .put(id, ClusterState.READY, CatalogueCondition.REGISTERED_AS_NEW, 1, note)
+                        .isPresent()) {
+            out().println(cluster.howChecked());
+            out().println("cluster " + id + " is registered as ready");
+            return;
+        }
+        reportRegistered(id);
+    }
+
+    /** Accepts a repeated run for a ready cluster, and refuses a cluster in any other state. */
+    private void reportRegistered(String id) {
+        ClusterRecord record = target().clusters().get(id);
+        String state = "cluster " + id + " is already registered as " + StateMeaning.name(record.state()) + " ("
+                + record.changedAt() + " by " + record.changedBy() + ")";
+        if (record.state() != ClusterState.READY) {
+            throw CommandException.refused(state + ", so it is not new; 'shelfmark state' shows the next step");
+        }
+        out().println(state + "; nothing was changed");
+    }
+
+    /** Refuses a cluster that has tiered before, unless the operator gives its history up. */
+    private void requireNew(NewCluster cluster) {
+        String notNew = "cluster " + cluster.id() + " is not new: ";
+        if (storage.given()) {
+            try (Bucket bucket = storage.open()) {
+                bucket.anySegment().ifPresent(key -> {
+                    throw CommandException.refused(notNew + bucket + " holds segments, such as " + key
+                            + ", which it would lose. Import them with 'shelfmark migrate' or 'shelfmark repair', or "
+                            + "empty the storage first. Nothing was changed");
+                });
+            }
+        }
+        if (cluster.objection() != null) {
+            if (!cluster.id().equals(loseHistoryOf)) {
+                throw CommandException.refused(notNew + cluster.objection()
+                        + ". Within seconds brokers would raise log start offsets permanently and delete segments."
+                        + " Import the history with 'shelfmark migrate', bring a lost catalogue back with 'shelfmark"
+                        + " repair', or give it up with --yes-lose-history-of " + cluster.id()
+                        + ". Nothing was changed");
+            }
+            out().println("lost to cluster " + cluster.id() + ": whatever it has tiered; " + cluster.objection());
+        }
+    }
+
+    /**
+     * A cluster to be registered as new.
+     *
+     * @param howChecked what was checked, for the operator and the cluster's record
+     * @param objection why it is not new; null if nothing was found
+     */
+    private record NewCluster(
+            String id, String howChecked, @Nullable String objection) {}
+
+    private NewCluster confirmedByOperator() {
+        if (clusterId == null) {
+            throw CommandException.usage(
+                    "which cluster? Give --bootstrap-server, which also checks that it is new, or --cluster-id");
+        }
+        if (!noBrokerCheck) {
+            throw CommandException.usage(
+                    "without --bootstrap-server the command cannot tell whether cluster " + clusterId
+                            + " has tiered before; give the brokers' address, or --no-broker-check if the cluster "
+                            + "is certainly new");
+        }
+        return new NewCluster(
+                clusterId,
+                "not checked: no broker was asked whether " + MetadataTopic.NAME + " holds records (--no-broker-check)",
+                null);
+    }
+
+    private static NewCluster checkWithBrokers(Brokers kafka) {
+        MetadataTopic topic = kafka.metadataTopic().orElse(null);
+        List<Coverage.Gap> tiered = Coverage.allTiered(kafka);
+        String name = "topic " + MetadataTopic.NAME;
+        String howChecked = "checked: there is no " + name;
+        String objection = tiered.isEmpty() ? null : "its brokers have tiered records: " + Coverage.describe(tiered);
+        if (topic != null) {
+            String holds = name + " holds " + topic.records() + " records in "
+                    + topic.partitions().size() + " partitions";
+            howChecked = "checked: the " + holds;
+            if (topic.records() > 0) {
+                objection = "its " + holds;
+            } else if (topic.removed() > 0) {
+                objection = "its " + name + " held " + topic.removed()
+                        + " records, which retention or somebody has removed";
+            }
+        }
+        return new NewCluster(kafka.clusterId(), howChecked, objection);
+    }
+}

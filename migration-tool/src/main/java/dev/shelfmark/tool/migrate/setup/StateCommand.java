@@ -1,0 +1,112 @@
+package dev.shelfmark.tool.migrate.setup;
+
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.BrokerProblems;
+import dev.shelfmark.tool.support.cluster.ClusterRecords;
+import dev.shelfmark.tool.support.cluster.QuarantineStatus;
+import dev.shelfmark.tool.support.cluster.Refusals;
+import dev.shelfmark.tool.support.cluster.StateMeaning;
+import dev.shelfmark.tool.support.console.Column;
+import dev.shelfmark.tool.support.console.Column.Form;
+import dev.shelfmark.tool.support.console.OutputOption;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code shelfmark state}: lists the registered clusters, or their brokers. */
+@Command(
+        name = "state",
+        subcommands = {StateSetCommand.class, ForgetBrokerCommand.class, DeleteClusterCommand.class},
+        description = {
+            "Shows the registered clusters, their states, and the next step.",
+            "'shelfmark state set' changes a cluster's state."
+        },
+        footer = {
+            "",
+            "Example:",
+            "  shelfmark state --config server.properties --output json",
+        })
+public final class StateCommand extends ToolCommand {
+
+    private static final List<Column<ClusterRecord>> CLUSTERS = List.of(
+            Column.of("cluster", ClusterRecord::clusterId),
+            Column.of("state", cluster -> StateMeaning.name(cluster.state())),
+            Column.of("revision", ClusterRecord::revision),
+            Column.of("changedAt", ClusterRecord::changedAt, Form.TIME),
+            Column.of("changedBy", ClusterRecord::changedBy),
+            Column.of("note", ClusterRecord::note, Form.NOTE));
+    private static final List<Column<BrokerHeartbeat>> BROKERS = List.of(
+            Column.of("cluster", BrokerHeartbeat::clusterId, Form.GROUP),
+            Column.of("broker", BrokerHeartbeat::brokerId),
+            Column.of("mode", beat -> beat.mode().name().toLowerCase(Locale.ROOT)),
+            Column.of("version", BrokerHeartbeat::version),
+            Column.of("actsOn", beat -> beat.acknowledged() == null ? null : StateMeaning.name(beat.acknowledged())),
+            Column.of("revision", BrokerHeartbeat::acknowledgedRevision),
+            Column.titled("leaseMs", "LEASE", beat -> beat.lease().toMillis(), Form.DURATION),
+            Column.of("writtenAt", BrokerHeartbeat::at, Form.TIME),
+            Column.of("waitingFor", BrokerHeartbeat::waitingFor, Form.NOTE));
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    @Option(
+            names = "--brokers",
+            description =
+                    "Show each broker's last heartbeat instead: its mode, and the cluster's state that it has acknowledged. LEASE says for"
+                            + " how long it may rely on that state without reaching the store.")
+    private boolean brokers;
+
+    @Override
+    protected void run() {
+        StoreAdministration administration = target().administration();
+        List<ClusterRecord> clusters = administration.clusters();
+        List<BrokerHeartbeat> beats = clusters.stream()
+                .flatMap(cluster -> administration.heartbeats(cluster.clusterId()).stream())
+                .toList();
+        if (brokers) {
+            print(BROKERS, beats, "no broker has written a heartbeat");
+            return;
+        }
+        for (ClusterRecord cluster : clusters) {
+            String id = cluster.clusterId();
+            String state = id + " is " + StateMeaning.name(cluster.state());
+            StateMeaning.nextStep(cluster.state()).ifPresent(step -> err().println("next     " + state + ": " + step));
+            Refusals refusals = Refusals.read(administration, id, context().now());
+            List<BrokerProblems.Problem> problems = BrokerProblems.read(
+                    administration, cluster, refusals, null, context().now());
+            problems.forEach(problem -> err().println("warning  " + id + ": " + problem.text()));
+            beats.stream()
+                    .filter(beat ->
+                            beat.clusterId().equals(id) && !beat.waitingFor().isEmpty())
+                    .filter(beat -> problems.stream().noneMatch(problem -> problem.brokerId() == beat.brokerId()))
+                    .forEach(beat -> err().println("warning  " + id + ": broker " + beat.brokerId() + " waits for "
+                            + beat.waitingFor()));
+            if (cluster.state() == ClusterState.READY && !refusals.isCatalogueRefused()) {
+                printQuarantines(id, QuarantineStatus.read(administration, id));
+            }
+        }
+        print(CLUSTERS, clusters, ClusterRecords.NO_CLUSTER);
+    }
+
+    private void printQuarantines(String clusterId, QuarantineStatus quarantineStatus) {
+
+        quarantineStatus.describeQuarantines(target().listing()).ifPresent(which -> {
+            err().println("warning  " + clusterId + ": " + which);
+            err().println("next     " + clusterId + ": run '" + QuarantineStatus.REPAIR_COMMAND + "'");
+        });
+    }
+
+    private <R> void print(List<Column<R>> columns, List<R> rows, String ifNone) {
+        if (output.isTable() && rows.isEmpty()) {
+            out().println(ifNone);
+        } else {
+            output.print(columns, rows, out());
+        }
+    }
+}

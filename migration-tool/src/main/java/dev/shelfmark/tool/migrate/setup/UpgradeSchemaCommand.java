@@ -1,0 +1,50 @@
+package dev.shelfmark.tool.migrate.setup;
+
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
+import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code shelfmark upgrade-schema}: creates or upgrades the schema. */
+@Command(
+        name = "upgrade-schema",
+        description = {
+            "Creates the store's schema or brings it up to this build's version. Registers no cluster.",
+            "Run it with the schema owner's login: once for a new catalogue, and after an upgrade of all brokers. Running "
+                    + "it again is harmless."
+        },
+        footer = {
+            "",
+            "Example: what is pending, then do it",
+            "  shelfmark upgrade-schema --config server.properties --dry-run",
+            "  shelfmark upgrade-schema --config server.properties"
+        })
+public final class UpgradeSchemaCommand extends ToolCommand {
+
+    @Option(names = "--dry-run", description = "Print what is pending; change nothing.")
+    private boolean dryRun;
+
+    @Override
+    protected void run() {
+        StoreAdministration administration = target().schemaAdministration();
+        SchemaUpgrade upgrade = SchemaUpgrade.read(administration, context().now());
+        upgrade.warning().ifPresent(warning -> err().println("warning  " + warning));
+        if (dryRun) {
+            upgrade.objection().ifPresent(why -> err().println("warning  " + why));
+            SchemaStatus status = administration.schema();
+            status.pending().forEach(line -> out().println("pending: " + line));
+            out().println("schema version " + status.current() + ", this build's is " + status.supported()
+                    + (status.pending().isEmpty() ? ": nothing is pending" : "; nothing was changed"));
+            if (status.current() == status.supported()) {
+                target().warnOfRefusals();
+            }
+        } else {
+            upgrade.requireNoObjection();
+            administration.migrate().forEach(step -> out().println("done: " + step));
+            out().println("the schema is at version " + administration.schema().current());
+            target().warnOfRefusals();
+        }
+    }
+}

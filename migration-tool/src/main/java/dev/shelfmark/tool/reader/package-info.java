@@ -1,5 +1,0 @@
-/** Reads tiered records through the cluster's own storage plugin, without a broker. */
-@NullMarked
-package dev.shelfmark.tool.reader;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,115 @@
+package dev.shelfmark.tool.storage.bucket;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.OptionalLong;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Picks up the sizes of a segment's compressed chunks while its manifest is parsed.
+ *
+ * <p>They are in the field {@code transformedChunks}, as Base64 of Zstandard of these big-endian numbers: the count (4
+ * bytes); if it is above 1, a base (4), a width (1), and for each chunk but the last its size above the base (width); then
+ * the last size (4).
+ */
+final class AivenChunkSizes extends JsonParserDelegate {
+    /** A gigabyte in chunks of the usual 4 MiB needs about a thousandth of this. Longer lists are not added up. */
+    private static final int MOST_BYTES = 1024 * 1024;
+
+    private static final int MOST_CHUNKS = 10_000_000;
+
+    /** The version of Kafka's record format, which its codec asks for and does not use. */
+    private static final byte MAGIC = 2;
+
+    private final ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+    private long length;
+
+    AivenChunkSizes(JsonParser manifest) {
+        super(manifest);
+    }
+
+    @Override
+    public @Nullable JsonToken nextToken() throws IOException {
+        JsonToken token = super.nextToken();
+        if (token == JsonToken.VALUE_STRING && "transformedChunks".equals(currentName())) {
+            compressed.reset();
+            length = readBinaryValue(new OutputStream() {
+                @Override
+                public void write(int value) {
+                    if (compressed.size() < MOST_BYTES) {
+                        compressed.write(value);
+                    }
+                }
+            });
+        }
+        return token;
+    }
+
+    /**
+     * Returns the size of all chunks in bytes; empty if the manifest has no list of them, or a very long one, or if
+     * Zstandard is not available.
+     *
+     * @throws IllegalArgumentException if the list is invalid
+     */
+    OptionalLong total() {
+        if (length == 0 || length > MOST_BYTES || !isZstandardAvailable()) {
+            return OptionalLong.empty();
+        }
+        try (DataInputStream in = new DataInputStream(decompress(compressed.toByteArray()))) {
+            return OptionalLong.of(addUp(in));
+        } catch (IOException e) {
+            throw new IllegalArgumentException("no valid /chunkIndex/transformedChunks", e);
+        }
+    }
+
+    /** Returns false, for example, if the temporary directory forbids execution. A recovery must work there too. */
+    static boolean isZstandardAvailable() {
+        try {
+            decompress(new byte[0]).close();
+            return true;
+        } catch (KafkaException | IOException nativeLibraryNotLoaded) {
+            return false;
+        }
+    }
+
+    private static InputStream decompress(byte[] bytes) {
+        return Compression.zstd().build().wrapForInput(ByteBuffer.wrap(bytes), MAGIC, BufferSupplier.NO_CACHING);
+    }
+
+    private static long addUp(DataInputStream in) throws IOException {
+        int count = in.readInt();
+        if (count < 1 || count > MOST_CHUNKS) {
+            throw new IOException(count + " chunks");
+        }
+        long total = 0;
+        if (count > 1) {
+            total = (count - 1L) * in.readInt();
+            int width = in.readUnsignedByte();
+            if (width < 1 || width > Integer.BYTES) {
+                throw new IOException("sizes of " + width + " bytes");
+            }
+            for (int chunk = 1; chunk < count; chunk++) {
+                total += readUnsigned(in, width);
+            }
+        }
+        return total + in.readInt();
+    }
+
+    private static long readUnsigned(DataInputStream in, int width) throws IOException {
+        long value = 0;
+        for (int i = 0; i < width; i++) {
+            value = (value << Byte.SIZE) | in.readUnsignedByte();
+        }
+        return value;
+    }
+}

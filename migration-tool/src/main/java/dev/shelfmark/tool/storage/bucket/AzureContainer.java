@@ -1,0 +1,194 @@
+package dev.shelfmark.tool.storage.bucket;
+
+import com.azure.core.http.jdk.httpclient.JdkHttpClientBuilder;
+import com.azure.core.http.rest.PagedResponse;
+import com.azure.core.util.Context;
+import com.azure.identity.DefaultAzureCredentialBuilder;
+import com.azure.storage.blob.BlobContainerClient;
+import com.azure.storage.blob.BlobServiceClient;
+import com.azure.storage.blob.BlobServiceClientBuilder;
+import com.azure.storage.blob.models.BlobErrorCode;
+import com.azure.storage.blob.models.BlobItem;
+import com.azure.storage.blob.models.BlobStorageException;
+import com.azure.storage.blob.models.ListBlobsOptions;
+import com.azure.storage.common.StorageSharedKeyCredential;
+import com.azure.storage.common.policy.RequestRetryOptions;
+import com.azure.storage.common.policy.RetryPolicyType;
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Strings;
+import com.google.common.base.Throwables;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A container of Azure Blob Storage. Credentials are the account key or the shared access signature in the variables that
+ * Azure's own command reads, or else those of the SDK's default chain.
+ */
+final class AzureContainer implements ObjectStorage {
+
+    private static final int PAGE = 1_000;
+    private static final int TRIES = 3;
+    private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(20);
+    private static final Duration CALL_LIMIT = Duration.ofSeconds(70);
+
+    private final Location.Azure location;
+    private final BlobContainerClient client;
+
+    /** Creates a client without connecting. */
+    AzureContainer(Location.Azure location, Map<String, String> environment) {
+        this.location = location;
+        BlobServiceClientBuilder builder = new BlobServiceClientBuilder()
+                .endpoint(location.endpoint().toString())
+                .httpClient(new JdkHttpClientBuilder()
+                        .connectionTimeout(ATTEMPT_LIMIT)
+                        .responseTimeout(ATTEMPT_LIMIT)
+                        .readTimeout(ATTEMPT_LIMIT)
+                        .build())
+                .retryOptions(new RequestRetryOptions(
+                        RetryPolicyType.EXPONENTIAL,
+                        TRIES,
+                        ATTEMPT_LIMIT,
+                        Duration.ofMillis(200),
+                        Duration.ofSeconds(2),
+                        null));
+        String key = credential(environment, "AZURE_STORAGE_KEY");
+        String signature = credential(environment, "AZURE_STORAGE_SAS_TOKEN");
+        if (!key.isEmpty()) {
+            builder.credential(new StorageSharedKeyCredential(location.account(), key));
+        } else if (!signature.isEmpty()) {
+            builder.sasToken(signature);
+        } else if (location.endpoint().getScheme().equals("https")) {
+            builder.credential(new DefaultAzureCredentialBuilder().build());
+        } else {
+            throw CommandException.usage("Azure's tokens need https; for " + location.endpoint()
+                    + " set AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN");
+        }
+        this.client = builder.buildClient().getBlobContainerClient(location.container());
+    }
+
+    /** An environment file keeps the quotation marks that a shell would remove. */
+    private static String credential(Map<String, String> environment, String variable) {
+        String value = environment.getOrDefault(variable, "").strip();
+        if (CharMatcher.anyOf("\"'").matchesAnyOf(value)) {
+            throw CommandException.usage("the value of " + variable + " contains quotation marks; remove them");
+        }
+        return value;
+    }
+
+    /** Takes the account and its address from a connection string; empty if that is malformed. */
+    static Optional<Location> locate(String connectionString, String container) {
+        try {
+            BlobServiceClient account = new BlobServiceClientBuilder()
+                    .connectionString(connectionString)
+                    .buildClient();
+            URI endpoint = Location.endpoint("the connection string's endpoint", account.getAccountUrl());
+            return Optional.of(Location.Azure.of(account.getAccountName(), container, endpoint));
+        } catch (RuntimeException e) {
+            // The exception may quote the account key.
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Stream<StoredObject> list(String prefix) {
+        return Stream.iterate(page(prefix, null), Objects::nonNull, page -> pageAfter(prefix, page))
+                .flatMap(page -> page.getValue().stream())
+                .map(blob -> new StoredObject(
+                        blob.getName(),
+                        blob.getProperties().getContentLength(),
+                        blob.getProperties().getLastModified().toInstant()));
+    }
+
+    private @Nullable PagedResponse<BlobItem> pageAfter(String prefix, PagedResponse<BlobItem> page) {
+        String next = page.getContinuationToken();
+        return Strings.isNullOrEmpty(next) ? null : page(prefix, next);
+    }
+
+    private PagedResponse<BlobItem> page(String prefix, @Nullable String from) {
+        try {
+            return client.listBlobs(options(prefix), from, CALL_LIMIT)
+                    .iterableByPage()
+                    .iterator()
+                    .next();
+        } catch (RuntimeException e) {
+            throw failure("list", e);
+        }
+    }
+
+    @Override
+    public List<String> folders(String folder) {
+        try {
+            return client.listBlobsByHierarchy("/", options(folder), CALL_LIMIT).stream()
+                    .limit(PAGE)
+                    .filter(item -> Boolean.TRUE.equals(item.isPrefix()))
+                    .map(BlobItem::getName)
+                    .toList();
+        } catch (RuntimeException e) {
+            throw failure("list", e);
+        }
+    }
+
+    private static ListBlobsOptions options(String prefix) {
+        return new ListBlobsOptions().setPrefix(Strings.emptyToNull(prefix)).setMaxResultsPerPage(PAGE);
+    }
+
+    @Override
+    public InputStream open(String key) throws NoSuchFileException, UnreadableSegmentException {
+        try {
+            return client.getBlobClient(key).openInputStream();
+        } catch (RuntimeException e) {
+            BlobErrorCode code =
+                    answer(e).map(BlobStorageException::getErrorCode).orElse(null);
+            if (BlobErrorCode.BLOB_NOT_FOUND.equals(code)) {
+                throw new NoSuchFileException(key);
+            }
+            if (BlobErrorCode.BLOB_ARCHIVED.equals(code)) {
+                throw new UnreadableSegmentException(key + " is archived; restore it first", e);
+            }
+            throw failure("read " + key, e);
+        }
+    }
+
+    @Override
+    public void delete(String key) {
+        try {
+            client.getBlobClient(key).deleteIfExistsWithResponse(null, null, CALL_LIMIT, Context.NONE);
+        } catch (RuntimeException e) {
+            throw failure("delete " + key, e);
+        }
+    }
+
+    private static Optional<BlobStorageException> answer(RuntimeException failure) {
+        return Throwables.getCausalChain(failure).stream()
+                .filter(BlobStorageException.class::isInstance)
+                .map(BlobStorageException.class::cast)
+                .findFirst();
+    }
+
+    /** Names only the code of an answer, because its text may quote the request's signature. */
+    private CommandException failure(String action, RuntimeException e) {
+        String reason = answer(e)
+                .map(answer -> "status " + answer.getStatusCode() + ", " + answer.getErrorCode())
+                .orElseGet(() -> Throwables.getRootCause(e).toString());
+        return CommandException.storage(
+                "cannot " + action + " in " + this + ": " + reason + "; check the container, the way to "
+                        + location.endpoint()
+                        + " and the credentials. The login needs the role Storage Blob Data Reader,"
+                        + " and to delete objects Storage Blob Data Contributor",
+                e);
+    }
+
+    @Override
+    public String toString() {
+        return "azure://" + location.account() + "/" + location.container();
+    }
+}

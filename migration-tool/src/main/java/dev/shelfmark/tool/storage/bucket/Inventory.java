@@ -1,0 +1,61 @@
+package dev.shelfmark.tool.storage.bucket;
+
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.FileErrors;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.LineNumberReader;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
+
+/**
+ * An S3 inventory: CSV without a header, with bucket, URL-encoded key, size and last modified date, in any order of rows.
+ *
+ * @param file compressed if its name ends with {@code .gz}
+ */
+public record Inventory(Path file) {
+
+    private static final Pattern LINE =
+            Pattern.compile("\"[^\"]*\",\"([^\"]{1,4096})\",\"([0-9]+)\",\"([^\"]+)\"(,.*)?");
+
+    /** Passes on the objects whose keys begin with a prefix. */
+    void list(String prefix, Consumer<StoredObject> objects) {
+        try (InputStream raw = Files.newInputStream(file);
+                InputStream in = file.toString().endsWith(".gz") ? new GZIPInputStream(raw) : raw) {
+            LineNumberReader lines = new LineNumberReader(new InputStreamReader(in, StandardCharsets.UTF_8));
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                StoredObject object = parse(line, lines.getLineNumber());
+                if (object.key().startsWith(prefix)) {
+                    objects.accept(object);
+                }
+            }
+        } catch (IOException e) {
+            throw CommandException.usage("cannot read the inventory " + file + ": " + FileErrors.reason(e), e);
+        }
+    }
+
+    private StoredObject parse(String line, long number) {
+        Matcher fields = LINE.matcher(line);
+        try {
+            if (!fields.matches()) {
+                throw new IllegalArgumentException("other columns");
+            }
+            String key = URLDecoder.decode(fields.group(1), StandardCharsets.UTF_8);
+            return new StoredObject(key, Long.parseLong(fields.group(2)), Instant.parse(fields.group(3)));
+        } catch (IllegalArgumentException | DateTimeParseException e) {
+            throw CommandException.usage(
+                    "line " + number + " of " + file + " is not \"BUCKET\",\"KEY\",\"SIZE\",\"LAST MODIFIED\":"
+                            + " give an S3 inventory of the current versions with these fields",
+                    e);
+        }
+    }
+}

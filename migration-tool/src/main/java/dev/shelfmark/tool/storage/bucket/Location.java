@@ -1,0 +1,85 @@
+package dev.shelfmark.tool.storage.bucket;
+
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The address of a bucket, a container or a directory, without a prefix and without credentials. */
+sealed interface Location {
+
+    /** Creates the storage's client, with credentials from the environment. */
+    ObjectStorage open(Map<String, String> environment);
+
+    /**
+     * Checks the address of a storage's server, and returns it without a query or a login, which may be secrets.
+     *
+     * @param source names the option or setting in the error
+     */
+    static @Nullable URI endpoint(String source, @Nullable String url) {
+        if (url == null) {
+            return null;
+        }
+        String wrong = source + " is not a URL such as https://storage.example.com or http://localhost:9000";
+        try {
+            URI parsed = new URI(url);
+            if (parsed.getHost() == null || !Set.of("http", "https").contains(String.valueOf(parsed.getScheme()))) {
+                throw CommandException.usage(wrong);
+            }
+            return new URI(parsed.getScheme(), null, parsed.getHost(), parsed.getPort(), parsed.getPath(), null, null);
+        } catch (URISyntaxException e) {
+            // Without the cause, which quotes the URL.
+            throw CommandException.usage(wrong);
+        }
+    }
+
+    /** A local or mounted directory. */
+    record Directory(Path path) implements Location {
+        @Override
+        public ObjectStorage open(Map<String, String> environment) {
+            return new DirectoryStorage(path);
+        }
+    }
+
+    /** A bucket of S3, or of a storage with its API. */
+    record S3(
+            String bucket,
+            @Nullable String region,
+            @Nullable URI endpoint,
+            S3Bucket.Addressing addressing) implements Location {
+        @Override
+        public ObjectStorage open(Map<String, String> environment) {
+            return new S3Bucket(bucket, region, endpoint, addressing);
+        }
+    }
+
+    /** A container of Azure Blob Storage. The endpoint is its account's. */
+    record Azure(URI endpoint, String account, String container) implements Location {
+
+        static Azure of(String account, String container, @Nullable URI endpoint) {
+            if (!account.matches("[a-z0-9]+")) {
+                throw CommandException.usage("'" + account + "' is not the name of a storage account on Azure");
+            }
+            return new Azure(
+                    endpoint != null ? endpoint : URI.create("https://" + account + ".blob.core.windows.net"),
+                    account,
+                    container);
+        }
+
+        @Override
+        public ObjectStorage open(Map<String, String> environment) {
+            return new AzureContainer(this, environment);
+        }
+    }
+
+    /** A bucket of Google Cloud Storage. */
+    record Google(String bucket, @Nullable URI endpoint) implements Location {
+        @Override
+        public ObjectStorage open(Map<String, String> environment) {
+            return new GoogleBucket(bucket, endpoint);
+        }
+    }
+}

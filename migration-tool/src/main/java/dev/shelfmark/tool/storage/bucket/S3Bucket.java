@@ -1,0 +1,203 @@
+package dev.shelfmark.tool.storage.bucket;
+
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
+import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
+import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.DeleteMarkerEntry;
+import software.amazon.awssdk.services.s3.model.EncodingType;
+import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/**
+ * An S3 bucket, or one of a storage with S3's API. Credentials come from the AWS SDK's default chain. Each request ends
+ * within a minute, including retries. Listing needs {@code s3:ListBucket}, reading {@code s3:GetObject}, and deleting
+ * {@code s3:DeleteObject}.
+ */
+public final class S3Bucket implements ObjectStorage {
+
+    /** Where a request names its bucket. */
+    public enum Addressing {
+        /** In the path: {@code https://host/bucket/key}. */
+        PATH,
+        /** In the host name, if the endpoint is no IP address: {@code https://bucket.host/key}. */
+        VIRTUAL
+    }
+
+    private static final Duration CALL_LIMIT = Duration.ofMinutes(1);
+    private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(20);
+    /** The maximum number of concurrent requests. The SDK's default is lower than what an operator may ask for. */
+    public static final int MOST_CONNECTIONS = 256;
+
+    private static final AwsRegionProviderChain REGION_ELSEWHERE = new AwsRegionProviderChain(
+            new SystemSettingsRegionProvider(), new AwsProfileRegionProvider(), () -> Region.US_EAST_1);
+
+    private final S3Client client;
+    private final String bucket;
+    private final String endpointHint;
+
+    /**
+     * Creates a client without connecting.
+     *
+     * @param region the bucket's region, or null for that of the environment
+     * @param endpoint the URL of a storage other than Amazon's, or null. Without any region its requests are signed for us-east-1
+     */
+    public S3Bucket(String bucket, @Nullable String region, @Nullable URI endpoint, Addressing addressing) {
+        this.bucket = bucket;
+        this.endpointHint = endpoint == null
+                ? ""
+                : "; a storage that wants the bucket "
+                        + (addressing == Addressing.PATH
+                                ? "in the host name needs --s3-addressing virtual"
+                                : "in the path needs --s3-addressing path");
+        try {
+            S3ClientBuilder builder = S3Client.builder()
+                    .forcePathStyle(addressing == Addressing.PATH)
+                    .httpClientBuilder(Apache5HttpClient.builder().maxConnections(MOST_CONNECTIONS))
+                    .overrideConfiguration(
+                            limits -> limits.apiCallTimeout(CALL_LIMIT).apiCallAttemptTimeout(ATTEMPT_LIMIT));
+            if (region != null || endpoint != null) {
+                builder.region(region != null ? Region.of(region) : REGION_ELSEWHERE.getRegion());
+            }
+            if (endpoint != null) {
+                builder.endpointOverride(endpoint);
+            }
+            this.client = builder.build();
+        } catch (SdkException e) {
+            String hint = region == null ? "; does the environment say in which region it is? Give --s3-region" : "";
+            throw CommandException.usage("no client for bucket " + bucket + ": " + e.getMessage() + hint, e);
+        }
+    }
+
+    @Override
+    public Stream<StoredObject> list(String prefix) {
+        // A directory bucket lists only whole folders.
+        String below = isDirectoryBucket() ? prefix.substring(0, prefix.lastIndexOf('/') + 1) : prefix;
+        return Stream.iterate(page(below, null, null), Objects::nonNull, page -> pageAfter(below, page))
+                .flatMap(page -> page.contents().stream())
+                .filter(object -> object.key().startsWith(prefix))
+                .map(object -> new StoredObject(object.key(), object.size(), object.lastModified()));
+    }
+
+    /** Amazon reserves these endings for the buckets of S3 Express One Zone, and for their access points. */
+    private boolean isDirectoryBucket() {
+        return bucket.endsWith("--x-s3") || bucket.endsWith("--xa-s3");
+    }
+
+    @Override
+    public List<String> folders(String folder) {
+        return page(folder, "/", null).commonPrefixes().stream()
+                .map(CommonPrefix::prefix)
+                .toList();
+    }
+
+    private @Nullable ListObjectsV2Response pageAfter(String below, ListObjectsV2Response page) {
+        String next = page.nextContinuationToken();
+        if (next == null && Boolean.TRUE.equals(page.isTruncated())) {
+            throw CommandException.storage(
+                    "the listing of bucket " + bucket
+                            + " is cut short: the storage says that there is more, but not where",
+                    new IllegalStateException("truncated, without a continuation token"));
+        }
+        return next == null ? null : page(below, null, next);
+    }
+
+    private ListObjectsV2Response page(String below, @Nullable String delimiter, @Nullable String from) {
+        try {
+            // Without the encoding, one key with a control character makes the whole page invalid XML.
+            return client.listObjectsV2(request -> request.bucket(bucket)
+                    .prefix(below)
+                    .delimiter(delimiter)
+                    .encodingType(EncodingType.URL)
+                    .continuationToken(from));
+        } catch (SdkException e) {
+            throw failure("list", e);
+        }
+    }
+
+    @Override
+    public InputStream open(String key) throws NoSuchFileException, UnreadableSegmentException {
+        try {
+            return client.getObject(request -> request.bucket(bucket).key(key));
+        } catch (NoSuchKeyException e) {
+            throw new NoSuchFileException(key);
+        } catch (InvalidObjectStateException e) {
+            throw new UnreadableSegmentException(key + " is archived; restore it first", e);
+        } catch (SdkException e) {
+            throw failure("read " + key, e);
+        }
+    }
+
+    @Override
+    public void delete(String key) {
+        try {
+            client.deleteObject(request -> request.bucket(bucket).key(key));
+        } catch (SdkException e) {
+            throw failure("delete " + key, e);
+        }
+    }
+
+    /**
+     * Brings back a deleted object of a bucket with versioning, by removing its delete markers. Each repeated deletion has
+     * added one. Does nothing if there is none.
+     */
+    public void undelete(String key) {
+        try {
+            List<DeleteMarkerEntry> markers =
+                    client
+                            .listObjectVersionsPaginator(
+                                    request -> request.bucket(bucket).prefix(key))
+                            .deleteMarkers()
+                            .stream()
+                            .filter(marker -> marker.key().equals(key))
+                            .toList();
+            for (DeleteMarkerEntry marker : markers) {
+                client.deleteObject(request -> request.bucket(bucket).key(key).versionId(marker.versionId()));
+            }
+        } catch (SdkException e) {
+            throw CommandException.storage(
+                    "cannot undelete " + key + " in bucket " + bucket + ": " + e.getMessage()
+                            + "; the AWS environment's login needs s3:ListBucketVersions and s3:DeleteObjectVersion",
+                    e);
+        }
+    }
+
+    private CommandException failure(String action, SdkException e) {
+        boolean denied = e instanceof S3Exception answer && answer.statusCode() == HttpURLConnection.HTTP_FORBIDDEN;
+        String permissions = isDirectoryBucket()
+                ? "s3express:CreateSession"
+                : "s3:ListBucket, to read objects s3:GetObject, and to delete them s3:DeleteObject";
+        String hint = denied
+                ? "; the login needs " + permissions
+                : "; check --bucket, --s3-region and --s3-endpoint, and that the storage can be reached";
+        return CommandException.storage(
+                "cannot " + action + " in bucket " + bucket + ": " + e.getMessage() + hint + endpointHint, e);
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+
+    @Override
+    public String toString() {
+        return "s3://" + bucket;
+    }
+}

@@ -1,0 +1,98 @@
+package dev.shelfmark.tool.storage.bucket;
+
+import com.fasterxml.jackson.databind.JavaType;
+import dev.shelfmark.tool.support.console.Json;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.FileErrors;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Any number of records by key, as JSON in a temporary file. Each record points to the previous one of its key, so memory
+ * holds only the keys. Not thread-safe.
+ */
+public final class SpillFile<K, T> implements AutoCloseable {
+
+    static final Path DEFAULT_DIRECTORY = Path.of(System.getProperty("java.io.tmpdir"));
+
+    private record Extent(long position, int length) {}
+
+    private record Link<T>(T record, @Nullable Extent previous) {}
+
+    private final Path directory;
+    private final JavaType type;
+    private final RandomAccessFile file;
+    private final Map<K, Extent> last = new HashMap<>();
+
+    public SpillFile(Path directory, Class<T> records) {
+        this.directory = directory;
+        this.type = Json.MAPPER.getTypeFactory().constructParametricType(Link.class, records);
+        try {
+            Path name = Files.createTempFile(directory, "shelfmark-", null);
+            this.file = new RandomAccessFile(name.toFile(), "rw");
+            // It stays open, and even a killed command leaves nothing behind.
+            Files.delete(name);
+        } catch (IOException e) {
+            throw failed("write", e);
+        }
+    }
+
+    /** Appends a record under a key. */
+    public void add(K key, T record) {
+        try {
+            byte[] json = Json.MAPPER.writeValueAsBytes(new Link<>(record, last.get(key)));
+            long end = file.length();
+            file.seek(end);
+            file.write(json);
+            last.put(key, new Extent(end, json.length));
+        } catch (IOException e) {
+            throw failed("write", e);
+        }
+    }
+
+    /** Returns the keys that have records. */
+    public Set<K> keys() {
+        return last.keySet();
+    }
+
+    /** Reads the records of a key, in the order in which they were added. */
+    public Collection<T> get(K key) {
+        Deque<T> records = new ArrayDeque<>();
+        try {
+            for (Extent at = last.get(key); at != null; ) {
+                byte[] json = new byte[at.length()];
+                file.seek(at.position());
+                file.readFully(json);
+                Link<T> link = Json.MAPPER.readValue(json, type);
+                records.addFirst(link.record());
+                at = link.previous();
+            }
+        } catch (IOException e) {
+            throw failed("read", e);
+        }
+        return records;
+    }
+
+    private CommandException failed(String what, IOException cause) {
+        String why = FileErrors.reason(cause) + "; choose another --work-directory";
+        return CommandException.usage("cannot " + what + " temporary files in " + directory + ": " + why, cause);
+    }
+
+    @Override
+    public void close() {
+        try {
+            file.close();
+        } catch (IOException e) {
+            throw failed("remove", e);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package dev.shelfmark.tool.storage.reader;
+
+import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.time.Duration;
+import java.util.Objects;
+
+/**
+ * Repeats a read until it succeeds, or until its fault is certain. A connection that ends early looks like a short
+ * object, so a fault counts only if two attempts in a row agree on it.
+ */
+final class Attempts {
+
+    private static final int MOST = 4;
+    private static final Backoff PAUSES = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
+
+    /** An idempotent read. */
+    interface Read<T> {
+        T run() throws SegmentFault;
+    }
+
+    private Attempts() {}
+
+    static <T> T repeat(Read<T> read) throws SegmentFault {
+        SegmentFault previous = null;
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return read.run();
+            } catch (SegmentFault fault) {
+                if (previous != null && confirms(previous, fault)) {
+                    throw fault;
+                }
+                if (attempt == MOST) {
+                    throw new SegmentFault(
+                            SegmentFault.Kind.NOT_READ,
+                            MOST + " attempts failed, the last with: " + fault.getMessage(),
+                            fault);
+                }
+                if (fault.kind() == SegmentFault.Kind.NOT_READ && !Backoff.sleep(PAUSES.pause(attempt))) {
+                    throw CommandException.refused("stopped before the end");
+                }
+                previous = fault;
+            }
+        }
+    }
+
+    private static boolean confirms(SegmentFault first, SegmentFault second) {
+        return first.kind() == second.kind()
+                && switch (second.kind()) {
+                    // These messages are this command's own, and name the position.
+                    case DAMAGED_RECORDS, DAMAGED_INDEX -> Objects.equals(first.getMessage(), second.getMessage());
+                    case NOT_FOUND, NOT_DECRYPTED, ARCHIVED -> true;
+                    case NOT_READ -> false;
+                };
+    }
+}

@@ -1,0 +1,176 @@
+package dev.shelfmark.tool.storage.reader;
+
+import com.google.common.collect.Iterables;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentRecord.EpochRange;
+import dev.shelfmark.store.SegmentState;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The log that a partition's segments form. After an unclean election some segments hold records that the log no longer
+ * had. So the leader epochs are followed back from the newest one, as its leader saw them.
+ */
+public final class Lineage {
+    /**
+     * The records of one epoch in one segment.
+     *
+     * @param end exclusive
+     * @param previous the epoch before it in the segment, or -1
+     */
+    private record Run(int epoch, long start, long end, int previous, SegmentRecord segment) {}
+
+    /** The offsets of the log that are read from one segment. */
+    public record Slice(SegmentRecord segment, OffsetRange offsets) {}
+
+    private final long logStart;
+    private final NavigableMap<Integer, List<Run>> runs = new TreeMap<>();
+    private final NavigableMap<Integer, Long> epochs = new TreeMap<>();
+    private final Set<SegmentRecord> segments = new HashSet<>();
+    private final List<OffsetRange> gaps = new ArrayList<>();
+    private final List<Slice> slices = new ArrayList<>();
+
+    /**
+     * Finds the log.
+     *
+     * @param rows the partition's live segments, in any order
+     * @param logStart records below this offset are known to be deleted
+     */
+    public Lineage(Collection<SegmentRecord> rows, long logStart) {
+        this.logStart = logStart;
+        rows.stream()
+                .filter(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED)
+                .forEach(this::addRuns);
+        runs.values().forEach(ofEpoch -> ofEpoch.sort(Comparator.comparingLong(Run::start)));
+        Optional<Run> first = Optional.ofNullable(runs.lastEntry())
+                .map(newest -> newest.getValue().get(0));
+        while (first.isPresent()) {
+            Run run = first.get();
+            epochs.put(run.epoch(), run.start());
+            first = epochBefore(run);
+        }
+        collectSegments();
+    }
+
+    private void addRuns(SegmentRecord segment) {
+        int previous = -1;
+        for (EpochRange range : segment.epochRanges()) {
+            if (range.end() >= logStart) {
+                long start = Math.max(logStart, range.start());
+                runs.computeIfAbsent(range.epoch(), epoch -> new ArrayList<>())
+                        .add(new Run(range.epoch(), start, range.end() + 1, previous, segment));
+                previous = range.epoch();
+            }
+        }
+    }
+
+    /**
+     * Returns the first run of the preceding epoch. That is the epoch that a segment names, else one that ends where the
+     * next begins, else the newest.
+     */
+    private Optional<Run> epochBefore(Run next) {
+        List<List<Run>> earlier = runs.headMap(next.epoch(), false).descendingMap().values().stream()
+                .filter(ofEpoch -> ofEpoch.get(0).start() < next.start())
+                .toList();
+        int named = runsOf(next.epoch()).stream().mapToInt(Run::previous).max().orElseThrow();
+        return firstWith(earlier, run -> run.epoch() == named)
+                .or(() -> firstWith(earlier, run -> run.end() == next.start()))
+                .or(() -> firstWith(earlier, run -> true));
+    }
+
+    private static Optional<Run> firstWith(List<List<Run>> epochs, Predicate<Run> wanted) {
+        return epochs.stream()
+                .filter(ofEpoch -> ofEpoch.stream().anyMatch(wanted))
+                .findFirst()
+                .map(ofEpoch -> ofEpoch.get(0));
+    }
+
+    private List<Run> runsOf(int epoch) {
+        return Objects.requireNonNull(runs.get(epoch));
+    }
+
+    private void collectSegments() {
+        long covered = epochs.isEmpty() ? 0 : epochs.firstEntry().getValue();
+        for (int epoch : epochs.keySet()) {
+            var next = epochs.higherEntry(epoch);
+            long epochEnd = next == null ? Long.MAX_VALUE : next.getValue();
+            runsOf(epoch).sort(Comparator.comparingLong(Run::start).thenComparing(run -> !endsInLog(run.segment())));
+            for (Run run : runsOf(epoch)) {
+                if (run.start() >= epochEnd) {
+                    break;
+                }
+                if (run.start() > covered) {
+                    gaps.add(new OffsetRange(covered, run.start()));
+                }
+                long end = Math.min(run.end(), epochEnd);
+                if (end > covered || endsInLog(run.segment())) {
+                    segments.add(run.segment());
+                }
+                if (end > covered) {
+                    addSlice(run.segment(), Math.max(covered, run.start()), end);
+                    covered = end;
+                }
+            }
+        }
+    }
+
+    /** Extends the last slice if it has the previous epoch of the same segment. */
+    private void addSlice(SegmentRecord segment, long start, long end) {
+        Slice last = Iterables.getLast(slices, null);
+        if (last != null && last.segment().equals(segment) && last.offsets().end() == start) {
+            slices.set(
+                    slices.size() - 1,
+                    new Slice(segment, new OffsetRange(last.offsets().start(), end)));
+        } else {
+            slices.add(new Slice(segment, new OffsetRange(start, end)));
+        }
+    }
+
+    /** A segment that does not is a last resort: Kafka reads on into its stale records. */
+    private boolean endsInLog(SegmentRecord segment) {
+        int epoch = segment.leaderEpochs().lastEpoch();
+        var next = epochs.higherEntry(epoch);
+        return epochs.containsKey(epoch) && (next == null || segment.endOffset() < next.getValue());
+    }
+
+    /** Returns the first offset of each leader epoch of the log. */
+    public NavigableMap<Integer, Long> epochs() {
+        return epochs;
+    }
+
+    /** Returns the offset below which records are known to be deleted. */
+    public long logStart() {
+        return logStart;
+    }
+
+    /** Returns the segments of the log. Of two with the same record, lookups must prefer the later one in this list. */
+    public List<SegmentRecord> segments() {
+        return segments.stream()
+                .sorted(Comparator.comparing(this::endsInLog).thenComparingLong(SegmentRecord::finishedVersion))
+                .toList();
+    }
+
+    /** Returns the segment that holds the last record. */
+    public Optional<SegmentRecord> last() {
+        return Optional.ofNullable(Iterables.getLast(slices, null)).map(Slice::segment);
+    }
+
+    /** Returns where each offset of the log is read from: in order, and without overlaps or stale records. */
+    public List<Slice> slices() {
+        return slices;
+    }
+
+    /** Returns the offsets within the log that no segment holds. */
+    public List<OffsetRange> gaps() {
+        return gaps;
+    }
+}

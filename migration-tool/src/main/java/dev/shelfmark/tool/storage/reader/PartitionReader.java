@@ -1,0 +1,257 @@
+package dev.shelfmark.tool.storage.reader;
+
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.NativeCodecs;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.utils.internals.CloseableIterator;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the tiered records of a partition in order, as a consumer would get them. It opens only the segments that it
+ * needs. If one cannot be read, methods throw {@link CommandException}. Not thread-safe.
+ */
+public final class PartitionReader implements AutoCloseable {
+
+    private final RemoteStorage storage;
+    private final PartitionSummary partition;
+    private final List<Lineage.Slice> slices;
+    private final RecordSelection selection;
+    private final Runnable beforeEachBatch;
+    private final TransactionOutcomes transactions;
+
+    private final List<OffsetRange> gaps = new ArrayList<>();
+    private final List<OffsetRange> undecided = new ArrayList<>();
+
+    /** By producer id: the offsets from the first to the last record that was left out as an open transaction's. */
+    private final Map<Long, OffsetRange> open = new LinkedHashMap<>();
+
+    /** The producers whose current transaction was passed on as committed. */
+    private final Set<Long> committing = new HashSet<>();
+
+    private int slice = -1;
+    private @Nullable BatchReader batches;
+    private CloseableIterator<Record> records = CloseableIterator.wrap(Collections.emptyIterator());
+
+    /** Records below this offset are not passed on. */
+    private long nextOffset;
+
+    /** Records before this time are not passed on, until one was. */
+    private long sinceMs;
+
+    private boolean ended;
+
+    /**
+     * Prepares to read, and fetches nothing yet.
+     *
+     * @param slices the whole log, because a transaction may end after the selection
+     * @param beforeEachBatch may show progress, or throw to stop the reader
+     */
+    public PartitionReader(
+            RemoteStorage storage,
+            PartitionSummary partition,
+            List<Lineage.Slice> slices,
+            RecordSelection selection,
+            Runnable beforeEachBatch) {
+        this.storage = storage;
+        this.partition = partition;
+        this.slices = slices;
+        this.selection = selection;
+        this.beforeEachBatch = beforeEachBatch;
+        this.transactions = new TransactionOutcomes(storage, partition, slices);
+        this.nextOffset = selection.offsets().start();
+        this.sinceMs = selection.sinceMs();
+    }
+
+    /** Returns the next record, which is valid until the next call, or null at the end. */
+    public @Nullable Record next() {
+        try {
+            while (!ended) {
+                if (!records.hasNext()) {
+                    advance();
+                    continue;
+                }
+                Record record = records.next();
+                if (record.offset() < nextOffset || record.timestamp() < sinceMs) {
+                    continue;
+                }
+                ended = record.offset() >= selection.offsets().end() || record.timestamp() >= selection.untilMs();
+                if (!ended && offsets().contains(record.offset())) {
+                    nextOffset = record.offset() + 1;
+                    sinceMs = Long.MIN_VALUE;
+                    return record;
+                }
+            }
+            return null;
+        } catch (SegmentFault e) {
+            throw e.toFailure(segment());
+        } catch (KafkaException e) {
+            SegmentFault damage = new SegmentFault(
+                    SegmentFault.Kind.DAMAGED_RECORDS, "a batch cannot be decoded: " + e.getMessage(), e);
+            throw NativeCodecs.notLoaded(e).orElseGet(() -> damage.toFailure(segment()));
+        }
+    }
+
+    /** Returns the selected offsets so far that no segment holds. */
+    public List<OffsetRange> gaps() {
+        return gaps;
+    }
+
+    /**
+     * Returns the offsets that were left out so far because a transaction's outcome is not in the remote storage. Each
+     * range reaches from that transaction to the end of the tiered log, or to a gap.
+     */
+    public List<OffsetRange> undecided() {
+        return undecided;
+    }
+
+    /** Returns the open transactions that have counted as aborted so far: by producer id, where their records lie. */
+    public Map<Long, OffsetRange> openTransactions() {
+        return open;
+    }
+
+    /** Moves to the next batch or slice. */
+    private void advance() throws SegmentFault {
+        beforeEachBatch.run();
+        records.close();
+        records = CloseableIterator.wrap(Collections.emptyIterator());
+        RecordBatch batch = batches == null ? null : batches.next();
+        if (batch == null || batch.baseOffset() >= offsets().end()) {
+            openNextSlice();
+        } else if (batch.baseOffset() >= selection.offsets().end()) {
+            ended = true;
+        } else if (batch.lastOffset() >= nextOffset && isVisible(batch)) {
+            records = batch.streamingIterator(BufferSupplier.NO_CACHING);
+        }
+    }
+
+    private void openNextSlice() {
+        closeSegment();
+        if (slice + 1 == slices.size()) {
+            ended = true;
+            return;
+        }
+        slice++;
+        boolean tooOld = slices.get(slice).segment().maxTimestampMs() < sinceMs;
+        if (slice > 0 && !tooOld) {
+            long gapStart = slices.get(slice - 1).offsets().end();
+            long gapEnd = offsets().start();
+            new OffsetRange(gapStart, gapEnd).intersection(selection.offsets()).ifPresent(gaps::add);
+        }
+        nextOffset = Math.max(nextOffset, offsets().start());
+        ended = offsets().start() >= selection.offsets().end();
+        if (!ended && !tooOld && nextOffset < offsets().end()) {
+            batches = new BatchReader(storage, segment(), positionOf(nextOffset));
+        }
+    }
+
+    /** The offset index has no checksum, so its answer counts only if the batch there agrees. */
+    private int positionOf(long offset) {
+        if (offset <= segment().startOffset()) {
+            return 0;
+        }
+        try {
+            int position = new SegmentIndexes(storage, segment())
+                    .offsets().stream()
+                            .filter(entry -> entry.offset() <= offset)
+                            .mapToInt(SegmentIndexes.OffsetEntry::position)
+                            .max()
+                            .orElse(0);
+            return position > 0 && beginsAtOrBefore(position, offset) ? position : 0;
+        } catch (SegmentFault e) {
+            // The index only saves time. If the records are at fault, reading them from the beginning fails too.
+            return 0;
+        }
+    }
+
+    private boolean beginsAtOrBefore(int position, long offset) throws SegmentFault {
+        try (BatchReader probe = new BatchReader(storage, segment(), position)) {
+            RecordBatch batch = probe.next();
+            return batch != null && batch.baseOffset() <= offset;
+        }
+    }
+
+    private boolean isVisible(RecordBatch batch) throws SegmentFault {
+        if (batch.isControlBatch()) {
+            passMarker(batch);
+            return false;
+        }
+        if (batch.maxTimestamp() < sinceMs) {
+            return false;
+        }
+        if (!batch.isTransactional() || selection.isolation() == RecordSelection.Isolation.UNCOMMITTED) {
+            return true;
+        }
+        TransactionOutcomes.Outcome outcome = transactions.of(batch, slice);
+        if (outcome == TransactionOutcomes.Outcome.COMMITTED) {
+            committing.add(batch.producerId());
+        } else if (outcome == TransactionOutcomes.Outcome.UNKNOWN) {
+            passOpenTransaction(batch);
+        }
+        return outcome == TransactionOutcomes.Outcome.COMMITTED;
+    }
+
+    private void passOpenTransaction(RecordBatch batch) {
+        if (selection.isolation() == RecordSelection.Isolation.COMMITTED_UNTIL_OPEN) {
+            skipToNextGap(batch.baseOffset());
+        } else {
+            open.merge(
+                    batch.producerId(),
+                    new OffsetRange(batch.baseOffset(), batch.nextOffset()),
+                    (first, next) -> new OffsetRange(first.start(), next.end()));
+        }
+    }
+
+    /** The transaction index has no checksum either. Its damage shows only here, too late to hold the records back. */
+    private void passMarker(RecordBatch marker) throws SegmentFault {
+        transactions.pass(marker);
+        if (committing.remove(marker.producerId()) && Markers.isAbort(marker)) {
+            throw new SegmentFault(
+                    SegmentFault.Kind.DAMAGED_INDEX,
+                    "its TRANSACTION index lacks the abort at offset " + marker.lastOffset()
+                            + ", so aborted records were taken for committed ones");
+        }
+    }
+
+    /** A consumer gets nothing from an open transaction on. Beyond a gap the log begins again. */
+    private void skipToNextGap(long from) {
+        closeSegment();
+        while (slice + 1 < slices.size()
+                && slices.get(slice + 1).offsets().start() == offsets().end()) {
+            slice++;
+        }
+        new OffsetRange(from, offsets().end()).intersection(selection.offsets()).ifPresent(undecided::add);
+    }
+
+    private OffsetRange offsets() {
+        return slices.get(slice).offsets();
+    }
+
+    private RemoteLogSegmentMetadata segment() {
+        return RemoteStorage.metadata(partition, slices.get(slice).segment());
+    }
+
+    private void closeSegment() {
+        if (batches != null) {
+            batches.close();
+            batches = null;
+        }
+    }
+
+    @Override
+    public void close() {
+        records.close();
+        closeSegment();
+    }
+}

@@ -1,0 +1,67 @@
+package dev.shelfmark.tool.storage.reader;
+
+import dev.shelfmark.tool.support.cli.ConfigFile;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The options of commands that read records through the cluster's storage plugin. */
+public final class PluginOptions {
+
+    private static final double MIB = 1 << 20;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command = CommandSpec.create();
+
+    @Option(
+            names = "--broker-config",
+            paramLabel = "FILE",
+            description = "A broker's server.properties, from which the storage plugin is loaded with its credentials"
+                    + " and keys. The default is the file of --config.")
+    private @Nullable Path brokerConfig;
+
+    @Option(
+            names = "--mib-per-second",
+            paramLabel = "N",
+            description = "Read at most N MiB a second through the storage plugin. The default is no limit.")
+    private double mibPerSecond = Double.POSITIVE_INFINITY;
+
+    @Option(
+            names = "--read-timeout",
+            paramLabel = "AGE",
+            defaultValue = "1m",
+            description = "How long the storage plugin may take for an index or for 4 MiB, before the read is"
+                    + " tried again. The default is ${DEFAULT-VALUE}.")
+    private Duration timeout = Duration.ofMinutes(1);
+
+    /** Returns the broker's file. */
+    public Path file() {
+        Path file = brokerConfig != null
+                ? brokerConfig
+                : command.findOption("--config").getValue();
+        if (file == null) {
+            throw CommandException.usage("--broker-config FILE is missing: it names a broker's server.properties");
+        }
+        return file;
+    }
+
+    /**
+     * Starts the plugin.
+     *
+     * @throws CommandException if an option is out of range, or the plugin does not start
+     */
+    public RemoteStorage open() {
+        if (!(mibPerSecond > 0) || timeout.isZero()) {
+            throw CommandException.usage("--mib-per-second and --read-timeout must be above 0");
+        }
+        Map<String, String> broker = Utils.propsToStringMap(ConfigFile.properties(file()));
+        String name = brokerConfig != null ? brokerConfig.toString() : file() + " (the default of --broker-config)";
+        return new RemoteStorage(StoragePlugin.start(name, broker), timeout, mibPerSecond * MIB);
+    }
+}

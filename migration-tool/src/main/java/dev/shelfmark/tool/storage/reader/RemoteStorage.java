@@ -1,0 +1,189 @@
+package dev.shelfmark.tool.storage.reader;
+
+import com.google.common.util.concurrent.RateLimiter;
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
+
+/**
+ * The reads of a storage plugin, with a time limit for each call and a limit for the rate of all. The plugin runs on
+ * threads of its own, so that callers can give up. It is never asked to write or delete. Thread-safe.
+ */
+public final class RemoteStorage implements AutoCloseable {
+
+    /** A download begins with a small block, because its caller may want only one batch. */
+    private static final int FIRST_BLOCK_BYTES = 128 << 10;
+
+    /** Each block costs two changes of thread, which take about as long as verifying one MiB. */
+    private static final int LARGEST_BLOCK_BYTES = 4 << 20;
+
+    private final StoragePlugin plugin;
+    private final Duration timeout;
+    private final RateLimiter bytesPerSecond;
+    private final LongAdder bytesRead = new LongAdder();
+
+    /** Has a thread for each caller, and one for each call that was given up and ignores its interrupt. */
+    private final ExecutorService calls;
+
+    /**
+     * Creates a storage that owns the plugin.
+     *
+     * @param timeout how long the plugin may take for an index, or for 4 MiB of records
+     * @param bytesPerSecond may be infinite
+     */
+    public RemoteStorage(StoragePlugin plugin, Duration timeout, double bytesPerSecond) {
+        this.plugin = plugin;
+        this.timeout = timeout;
+        this.bytesPerSecond = RateLimiter.create(bytesPerSecond);
+        this.calls = Executors.newCachedThreadPool(call -> {
+            Thread thread = new Thread(call, "shelfmark-storage");
+            thread.setDaemon(true);
+            thread.setContextClassLoader(plugin.classLoader());
+            return thread;
+        });
+    }
+
+    /** Returns a segment as a broker would name it to the plugin. */
+    public static RemoteLogSegmentMetadata metadata(PartitionSummary partition, SegmentRecord row) {
+        PartitionKey key = partition.key();
+        return KafkaMapping.segment(
+                new TopicIdPartition(KafkaMapping.uuid(key.topicId()), key.partition(), partition.topicName()), row);
+    }
+
+    /** Returns how many bytes of records were fetched so far, including repeated reads. */
+    public long bytesRead() {
+        return bytesRead.sum();
+    }
+
+    /** Fetches an index, in one attempt. */
+    byte[] fetchIndex(RemoteLogSegmentMetadata segment, IndexType type) throws SegmentFault {
+        byte[] index = call(() -> {
+            try (InputStream in = plugin.manager().fetchIndex(segment, type)) {
+                return in.readAllBytes();
+            }
+        });
+        pace(index.length);
+        return index;
+    }
+
+    /** Opens a segment's records at a position in bytes, in one attempt. */
+    Download fetchRecords(RemoteLogSegmentMetadata segment, int position) throws SegmentFault {
+        InputStream in = call(() -> plugin.manager().fetchLogSegment(segment, position));
+        // One byte more than expected, to see the end in the same call.
+        long expected = Math.max(1, segment.segmentSizeInBytes() + 1L - position);
+        return new Download(in, (int) Math.min(LARGEST_BLOCK_BYTES, expected));
+    }
+
+    /**
+     * A segment's bytes, fetched block by block into a window, where callers use them without a copy. After a fault it
+     * can only be closed. Not thread-safe.
+     */
+    final class Download implements AutoCloseable {
+        private final InputStream in;
+        private final int largestBlock;
+        private byte[] window = new byte[0];
+        private int next;
+        private int end;
+
+        private Download(InputStream in, int largestBlock) {
+            this.in = in;
+            this.largestBlock = largestBlock;
+        }
+
+        /** Returns the next bytes, or fewer at the end, and stays before them. They are valid until the next peek. */
+        ByteBuffer peek(int length) throws SegmentFault {
+            if (end - next < length) {
+                fill(length);
+            }
+            return ByteBuffer.wrap(window).slice(next, Math.min(length, end - next));
+        }
+
+        /** Moves past bytes that {@link #peek} has returned. */
+        void skip(int length) {
+            next += length;
+        }
+
+        private void fill(int length) throws SegmentFault {
+            int block = (int) Math.min(largestBlock, Math.max(FIRST_BLOCK_BYTES, 2L * window.length));
+            int capacity = Math.max(length, block);
+            byte[] target = capacity > window.length ? new byte[capacity] : window;
+            System.arraycopy(window, next, target, 0, end - next);
+            window = target;
+            end -= next;
+            next = 0;
+            while (end < length) {
+                int from = end;
+                int read = call(() -> in.readNBytes(target, from, Math.min(largestBlock, target.length - from)));
+                if (read == 0) {
+                    return;
+                }
+                end += read;
+                bytesRead.add(read);
+                pace(read);
+            }
+        }
+
+        @Override
+        public void close() {
+            // Not awaited: the stream may hang, and nothing depends on how a read is closed.
+            Future<?> unused = calls.submit(() -> Utils.closeQuietly(in, "a segment's stream"));
+        }
+    }
+
+    private void pace(int bytes) {
+        if (bytes > 0) {
+            bytesPerSecond.acquire(bytes);
+        }
+    }
+
+    private <T> T call(Callable<T> work) throws SegmentFault {
+        Future<T> answer = calls.submit(work);
+        try {
+            return answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            answer.cancel(true);
+            throw new SegmentFault(
+                    SegmentFault.Kind.NOT_READ,
+                    "no answer within " + Formats.duration(timeout.toMillis()) + " (--read-timeout)");
+        } catch (InterruptedException e) {
+            answer.cancel(true);
+            Thread.currentThread().interrupt();
+            throw CommandException.refused("stopped before the end");
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof OutOfMemoryError error) {
+                throw error;
+            }
+            throw SegmentFault.of(e, plugin);
+        }
+    }
+
+    /** Closes the plugin, and waits for that no longer than for a read. */
+    @Override
+    public void close() {
+        calls.execute(() -> Utils.closeQuietly(plugin.manager(), "the storage plugin"));
+        calls.shutdown();
+        try {
+            boolean unused = calls.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package dev.shelfmark.tool.storage.reader;
+
+import dev.shelfmark.tool.support.failure.CommandException;
+import javax.crypto.BadPaddingException;
+import javax.net.ssl.SSLException;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
+import org.jspecify.annotations.Nullable;
+
+/** A segment could not be read, or is not what its row says. The message gives the facts, without a full stop. */
+public final class SegmentFault extends Exception {
+
+    /** What is known about the cause. */
+    public enum Kind {
+        /** The bytes of the records are wrong. */
+        DAMAGED_RECORDS,
+        /** The bytes of an index are wrong. */
+        DAMAGED_INDEX,
+        /** The plugin says that an object does not exist. */
+        NOT_FOUND,
+        /** The key is wrong, or the encrypted bytes are. Decryption cannot tell which. */
+        NOT_DECRYPTED,
+        /** The storage wants an object restored from its archive first. */
+        ARCHIVED,
+        /** Anything else, such as a timeout or a denied request. It says nothing about the segment. */
+        NOT_READ
+    }
+
+    /** The code of Azure's error for an archived object. Its exceptions have one class for all errors. */
+    private static final String AZURE_ARCHIVED = "<Code>BlobArchived</Code>";
+
+    private final Kind kind;
+
+    /** Creates a fault that has no exception as its cause. */
+    public SegmentFault(Kind kind, String message) {
+        this(kind, message, null);
+    }
+
+    SegmentFault(Kind kind, String message, @Nullable Throwable cause) {
+        super(message, cause);
+        this.kind = kind;
+    }
+
+    /** Translates a failure of the plugin. It wraps timeouts and damage alike, so only a cause can prove anything. */
+    static SegmentFault of(Throwable failure, StoragePlugin plugin) {
+        Kind kind = StoragePlugin.causes(failure).stream()
+                // What TLS fails to decrypt was changed on the way.
+                .takeWhile(cause -> !(cause instanceof SSLException))
+                .map(SegmentFault::kindOf)
+                .filter(known -> known != Kind.NOT_READ)
+                .findFirst()
+                .orElse(Kind.NOT_READ);
+        Throwable safe = plugin.withoutSecrets(failure);
+        return new SegmentFault(kind, String.valueOf(safe.getMessage()), safe);
+    }
+
+    private static Kind kindOf(Throwable cause) {
+        if (cause instanceof RemoteResourceNotFoundException) {
+            return Kind.NOT_FOUND;
+        }
+        if (cause instanceof BadPaddingException) {
+            return Kind.NOT_DECRYPTED;
+        }
+        // By name, because these classes belong to the plugin's class loader.
+        return switch (cause.getClass().getSimpleName()) {
+            case "KeyNotFoundException" -> Kind.NOT_FOUND;
+            case "InvalidObjectStateException" -> Kind.ARCHIVED;
+            case "BlobStorageException" ->
+                String.valueOf(cause.getMessage()).contains(AZURE_ARCHIVED) ? Kind.ARCHIVED : Kind.NOT_READ;
+            default -> Kind.NOT_READ;
+        };
+    }
+
+    /** Returns what is known about the cause. */
+    public Kind kind() {
+        return kind;
+    }
+
+    /** Returns the failure of a command that cannot continue without the segment. */
+    public CommandException toFailure(RemoteLogSegmentMetadata segment) {
+        String what = "segment " + segment.remoteLogSegmentId().id() + " of "
+                + segment.topicIdPartition().topicPartition() + " (offsets " + segment.startOffset() + " to "
+                + segment.endOffset() + ")";
+        String failure = switch (kind) {
+            case DAMAGED_RECORDS, DAMAGED_INDEX -> " is damaged: %s; restore its objects from a copy";
+            case NOT_FOUND ->
+                " was not found: %s; check whether retention has deleted it, and the plugin's bucket and prefix";
+            case NOT_DECRYPTED -> " cannot be decrypted: %s; check the plugin's encryption keys";
+            case ARCHIVED -> " is archived: %s; restore its objects first";
+            case NOT_READ ->
+                " could not be read: %s; check the way to the storage, the permissions and the plugin's keys";
+        };
+        return CommandException.storage(what + failure.formatted(getMessage()), this);
+    }
+}

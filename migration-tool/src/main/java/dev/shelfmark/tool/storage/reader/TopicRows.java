@@ -1,0 +1,81 @@
+package dev.shelfmark.tool.storage.reader;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/** Finds the rows of the one topic whose records a command reads. */
+public final class TopicRows {
+
+    private TopicRows() {}
+
+    /**
+     * Checks that partitions belong to one topic. A name may have been used again, or in several clusters.
+     *
+     * @throws CommandException if there are several topics, or none
+     */
+    public static void requireOneTopic(List<PartitionSummary> partitions) {
+        List<String> topics = partitions.stream()
+                .map(partition -> partition.topicName() + " with id "
+                        + TextualId.of(partition.key().topicId()) + " in cluster "
+                        + partition.key().clusterId())
+                .distinct()
+                .toList();
+        if (topics.isEmpty()) {
+            throw CommandException.refused(
+                    "the catalogue has no segments of this topic; 'shelfmark topics' lists what it has");
+        }
+        if (topics.size() > 1) {
+            throw CommandException.usage("several topics match, such as " + topics.get(0) + " and " + topics.get(1)
+                    + "; give --topic ID, and --cluster if need be");
+        }
+    }
+
+    /**
+     * Reads a partition's live rows at one version.
+     *
+     * @throws CommandException if some are lost
+     */
+    public static List<SegmentRecord> live(CatalogueListing listing, PartitionSummary partition) {
+        Map<UUID, SegmentRecord> rows = new HashMap<>();
+        PartitionHead head = listing.read(partition.key(), new Selection.All(), row -> rows.put(row.segmentId(), row));
+        List<SegmentRecord> live =
+                rows.values().stream().filter(row -> row.state().live()).toList();
+        if (live.size() != head.liveSegments()) {
+            throw CommandException.refused("the catalogue has " + live.size() + " of the " + head.liveSegments()
+                    + " segments of " + partition.topicName() + "-"
+                    + partition.key().partition()
+                    + "; run 'shelfmark repair --bucket' first");
+        }
+        return live;
+    }
+
+    /** Returns the log start offset of each of a topic's partitions, by number; none if the brokers lack the topic. */
+    public static Map<Integer, Long> logStarts(Brokers brokers, List<PartitionSummary> partitions) {
+        PartitionSummary any = partitions.get(0);
+        Uuid id = KafkaMapping.uuid(any.key().topicId());
+        Map<Integer, Long> starts = new HashMap<>();
+        if (brokers.topics().containsKey(id)) {
+            Set<TopicPartition> names = partitions.stream()
+                    .map(partition ->
+                            new TopicPartition(any.topicName(), partition.key().partition()))
+                    .collect(Collectors.toSet());
+            brokers.logRanges(names).forEach((name, range) -> starts.put(name.partition(), range.start()));
+        }
+        return starts;
+    }
+}

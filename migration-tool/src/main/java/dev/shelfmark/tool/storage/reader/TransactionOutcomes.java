@@ -1,0 +1,115 @@
+package dev.shelfmark.tool.storage.reader;
+
+import dev.shelfmark.store.admin.PartitionSummary;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.apache.kafka.common.message.AbortedTxn;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+
+/**
+ * Tells how the transactions of a log ended. An abort is indexed in the segment that has its marker, which may come much
+ * later than its records. So indexes are read ahead until a producer snapshot shows that the transaction is over.
+ */
+final class TransactionOutcomes {
+
+    enum Outcome {
+        COMMITTED,
+        ABORTED,
+        /** It is still open where the tiered log ends, or where a gap begins. */
+        UNKNOWN
+    }
+
+    private final RemoteStorage storage;
+    private final PartitionSummary partition;
+    private final List<Lineage.Slice> slices;
+
+    /** The aborts ahead of the reader: by producer id, the offset of each marker by the transaction's first offset. */
+    private final Map<Long, NavigableMap<Long, Long>> aborts = new HashMap<>();
+
+    /** The first slice whose indexes were not read. */
+    private int unread;
+
+    /** The offset of the newest producer snapshot that was read. */
+    private long snapshotOffset;
+
+    private Map<Long, Long> openAtSnapshot = Map.of();
+
+    TransactionOutcomes(RemoteStorage storage, PartitionSummary partition, List<Lineage.Slice> slices) {
+        this.storage = storage;
+        this.partition = partition;
+        this.slices = slices;
+    }
+
+    /**
+     * Returns the outcome of a transactional batch. Ask in the order of the log.
+     *
+     * @param slice the number of the slice that has the batch
+     */
+    Outcome of(RecordBatch batch, int slice) {
+        if (unread <= slice) {
+            unread = slice;
+            readNextIndexes();
+        }
+        while (!isAborted(batch)) {
+            if (hasEndedBeforeSnapshot(batch)) {
+                return Outcome.COMMITTED;
+            }
+            if (!continuesWithoutGap()) {
+                return Outcome.UNKNOWN;
+            }
+            readNextIndexes();
+        }
+        return Outcome.ABORTED;
+    }
+
+    /** Forgets the aborts that end at a marker which the reader has passed. */
+    void pass(RecordBatch marker) {
+        aborts.computeIfPresent(marker.producerId(), (producer, ahead) -> {
+            ahead.headMap(marker.lastOffset(), true).clear();
+            return ahead.isEmpty() ? null : ahead;
+        });
+    }
+
+    private boolean isAborted(RecordBatch batch) {
+        Map.Entry<Long, Long> abort = aborts.getOrDefault(batch.producerId(), Collections.emptyNavigableMap())
+                .floorEntry(batch.baseOffset());
+        return abort != null && batch.baseOffset() <= abort.getValue();
+    }
+
+    private boolean hasEndedBeforeSnapshot(RecordBatch batch) {
+        return batch.lastOffset() < snapshotOffset
+                && batch.lastOffset() < openAtSnapshot.getOrDefault(batch.producerId(), Long.MAX_VALUE);
+    }
+
+    private boolean continuesWithoutGap() {
+        return unread < slices.size()
+                && slices.get(unread).offsets().start()
+                        == slices.get(unread - 1).offsets().end();
+    }
+
+    /** What a segment has beyond its slice was truncated from the log, so neither its markers nor its snapshot count. */
+    private void readNextIndexes() {
+        Lineage.Slice slice = slices.get(unread++);
+        RemoteLogSegmentMetadata segment = RemoteStorage.metadata(partition, slice.segment());
+        SegmentIndexes indexes = new SegmentIndexes(storage, segment);
+        try {
+            for (AbortedTxn abort : indexes.abortedTransactions()) {
+                if (slice.offsets().contains(abort.lastOffset())) {
+                    aborts.computeIfAbsent(abort.producerId(), producer -> new TreeMap<>())
+                            .put(abort.firstOffset(), abort.lastOffset());
+                }
+            }
+            if (slice.offsets().contains(segment.endOffset())) {
+                openAtSnapshot = indexes.openTransactions();
+                snapshotOffset = slice.offsets().end();
+            }
+        } catch (SegmentFault e) {
+            throw e.toFailure(segment);
+        }
+    }
+}

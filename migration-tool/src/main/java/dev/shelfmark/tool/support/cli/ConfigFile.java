@@ -1,0 +1,129 @@
+package dev.shelfmark.tool.support.cli;
+
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.FileErrors;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.utils.Utils;
+
+/** A configuration file, read as brokers do. */
+public final class ConfigFile {
+
+    private static final String PREFIX_KEY = "remote.log.metadata.manager.impl.prefix";
+    private static final String DEFAULT_PREFIX = "rlmm.config.";
+    private static final String PROVIDERS = AbstractConfig.CONFIG_PROVIDERS_CONFIG;
+
+    private final String name;
+    private final Map<String, String> settings;
+
+    /**
+     * Wraps the content of a file that was read before.
+     *
+     * @param name names the file in messages
+     */
+    public ConfigFile(String name, Map<String, String> settings) {
+        this.name = name;
+        this.settings = settings;
+    }
+
+    /** Reads a file. Its placeholders stay until somebody {@linkplain #resolve asks} for the settings that have them. */
+    public static ConfigFile read(Path path) {
+        return new ConfigFile(path.toString(), Utils.propsToStringMap(properties(path)));
+    }
+
+    /**
+     * Returns the plugin's settings, with their placeholders. If any key has the prefix that brokers use for these
+     * settings, all other keys are ignored.
+     */
+    Map<String, String> pluginSettings() {
+        String prefix = resolve(PREFIX_KEY, settings.getOrDefault(PREFIX_KEY, DEFAULT_PREFIX));
+        Map<String, String> prefixed = Utils.entriesWithPrefix(settings, prefix);
+        return prefixed.isEmpty() ? settings : prefixed;
+    }
+
+    /** Resolves the placeholders of one setting, and trims it as Kafka does. */
+    public String resolve(String key, String value) {
+        return Objects.requireNonNull(resolve(Map.of(key, value)).get(key)).trim();
+    }
+
+    /**
+     * Resolves placeholders such as {@code ${file:/secrets:password}} with this file's config providers. Loads only the
+     * providers that these settings use: a broker's file may declare others, whose classes only the broker has. A
+     * placeholder of a provider that the file does not declare stays.
+     */
+    public Map<String, String> resolve(Map<String, String> wanted) {
+        List<String> providers = Stream.of(settings.getOrDefault(PROVIDERS, "").split(","))
+                .map(String::trim)
+                .filter(provider -> !keysUsing(provider, wanted).isEmpty())
+                .toList();
+        if (providers.isEmpty()) {
+            return wanted;
+        }
+        providers.forEach(provider -> requireClass(provider, wanted));
+        Map<String, String> withProviders = new HashMap<>(Utils.entriesWithPrefix(settings, PROVIDERS + ".", false));
+        withProviders.putAll(wanted);
+        withProviders.put(PROVIDERS, String.join(",", providers));
+        try {
+            Map<String, String> resolved =
+                    new TreeMap<>(new AbstractConfig(new ConfigDef(), withProviders, false).originalsStrings());
+            resolved.keySet().retainAll(wanted.keySet());
+            return resolved;
+        } catch (RuntimeException e) {
+            throw CommandException.usage("the placeholders in " + name + " cannot be resolved: " + e.getMessage(), e);
+        }
+    }
+
+    private static List<String> keysUsing(String provider, Map<String, String> wanted) {
+        return wanted.entrySet().stream()
+                .filter(setting -> setting.getValue().contains("${" + provider + ":"))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    private void requireClass(String provider, Map<String, String> wanted) {
+        String className = settings.get(PROVIDERS + "." + provider + ".class");
+        if (className == null) {
+            // Kafka then leaves the placeholders, which the caller refuses.
+            return;
+        }
+        try {
+            Class.forName(className.trim(), false, Utils.getContextOrKafkaClassLoader());
+        } catch (ClassNotFoundException | LinkageError e) {
+            throw CommandException.usage(
+                    name + ": the config provider '" + provider + "' is needed for "
+                            + String.join(", ", keysUsing(provider, wanted)) + ", but this command lacks its class "
+                            + className.trim() + ": put its jars into the command's directory lib, or use a file"
+                            + " without this placeholder",
+                    e);
+        }
+    }
+
+    /** Reads a properties file in ISO 8859-1, as brokers and Kafka's commands do, without resolving placeholders. */
+    public static Properties properties(Path path) {
+        Properties properties = new Properties();
+        try (InputStream in = Files.newInputStream(path)) {
+            properties.load(in);
+        } catch (NoSuchFileException e) {
+            throw CommandException.usage("there is no file " + path, e);
+        } catch (IOException e) {
+            throw CommandException.usage("the file " + path + " cannot be read: " + FileErrors.reason(e), e);
+        } catch (IllegalArgumentException e) {
+            // The message for a malformed escape quotes nothing from the file.
+            throw CommandException.usage("the file " + path + " cannot be read as properties: " + e.getMessage(), e);
+        }
+        return properties;
+    }
+}

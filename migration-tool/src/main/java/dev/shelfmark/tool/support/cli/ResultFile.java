@@ -1,0 +1,108 @@
+package dev.shelfmark.tool.support.cli;
+
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.FileErrors;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+
+/**
+ * A file that a command writes. Create it before doing any work: that fails if the file cannot be written.
+ *
+ * @param option the option that names the file
+ */
+public record ResultFile(String option, Path file) {
+
+    /** Writes what a file holds, and leaves the stream open. */
+    public interface Content {
+        /** Writes the whole content. */
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    public ResultFile {
+        if (Files.isDirectory(file)) {
+            throw CommandException.usage(option + ": " + file + " is a directory; name a file in it");
+        }
+        // Results are moved into place, which would replace the link or the device itself.
+        if (Files.isSymbolicLink(file) || (Files.exists(file) && !Files.isRegularFile(file))) {
+            throw CommandException.usage(option + ": " + file + " is a link, a device or a pipe; name a regular file");
+        }
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory == null || !Files.isDirectory(directory)) {
+            throw CommandException.usage(option + ": cannot write " + file + ": there is no directory " + directory);
+        }
+        Path written = Files.exists(file) && Files.isWritable(directory) ? file : directory;
+        if (!Files.isWritable(written)) {
+            throw CommandException.usage(option + ": cannot write " + file + ": access to " + written + " is denied");
+        }
+    }
+
+    /** Replaces the file atomically, so that nobody reads a part of it. Nobody gains access to it. */
+    public void write(Content content) {
+        replace(content, "rw-rw-rw-");
+    }
+
+    /** Replaces the file atomically with one that only its owner can read. */
+    public void writePrivately(Content content) {
+        replace(content, "rw-------");
+    }
+
+    /** With another group, the same permissions would let other people read the file. */
+    private void keepGroup(Path next) throws IOException {
+        if (!Files.exists(file)) {
+            return;
+        }
+        GroupPrincipal group =
+                Files.readAttributes(file, PosixFileAttributes.class).group();
+        PosixFileAttributeView attributes = Files.getFileAttributeView(next, PosixFileAttributeView.class);
+        if (attributes.readAttributes().group().equals(group)) {
+            return;
+        }
+        try {
+            attributes.setGroup(group);
+        } catch (FileSystemException e) {
+            throw CommandException.usage(
+                    option + ": cannot keep the group " + group.getName() + " of " + file
+                            + "; run the command as a member of it, or remove the file",
+                    e);
+        }
+    }
+
+    private void replace(Content content, String permissions) {
+        Set<PosixFilePermission> mode = PosixFilePermissions.fromString(permissions);
+        try {
+            if (Files.exists(file)) {
+                mode.retainAll(Files.getPosixFilePermissions(file));
+            }
+
+            Path next = Files.createTempFile(
+                    file.resolveSibling("."), ".shelfmark-", ".tmp", PosixFilePermissions.asFileAttribute(mode));
+            try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
+                keepGroup(next);
+                content.writeTo(Channels.newOutputStream(channel));
+                channel.force(true);
+                if (Files.exists(file)) {
+                    // The umask must not lock out those who could read the old file.
+                    Files.setPosixFilePermissions(next, mode);
+                }
+                Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(next);
+            }
+        } catch (IOException e) {
+            throw CommandException.usage(option + ": cannot write " + file + ": " + FileErrors.reason(e), e);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package dev.shelfmark.tool.support.cli;
+
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.StoreContext;
+import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.tool.support.cluster.ClusterRecords;
+import dev.shelfmark.tool.support.cluster.Refusals;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.io.PrintWriter;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.config.ConfigException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The store that a configuration file names. It is opened once, at the first call, and stays open until the command
+ * ends: callers close nothing. Not thread-safe.
+ */
+public final class StoreHandle {
+
+    private final StoreProvider provider;
+    private final Map<String, Object> settings;
+    private final Retention retention;
+    private final ToolContext context;
+    private final PrintWriter err;
+    private @Nullable CatalogueStore store;
+    private boolean warned;
+
+    StoreHandle(
+            StoreProvider provider,
+            Map<String, Object> settings,
+            Retention retention,
+            ToolContext context,
+            PrintWriter err) {
+        this.provider = provider;
+        this.settings = settings;
+        this.retention = retention;
+        this.context = context;
+        this.err = err;
+    }
+
+    /** Returns the administration of a store that may have no schema yet. */
+    public StoreAdministration schemaAdministration() {
+        return store().administration();
+    }
+
+    /** Returns the administration, whose changes need the schema owner's privileges, and warns of refusals. */
+    public StoreAdministration administration() {
+        warnOfRefusals();
+        return schemaAdministration();
+    }
+
+    /** Says once in a command which catalogues their brokers refuse. */
+    public void warnOfRefusals() {
+        if (!warned) {
+            warned = true;
+            Refusals.warn(schemaAdministration(), context.now(), err);
+        }
+    }
+
+    /** Returns the cluster records, whose changes carry the command's user and time. */
+    public ClusterRecords clusters() {
+        return new ClusterRecords(administration(), context.clock(), context.user());
+    }
+
+    /**
+     * Returns the store, whose commits need a broker's privileges. Like a broker's, they keep deleted segments and history for
+     * the file's {@code deleted.segments.retention.ms} and {@code history.retention.ms}, or their defaults.
+     */
+    public CatalogueStore store() {
+        if (store == null) {
+            try {
+                store = provider.open(new StoreContext(settings, retention, "shelfmark-command", StoreListener.NONE));
+            } catch (ConfigException e) {
+                throw CommandException.usage("the store's settings are inconsistent: " + e.getMessage(), e);
+            }
+        }
+        return store;
+    }
+
+    /** Returns the listings, which need an auditor's privileges. */
+    public CatalogueListing listing() {
+        return store().listing();
+    }
+
+    void close() {
+        Optional.ofNullable(store).ifPresent(CatalogueStore::close);
+    }
+}

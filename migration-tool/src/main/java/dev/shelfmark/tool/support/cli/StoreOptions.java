@@ -1,0 +1,161 @@
+package dev.shelfmark.tool.support.cli;
+
+import dev.shelfmark.kafka.NearestName;
+import dev.shelfmark.kafka.Placeholders;
+import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.FileErrors;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that name a store. None takes the password itself, because other users can read command lines. */
+final class StoreOptions {
+
+    private static final String PASSWORD_VARIABLE = "SHELFMARK_PASSWORD";
+    private static final String STORE = "store";
+    private static final Duration BROKERS_RETENTION = Duration.ofDays(7);
+
+    /** What the JVM makes of a byte in the environment that the locale's character set does not have. */
+    private static final char UNDECODABLE = '\uFFFD';
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "The store's settings: a broker's server.properties, or a file with the plugin's keys, with "
+                    + "or without the prefix rlmm.config.")
+    private @Nullable Path config;
+
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            description = "Log in to the store as NAME, such as the schema's owner, instead of the user in the file.")
+    private @Nullable String user;
+
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            description = "Read the store's password from the first line of FILE. The environment variable "
+                    + PASSWORD_VARIABLE + " works too. Both override the configuration file.")
+    private @Nullable Path passwordFile;
+
+    /** Returns the store that the options name, without connecting. */
+    // --config is checked here: as a required option, picocli would demand it twice for a command with subcommands.
+    StoreHandle target(ToolContext context, PrintWriter err) {
+        if (config == null) {
+            throw CommandException.usage("--config FILE is missing: it names the store's settings, such as a broker's "
+                    + "server.properties");
+        }
+        ConfigFile file = ConfigFile.read(config);
+        StoreProvider provider = provider(file, context.providers());
+        Map<String, String> fromFile = storeSettings(file.pluginSettings(), provider);
+        Map<String, String> login = login(provider, context);
+        // What is overridden is not resolved, because its config provider may exist only on the brokers.
+        fromFile.keySet().removeAll(login.keySet());
+        Map<String, String> settings = new TreeMap<>(file.resolve(fromFile));
+        try {
+            Placeholders.refuseUnresolved(settings, "");
+            settings.putAll(login);
+            Retention retention = new Retention(
+                    retention(file, Retention.DELETED_SEGMENTS_SETTING), retention(file, Retention.HISTORY_SETTING));
+            return new StoreHandle(provider, provider.configDef().parse(settings), retention, context, err);
+        } catch (ConfigException e) {
+            throw CommandException.usage(config + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the settings that the options and the environment override. */
+    private Map<String, String> login(StoreProvider provider, ToolContext context) {
+        Map<String, String> login = new TreeMap<>();
+        if (user != null) {
+            login.put(loginKey(provider, "user"), user);
+        }
+        String password = passwordFile == null ? passwordOfEnvironment(context) : firstLine(passwordFile);
+        // Shells often pass an unset variable as an empty one.
+        if (!password.isEmpty()) {
+            login.put(loginKey(provider, "password"), password);
+        }
+        return login;
+    }
+
+    private static String passwordOfEnvironment(ToolContext context) {
+        String password = context.environment().getOrDefault(PASSWORD_VARIABLE, "");
+        if (password.indexOf(UNDECODABLE) >= 0) {
+            throw CommandException.usage(PASSWORD_VARIABLE + " has characters that this locale cannot represent: set"
+                    + " LC_ALL=C.UTF-8, or use --password-file, which is read as UTF-8");
+        }
+        return password;
+    }
+
+    private StoreProvider provider(ConfigFile file, List<StoreProvider> providers) {
+        Map<String, String> settings = file.pluginSettings();
+        List<String> names =
+                providers.stream().map(StoreProvider::name).sorted().toList();
+        String written = settings.get(STORE);
+        if (written == null) {
+            String meant = NearestName.of(STORE, settings.keySet())
+                    .map(key -> " (it has '" + key + "')")
+                    .orElse("");
+            throw CommandException.usage(config + " does not say which store: set '" + STORE + "' (with the prefix "
+                    + "'rlmm.config.' in a broker's file) to one of " + names + meant);
+        }
+        String chosen = file.resolve(STORE, written);
+        return providers.stream()
+                .filter(provider -> provider.name().equals(chosen))
+                .findFirst()
+                .orElseThrow(() -> CommandException.usage(
+                        config + " chooses the store '" + chosen + "'; this command knows " + names));
+    }
+
+    /** Returns the settings with the store's prefix, and refuses those that it does not know. */
+    private Map<String, String> storeSettings(Map<String, String> file, StoreProvider provider) {
+        Map<String, String> own = new TreeMap<>(file);
+        own.keySet().removeIf(key -> !key.startsWith(provider.name() + "."));
+        Set<String> known = provider.configDef().names();
+        for (String key : own.keySet()) {
+            if (!known.contains(key)) {
+                throw CommandException.usage(config + ": unknown key '" + key + "'"
+                        + CommandException.didYouMean(key, known, "; the " + provider.name() + " store has " + known));
+            }
+        }
+        return own;
+    }
+
+    private static String loginKey(StoreProvider provider, String what) {
+        String key = provider.name() + "." + what;
+        if (!provider.configDef().names().contains(key)) {
+            throw CommandException.usage("the " + provider.name() + " store takes no " + what
+                    + ": leave out the option or the environment variable that gives one");
+        }
+        return key;
+    }
+
+    private static Duration retention(ConfigFile file, String key) {
+        String value =
+                file.resolve(key, file.pluginSettings().getOrDefault(key, Long.toString(BROKERS_RETENTION.toMillis())));
+        return Duration.ofMillis((Long) ConfigDef.parseType(key, value, ConfigDef.Type.LONG));
+    }
+
+    private static String firstLine(Path file) {
+        try {
+            String password = Files.readString(file).lines().findFirst().orElse("");
+            if (password.isBlank()) {
+                throw CommandException.usage("there is no password in " + file + ": its first line is empty");
+            }
+            return password;
+        } catch (IOException e) {
+            throw CommandException.usage("the password file " + file + " cannot be read: " + FileErrors.reason(e), e);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package dev.shelfmark.tool.support.cluster;
+
+import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.BulkLoader;
+import dev.shelfmark.store.admin.LoadClaim;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.CatalogueCondition;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Reads and writes clusters' records. Each write names the next revision, so only one of two concurrent writers
+ * succeeds. If the answer to a write is lost, the record is read back to find out whether the write was applied.
+ */
+public final class ClusterRecords {
+
+    private static final String HOW_TO_REGISTER =
+            "To register a cluster, run 'shelfmark init' if it is new, 'shelfmark migrate' if its history is in Kafka's "
+                    + "topic, or 'shelfmark repair' if its catalogue was lost";
+
+    /** The message for a catalogue without clusters. */
+    public static final String NO_CLUSTER = "the catalogue has no clusters. " + HOW_TO_REGISTER;
+
+    /** Longer than any step of an import. A killed command blocks the next for this time. */
+    private static final Duration CLAIM_TERM = Duration.ofSeconds(60);
+
+    private static final int ATTEMPTS = 10;
+    private static final Duration PAUSE = Duration.ofMillis(500);
+
+    private final StoreAdministration administration;
+    private final Clock clock;
+    private final String user;
+
+    public ClusterRecords(StoreAdministration administration, Clock clock, String user) {
+        this.administration = administration;
+        this.clock = clock;
+        this.user = user;
+    }
+
+    /**
+     * Returns the failure for an unregistered cluster. Its message lists up to ten registered clusters and the next
+     * step.
+     */
+    public static CommandException notRegistered(String clusterId, List<ClusterRecord> registered) {
+        String known = registered.stream()
+                .map(ClusterRecord::clusterId)
+                .sorted()
+                .limit(10)
+                .collect(Collectors.joining(", "));
+        return CommandException.refused("cluster " + clusterId + " is not registered; "
+                + (known.isEmpty() ? NO_CLUSTER : "the catalogue has " + known + ". " + HOW_TO_REGISTER));
+    }
+
+    /** Reads a cluster's record; empty if the cluster is not registered. */
+    public Optional<ClusterRecord> find(String clusterId) {
+        return administration.cluster(clusterId);
+    }
+
+    /** Returns a cluster's record, and fails if there is none. */
+    public ClusterRecord get(String clusterId) {
+        return find(clusterId).orElseThrow(() -> notRegistered(clusterId, administration.clusters()));
+    }
+
+    /** Writes the record that follows one that was read, and fails if somebody else was faster. A repair stays unfinished. */
+    public ClusterRecord move(ClusterRecord from, ClusterState to, String note) {
+        return move(from, to, from.condition().afterOtherChange(), note);
+    }
+
+    /** Like {@link #move(ClusterRecord, ClusterState, String)}, for a change that decides the catalogue's condition. */
+    public ClusterRecord move(ClusterRecord from, ClusterState to, CatalogueCondition condition, String note) {
+        return put(from.clusterId(), to, condition, from.revision() + 1, note)
+                .orElseThrow(() -> CommandException.refused(
+                        "someone else changed cluster " + from.clusterId() + " meanwhile, so it was not set to "
+                                + StateMeaning.name(to) + "; check 'shelfmark state' and decide again"));
+    }
+
+    /**
+     * Registers a cluster unless the store has a record of it, in whatever state.
+     *
+     * @return whether this call registered it
+     * @throws CommandException if someone else registered it at the same time, or as {@link #put}
+     */
+    public boolean registerIfUnknown(String clusterId, ClusterState state, CatalogueCondition condition, String note) {
+        if (find(clusterId).isPresent()) {
+            return false;
+        }
+        if (put(clusterId, state, condition, 1, note).isEmpty()) {
+            throw CommandException.refused("someone else registered cluster " + clusterId
+                    + " meanwhile; check 'shelfmark state' and run this again");
+        }
+        return true;
+    }
+
+    /**
+     * Writes a record unless somebody else has written this revision.
+     *
+     * @param revision one more than that of the record that was read, or 1 for a new cluster
+     * @return the record as written, or empty if somebody else was faster
+     * @throws CommandException if the outcome is still unknown after several attempts
+     */
+    public Optional<ClusterRecord> put(
+            String clusterId, ClusterState state, CatalogueCondition condition, long revision, String note) {
+        // Stores keep milliseconds, and the record must equal itself when it is read back.
+        ClusterRecord next = new ClusterRecord(
+                clusterId, state, revision, clock.instant().truncatedTo(ChronoUnit.MILLIS), user, note, condition);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                // False may also mean that an earlier attempt was applied and its answer was lost.
+                boolean written =
+                        administration.putCluster(next) || find(clusterId).equals(Optional.of(next));
+                return written ? Optional.of(next) : Optional.empty();
+            } catch (StoreException.OutcomeUnknown | StoreException.Unavailable e) {
+                if (attempt == ATTEMPTS) {
+                    String what =
+                            "whether cluster " + clusterId + " is " + StateMeaning.name(state) + " now is not known: ";
+                    throw CommandException.store(what + e.getMessage() + "; check 'shelfmark state'", e);
+                }
+            }
+            if (!Backoff.sleep(PAUSE)) {
+                throw CommandException.refused("interrupted");
+            }
+        }
+    }
+
+    /**
+     * Claims the right to import or recover a cluster's rows while it is in a state. Waits for another's claim to expire,
+     * because its holder may have been killed, and fails if it is renewed.
+     *
+     * @param checkCancelled throws to end the wait
+     */
+    public BulkLoader claim(String clusterId, ClusterState during, Consumer<String> notices, Runnable checkCancelled) {
+        Deadline deadline = Deadline.in(CLAIM_TERM.multipliedBy(2));
+        LoadClaim first = administration.claimLoad(clusterId, during, user, CLAIM_TERM);
+        if (first instanceof LoadClaim.Held held) {
+            notices.accept("waiting: the command of " + held.holder() + " runs or was killed; its lock expires at "
+                    + held.until());
+        }
+        LoadClaim claim = first;
+        while (claim instanceof LoadClaim.Held held) {
+            if (!held.equals(first) || deadline.passed() || !Backoff.sleep(PAUSE)) {
+                throw CommandException.refused("another import or repair of cluster " + clusterId + " is running, by "
+                        + held.holder() + ": let it finish, or stop it and run this again");
+            }
+            checkCancelled.run();
+            claim = administration.claimLoad(clusterId, during, user, CLAIM_TERM);
+        }
+        return ((LoadClaim.Granted) claim).loader();
+    }
+}

@@ -1,0 +1,173 @@
+package dev.shelfmark.tool.support.cluster;
+
+import dev.shelfmark.catalogue.CatalogueListener;
+import dev.shelfmark.catalogue.CatalogueSettings;
+import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Compares what brokers count as tiered with the segments of the catalogue. If the catalogue lacks such offsets, brokers
+ * raise log start offsets permanently, or consumers skip the records.
+ */
+public final class Coverage {
+    /** Where a gap lies in its partition's log. */
+    public enum Position {
+        /** At the beginning or the end of what is in the remote storage only. */
+        AT_AN_END,
+        /** Between two segments, in what is in the remote storage only. */
+        BETWEEN_SEGMENTS,
+        /** On the leader's disk: the records can be read until local retention deletes them. */
+        LOCAL
+    }
+
+    /** Offsets that no readable segment of the catalogue holds. */
+    public record Gap(TopicIdPartition partition, long start, long end, Position position) {
+        @Override
+        public String toString() {
+            return partition.topicPartition() + " (offsets " + start + " to " + end + ")";
+        }
+    }
+
+    private Coverage() {}
+
+    /** Finds what the catalogue lacks, up to each leader's latest tiered offset. A partition whose rows are damaged lacks everything. */
+    public static List<Gap> gaps(Brokers brokers, CatalogueStore store) {
+        return gaps(brokers, store, all -> true);
+    }
+
+    /** Finds the same for some partitions. Each of them must have a leader. */
+    public static List<Gap> gaps(Brokers brokers, CatalogueStore store, Predicate<TopicIdPartition> wanted) {
+        SegmentCatalogue catalogue =
+                new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, unused -> {});
+        return find(brokers, wanted, key -> catalogue.list(key, Function.identity()));
+    }
+
+    /** Finds everything that brokers count as tiered. */
+    public static List<Gap> allTiered(Brokers brokers) {
+        return find(brokers, all -> true, key -> Collections.emptyIterator());
+    }
+
+    /** Describes gaps in a few words, such as "orders-0 (offsets 0 to 99) and 3 more". */
+    public static String describe(List<Gap> gaps) {
+        return gaps.get(0) + (gaps.size() == 1 ? "" : " and " + (gaps.size() - 1) + " more");
+    }
+
+    /**
+     * Returns a leader's offsets as they will be once it has asked the catalogue: a leader that knows no tiered offset takes
+     * the highest one of the head.
+     */
+    public static TieredOffsets expectedBy(TieredOffsets ofLeader, PartitionHead head, LogRange log) {
+        Map.Entry<Integer, Long> highest = head.highestOffsets().lastEntry();
+        // After an unclean election the head's last epoch may be none of the log's.
+        if (ofLeader.latestTiered() >= 0 || highest == null || highest.getKey() < log.leaderEpoch()) {
+            return ofLeader;
+        }
+        return new TieredOffsets(ofLeader.localStart(), highest.getValue());
+    }
+
+    /**
+     * Brokers upload and delete meanwhile. So what they count as tiered is older than what is read of the catalogue, and
+     * the log starts are newer.
+     */
+    private static List<Gap> find(
+            Brokers brokers,
+            Predicate<TopicIdPartition> wanted,
+            Function<PartitionKey, Iterator<SegmentRecord>> segments) {
+        String clusterId = brokers.clusterId();
+        List<Gap> gaps = new ArrayList<>();
+        brokers.tieredOffsets(wanted).forEach((partition, tiered) -> {
+            try {
+                gaps.addAll(fromZero(partition, tiered, segments.apply(KafkaMapping.key(clusterId, partition))));
+            } catch (StoreException.Corrupt e) {
+                gaps.addAll(fromZero(partition, tiered, Collections.emptyIterator()));
+            }
+        });
+        Set<TopicPartition> partitions =
+                gaps.stream().map(gap -> gap.partition().topicPartition()).collect(Collectors.toSet());
+        Map<TopicPartition, LogRange> logs = partitions.isEmpty() ? Map.of() : brokers.logRanges(partitions);
+        List<Gap> inLogs = new ArrayList<>();
+        for (Gap gap : gaps) {
+            LogRange log = logs.get(gap.partition().topicPartition());
+            if (log != null) {
+                inLogs.addAll(within(log, gap));
+            }
+        }
+        return inLogs;
+    }
+
+    /**
+     * Finds what segments lack between a partition's log start and the last offset that its leader counts as tiered.
+     *
+     * @param tiered asked for before the segments were read
+     * @param log asked for after the segments were read, or else retention may pass for a gap
+     * @param segments ordered by start offset; only the finished ones count
+     */
+    public static List<Gap> gaps(
+            TopicIdPartition partition, LogRange log, TieredOffsets tiered, List<SegmentRecord> segments) {
+        return fromZero(partition, tiered, segments.iterator()).stream()
+                .flatMap(gap -> within(log, gap).stream())
+                .toList();
+    }
+
+    private static List<Gap> fromZero(
+            TopicIdPartition partition, TieredOffsets tiered, Iterator<SegmentRecord> segments) {
+        List<Gap> gaps = new ArrayList<>();
+        long next = 0;
+        while (next < tiered.end() && segments.hasNext()) {
+            SegmentRecord segment = segments.next();
+            if (segment.state() == SegmentState.COPY_SEGMENT_FINISHED) {
+                long end = Math.min(segment.startOffset(), tiered.end()) - 1;
+                gaps.addAll(splitAt(tiered.localStart(), partition, next, end));
+                next = Math.max(next, segment.endOffset() + 1);
+            }
+        }
+        gaps.addAll(splitAt(tiered.localStart(), partition, next, tiered.end() - 1));
+        return gaps;
+    }
+
+    /** Returns the parts of a range before and from the first local offset; none if the range is empty. */
+    public static List<Gap> splitAt(long localStart, TopicIdPartition partition, long start, long end) {
+        List<Gap> parts = new ArrayList<>();
+        long remoteEnd = Math.min(end, localStart - 1);
+        if (start <= remoteEnd) {
+            Position position = remoteEnd == localStart - 1 ? Position.AT_AN_END : Position.BETWEEN_SEGMENTS;
+            parts.add(new Gap(partition, start, remoteEnd, position));
+        }
+        long firstLocal = Math.max(start, localStart);
+        if (firstLocal <= end) {
+            parts.add(new Gap(partition, firstLocal, end, Position.LOCAL));
+        }
+        return parts;
+    }
+
+    /** Leaves out what retention has deleted, and what an unclean election has cut off. */
+    private static List<Gap> within(LogRange log, Gap gap) {
+        long start = Math.max(gap.start(), log.start());
+        long end = Math.min(gap.end(), log.end() - 1);
+        if (start > end) {
+            return List.of();
+        }
+        boolean isFirst = start == log.start() && gap.position() != Position.LOCAL;
+        return List.of(new Gap(gap.partition(), start, end, isFirst ? Position.AT_AN_END : gap.position()));
+    }
+}

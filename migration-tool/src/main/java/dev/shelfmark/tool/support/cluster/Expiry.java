@@ -1,0 +1,195 @@
+package dev.shelfmark.tool.support.cluster;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells expired offsets at the beginning of a log from lost ones. Kafka saves log starts once a minute, so after a kill
+ * a log may start at offsets that retention has deleted, until its leader has asked the catalogue.
+ *
+ * <p>Offsets before the first readable segment are expired if a broker has deleted them by retention, or if the topic's
+ * retention would delete them now. That only withdraws findings: nothing is changed or deleted because of it.
+ *
+ * @param log as the leader reports it
+ * @param onDisk the leader's local log; null if it is not known, and retention by size then explains nothing
+ */
+public record Expiry(
+        TopicInfo topic, LogRange log, @Nullable PartitionLog onDisk, Instant now) {
+
+    /**
+     * Returns the first offset that is not proved to be expired, from the log start up to {@code localStart}.
+     *
+     * @param rows all rows of the partition, the deleted ones too
+     * @param readable the segments that consumers can read, with or without a row
+     * @param localStart an offset at or before the first one on the leader's disk
+     */
+    public long firstRetained(Collection<SegmentRecord> rows, Collection<SegmentRecord> readable, long localStart) {
+        long limit = Math.min(localStart, firstOffsetOf(readable));
+        if (limit <= log.start()) {
+            return log.start();
+        }
+        NavigableMap<Integer, Long> epochStarts = epochStarts(rows, readable);
+        if (isFullWith(inLineage(readable, epochStarts))) {
+            return limit;
+        }
+        // A failed upload is deleted too, and its records are uploaded again.
+        List<SegmentRecord> uploaded = inLineage(rows, epochStarts).stream()
+                .filter(row -> row.finishedVersion() != 0)
+                .toList();
+        return Math.min(limit, afterOldSegments(afterDeletedSegments(uploaded), uploaded));
+    }
+
+    private long firstOffsetOf(Collection<SegmentRecord> segments) {
+        return segments.stream()
+                .filter(segment -> segment.endOffset() >= log.start())
+                .mapToLong(SegmentRecord::startOffset)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns the lowest offset that each leader epoch is known to have. */
+    private NavigableMap<Integer, Long> epochStarts(Collection<SegmentRecord> rows, Collection<SegmentRecord> more) {
+        NavigableMap<Integer, Long> starts = new TreeMap<>(Map.of(log.leaderEpoch(), log.start()));
+        for (Collection<SegmentRecord> segments : List.of(rows, more)) {
+            for (SegmentRecord segment : segments) {
+                segment.leaderEpochs().toMap().forEach((epoch, start) -> starts.merge(epoch, start, Math::min));
+            }
+        }
+        return starts;
+    }
+
+    /** Sorts segments by start offset, without those that an unclean election has cut off: they are not of this log. */
+    private static List<SegmentRecord> inLineage(
+            Collection<SegmentRecord> segments, NavigableMap<Integer, Long> epochStarts) {
+        return segments.stream()
+                .filter(segment -> epochStarts.tailMap(segment.leaderEpochs().lastEpoch(), false).values().stream()
+                        .allMatch(start -> start > segment.endOffset()))
+                .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
+                .toList();
+    }
+
+    /** Whether these segments and the local log reach {@code retention.bytes}. Kafka then deletes all before them. */
+    private boolean isFullWith(List<SegmentRecord> readable) {
+        if (topic.retentionBytes() < 0 || onDisk == null || onDisk.bytes() < 0) {
+            return false;
+        }
+        long bytes = onDisk.bytes();
+        long next = log.start();
+        for (SegmentRecord segment : readable) {
+            if (segment.startOffset() >= next && segment.endOffset() < onDisk.localStart()) {
+                bytes += segment.sizeInBytes();
+                next = segment.endOffset() + 1;
+            }
+        }
+        return bytes >= topic.retentionBytes();
+    }
+
+    /**
+     * Returns the offset after what retention has deleted: Kafka moves the log start before it reports a deletion. Only
+     * a deletion that has spared a finished segment counts. Turning tiering off deletes all, and expires no local record.
+     */
+    private long afterDeletedSegments(List<SegmentRecord> uploaded) {
+        List<SegmentRecord> finished = uploaded.stream()
+                .filter(row -> row.state() == COPY_SEGMENT_FINISHED)
+                .toList();
+        long oldestVersion = finished.stream()
+                .mapToLong(SegmentRecord::finishedVersion)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        long next = log.start();
+        for (SegmentRecord row : uploaded) {
+            boolean isDeleted = row.state() == DELETE_SEGMENT_STARTED
+                    || (row.state() == DELETE_SEGMENT_FINISHED && row.brokerId() != Actor.REPAIR);
+            if (isDeleted && row.version() > oldestVersion) {
+                next = Math.max(next, row.endOffset() + 1);
+            }
+        }
+        // The leader takes the first finished row for the log start, and sends consumers there.
+        return Math.max(log.start(), Math.min(next, firstOffsetOf(finished)));
+    }
+
+    /** Returns the offset after the segments from one on that are older than {@code retention.ms}, without a gap. */
+    private long afterOldSegments(long from, List<SegmentRecord> uploaded) {
+        long next = from;
+        for (SegmentRecord row : uploaded) {
+            boolean isOld = topic.retentionMs() >= 0 && row.maxTimestampMs() < now.toEpochMilli() - topic.retentionMs();
+            if (isOld && row.startOffset() <= next) {
+                next = Math.max(next, row.endOffset() + 1);
+            }
+        }
+        return next;
+    }
+
+    /** Returns what is left of gaps without their expired offsets. Every finished row counts as readable. */
+    public static List<Coverage.Gap> leaveOut(
+            List<Coverage.Gap> gaps, Brokers brokers, CatalogueListing listing, Instant now) {
+        Set<TopicPartition> partitions = gaps.stream()
+                .filter(gap -> gap.position() == Coverage.Position.AT_AN_END)
+                .map(gap -> gap.partition().topicPartition())
+                .collect(Collectors.toSet());
+        if (partitions.isEmpty()) {
+            return gaps;
+        }
+        Map<Uuid, TopicInfo> topics = brokers.topics();
+        Map<TopicPartition, LogRange> logs = brokers.logRanges(partitions);
+        Map<TopicIdPartition, PartitionLog> onDisk =
+                brokers.logs(partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()));
+        List<Coverage.Gap> left = new ArrayList<>();
+        for (Coverage.Gap gap : gaps) {
+            TopicIdPartition id = gap.partition();
+            TopicInfo topic = topics.get(id.topicId());
+            LogRange log = logs.get(id.topicPartition());
+            long start = gap.start();
+            if (topic != null && log != null && gap.position() != Coverage.Position.LOCAL && start <= log.start()) {
+                PartitionKey key = KafkaMapping.key(brokers.clusterId(), id);
+                start = new Expiry(topic, log, onDisk.get(id), now).firstRetained(listing, key, gap.end() + 1);
+            }
+            if (start <= gap.end()) {
+                left.add(new Coverage.Gap(id, start, gap.end(), gap.position()));
+            }
+        }
+        return left;
+    }
+
+    private long firstRetained(CatalogueListing listing, PartitionKey key, long localStart) {
+        List<SegmentRecord> rows = new ArrayList<>();
+        try {
+            for (Kept kept : Kept.values()) {
+                listing.segments(key, kept).forEach(rows::add);
+            }
+        } catch (StoreException.Corrupt damaged) {
+            // Damaged rows prove nothing, and the gap reports them.
+            return log.start();
+        }
+        List<SegmentRecord> finished = rows.stream()
+                .filter(row -> row.state() == COPY_SEGMENT_FINISHED)
+                .toList();
+        return firstRetained(rows, finished, localStart);
+    }
+}

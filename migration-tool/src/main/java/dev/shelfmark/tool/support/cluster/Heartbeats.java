@@ -1,0 +1,74 @@
+package dev.shelfmark.tool.support.cluster;
+
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** What the age of a heartbeat says. Brokers write one every minute. Methods take the time by the command's clock. */
+public final class Heartbeats {
+
+    /** After this long a broker no longer uses the catalogue. */
+    public static final Duration SILENT = Duration.ofMinutes(5);
+
+    private static final Duration RECENT = Duration.ofHours(1);
+
+    private Heartbeats() {}
+
+    /** Converts the command's time to the store's, by which brokers date what they write. Needs a cluster to be read. */
+    public static Instant storeTime(StoreAdministration administration, Instant now) {
+        return now.plus(administration.clockOffset());
+    }
+
+    /**
+     * Returns the brokers that have used a cluster's catalogue within an hour, but are not registered with Kafka. They
+     * belong to another cluster with the same id, whose topics look as if they had been deleted. One
+     * that has stopped is none of them: that is what a scale-down leaves.
+     */
+    public static List<Integer> foreignBrokers(StoreAdministration administration, Brokers brokers, Instant now) {
+        Set<Integer> registered = brokers.registeredBrokers().keySet();
+        Set<Integer> stopped = Refusals.readableProgress(administration, brokers.clusterId()).stream()
+                .flatMap(progress -> progress.brokers().stream())
+                .filter(broker -> broker.registration().state() == BrokerRegistration.State.STOPPED)
+                .map(BrokerProgress::brokerId)
+                .collect(Collectors.toSet());
+        Instant since = storeTime(administration, now).minus(RECENT);
+        return administration.heartbeats(brokers.clusterId()).stream()
+                .filter(beat -> !stopped.contains(beat.brokerId()))
+                .filter(beat -> beat.at().isAfter(since) && !registered.contains(beat.brokerId()))
+                .map(BrokerHeartbeat::brokerId)
+                .toList();
+    }
+
+    /** Returns which of these {@link Brokers#registeredBrokers} are active, but have no such heartbeat. */
+    public static Set<Integer> brokersWithout(
+            Map<Integer, Boolean> brokers, List<BrokerHeartbeat> heartbeats, Predicate<BrokerHeartbeat> such) {
+        Map<Integer, Boolean> left = new TreeMap<>(brokers);
+        left.values().removeIf(active -> !active);
+        heartbeats.stream().filter(such).forEach(beat -> left.remove(beat.brokerId()));
+        return left.keySet();
+    }
+
+    /** Fails unless a broker's last heartbeat is at least this old. */
+    public static void requireSilence(
+            StoreAdministration administration, BrokerHeartbeat last, Duration silence, Instant now) {
+        Instant end = last.at().plus(silence);
+        if (end.isAfter(storeTime(administration, now))) {
+            throw CommandException.refused("broker " + last.brokerId() + " of cluster " + last.clusterId()
+                    + " may still run: it wrote a heartbeat at " + Formats.time(last.at())
+                    + ". If it has stopped permanently, try again after " + Formats.time(end)
+                    + ", or see docs/lifecycle.md");
+        }
+    }
+}

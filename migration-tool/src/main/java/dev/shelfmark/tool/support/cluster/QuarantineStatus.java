@@ -1,0 +1,153 @@
+package dev.shelfmark.tool.support.cluster;
+
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.Quarantine;
+import dev.shelfmark.store.cluster.QuarantineNotice;
+import dev.shelfmark.store.cluster.QuarantinedPartition;
+import dev.shelfmark.tool.support.console.Formats;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The partitions that brokers have quarantined, or that a repair has locked, as of one read. */
+public final class QuarantineStatus {
+
+    /** What ends a quarantine. */
+    public static final String REPAIR_COMMAND = "shelfmark repair --bootstrap-server ... --bucket ...";
+
+    private static final int EXAMPLES = 5;
+
+    private final @Nullable CatalogueProgress progress;
+    private final Map<PartitionKey, Set<Quarantine>> named = new LinkedHashMap<>();
+    private final Map<PartitionKey, String> topicNames = new HashMap<>();
+    private int omitted;
+
+    private QuarantineStatus(@Nullable CatalogueProgress progress) {
+        this.progress = progress;
+        if (progress != null) {
+            progress.fence().partitions().forEach(this::add);
+            progress.statuses()
+                    .forEach((id, status) ->
+                            add(status.quarantine(), progress.broker(id).registration()));
+        }
+    }
+
+    /** Reads the status of a cluster. It says nothing while brokers refuse the catalogue: ask {@link Refusals} too. */
+    public static QuarantineStatus read(StoreAdministration administration, String clusterId) {
+        return new QuarantineStatus(
+                Refusals.readableProgress(administration, clusterId).orElse(null));
+    }
+
+    private void add(QuarantineNotice notice, BrokerRegistration registration) {
+        for (QuarantinedPartition partition : notice.partitions()) {
+            // No version ends it, and a broker that has stopped cannot withdraw it.
+            if (partition.quarantine().cause() != Quarantine.Cause.DAMAGED || registration.isRunning()) {
+                add(partition);
+            }
+        }
+        if (registration.isRunning()) {
+            omitted = Math.max(omitted, notice.omitted());
+        }
+    }
+
+    private void add(QuarantinedPartition partition) {
+        named.computeIfAbsent(partition.key(), unused -> new LinkedHashSet<>()).add(partition.quarantine());
+        if (!partition.topicName().isEmpty()) {
+            topicNames.put(partition.key(), partition.topicName());
+        }
+    }
+
+    /** Whether the catalogue has an id, which a fence needs. It gets one when the first broker uses it. */
+    public boolean hasCatalogueId() {
+        return progress != null;
+    }
+
+    /** Whether both are about the same catalogue on the same server. */
+    public boolean hasSameHistoryAs(QuarantineStatus other) {
+        return progress != null
+                && other.progress != null
+                && progress.catalogueId().equals(other.progress.catalogueId())
+                && !progress.server().differsFrom(other.progress.server());
+    }
+
+    /** Returns the partitions that brokers or the fence name, those of the fence first. Some may be open again. */
+    public Set<PartitionKey> namedPartitions() {
+        return Collections.unmodifiableSet(named.keySet());
+    }
+
+    /** Returns how many more quarantines a running broker has than it can name, at least. */
+    public int omitted() {
+        return omitted;
+    }
+
+    /** Returns the topic's name, if a notice has it. */
+    public Optional<String> topicNameOf(PartitionKey key) {
+        return Optional.ofNullable(topicNames.get(key));
+    }
+
+    /** Returns the quarantines that hold for a partition at this version. */
+    public List<Quarantine> quarantinesAt(PartitionKey key, long version) {
+        return named.getOrDefault(key, Set.of()).stream()
+                .filter(quarantine -> !quarantine.endsAt(version))
+                .toList();
+    }
+
+    /** Returns the quarantines that hold for a partition now. Reads its head if it is named. */
+    public List<Quarantine> readQuarantines(CatalogueListing listing, PartitionKey key) {
+        if (!named.containsKey(key)) {
+            return List.of();
+        }
+        try {
+            return quarantinesAt(key, listing.head(key).version());
+        } catch (StoreException.Corrupt | StoreException.PartialCommit unreadable) {
+            return quarantinesAt(key, 0);
+        }
+    }
+
+    /** Names the quarantined partitions and their causes in a sentence without a full stop; empty if there are none. */
+    public Optional<String> describeQuarantines(CatalogueListing listing) {
+        return describeQuarantines(listing, (key, topic) -> true);
+    }
+
+    /** The same for the partitions that are selected by their key and their topic's name. */
+    public Optional<String> describeQuarantines(CatalogueListing listing, BiPredicate<PartitionKey, String> selected) {
+        List<String> partitions = new ArrayList<>();
+        for (PartitionKey key : named.keySet()) {
+            // Without its name, the topic may be any.
+            boolean isSelected =
+                    topicNameOf(key).map(topic -> selected.test(key, topic)).orElse(true);
+            List<Quarantine> quarantines = isSelected ? readQuarantines(listing, key) : List.of();
+            if (!quarantines.isEmpty()) {
+                partitions.add(topicNameOf(key).orElse(TextualId.of(key.topicId())) + "-" + key.partition() + " ("
+                        + describe(quarantines) + ")");
+            }
+        }
+        if (partitions.isEmpty()) {
+            return Optional.empty();
+        }
+        int more = Math.max(0, partitions.size() - EXAMPLES) + omitted;
+        return Optional.of("brokers have quarantined "
+                + partitions.stream().sorted().limit(EXAMPLES).collect(Collectors.joining(", "))
+                + (more == 0 ? "" : " and " + Formats.count(more) + " more"));
+    }
+
+    /** Describes the causes of a partition's quarantines, without a full stop. */
+    public static String describe(List<Quarantine> quarantines) {
+        return quarantines.stream().map(Quarantine::describe).distinct().collect(Collectors.joining("; "));
+    }
+}

@@ -1,0 +1,171 @@
+package dev.shelfmark.tool.support.cluster;
+
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ProcessRefusal;
+import dev.shelfmark.store.cluster.Refusal;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What brokers hold against a whole catalogue, which it cannot know itself: its cluster's record may say "ready". Each
+ * sentence is without a full stop.
+ */
+public final class Refusals {
+
+    /** A working broker finds the notice of a stranger with its id at its next poll. This allows for slow polls. */
+    private static final Duration UNMASKING = Duration.ofSeconds(15);
+
+    private final List<String> ofCatalogue = new ArrayList<>();
+    private final Map<Integer, String> ofProcesses = new TreeMap<>();
+    private final Set<String> seenIds = new TreeSet<>();
+    private boolean mayBeFromStranger;
+
+    private Refusals() {}
+
+    /** Reads the refusals without asking Kafka, so any process may be the broker that it claims to be. */
+    public static Refusals read(StoreAdministration administration, String clusterId, Instant now) {
+        return read(administration, clusterId, now, null);
+    }
+
+    /**
+     * Reads the refusals.
+     *
+     * @param brokers tell which processes cannot be brokers of the cluster; null if they cannot be asked
+     */
+    public static Refusals read(
+            StoreAdministration administration, String clusterId, Instant now, @Nullable Brokers brokers) {
+        Refusals refusals = new Refusals();
+        try {
+            administration
+                    .progress(clusterId)
+                    .ifPresent(
+                            progress -> refusals.addAll(progress, Heartbeats.storeTime(administration, now), brokers));
+        } catch (StoreException.Corrupt e) {
+            // Brokers close for it, and it may have held a closure or a quarantine.
+            refusals.ofCatalogue.add("no broker uses the catalogue, because " + e.getMessage());
+        }
+        return refusals;
+    }
+
+    /** Reads a cluster's progress; empty also if it cannot be understood, which {@link #read} takes for a refusal. */
+    static Optional<CatalogueProgress> readableProgress(StoreAdministration administration, String clusterId) {
+        try {
+            return administration.progress(clusterId);
+        } catch (StoreException.Corrupt e) {
+            return Optional.empty();
+        }
+    }
+
+    private void addAll(CatalogueProgress progress, Instant now, @Nullable Brokers brokers) {
+        for (BrokerProgress broker : progress.brokers()) {
+            addClosure(progress, broker);
+            broker.registration()
+                    .refusedBecause()
+                    .filter(notice -> notice.isCurrent(now))
+                    .ifPresent(notice -> addNotice(progress, broker, notice, now, brokers));
+        }
+    }
+
+    private void addClosure(CatalogueProgress progress, BrokerProgress broker) {
+        // A recovery that was stopped may have changed the id since, and the broker still expects what it has seen.
+        broker.status().closedBecause().ifPresent(closure -> seenIds.addAll(closure.seenIds()));
+        progress.statusOf(broker.brokerId())
+                .closedBecause()
+                .ifPresent(closure -> ofCatalogue.add("no broker uses the catalogue, because broker "
+                        + broker.brokerId() + " reports: " + closure.reason()));
+    }
+
+    private void addNotice(
+            CatalogueProgress progress,
+            BrokerProgress broker,
+            ProcessRefusal notice,
+            Instant now,
+            @Nullable Brokers brokers) {
+        Refusal refusal = notice.refusal();
+        int id = broker.brokerId();
+        boolean blamesCatalogue = refusal.kind().blamesCatalogue();
+        if (blamesCatalogue && !refusal.catalogueId().equals(progress.catalogueId())) {
+            // A recovery has answered it.
+            return;
+        }
+        if (refusal.kind() == Refusal.Kind.STRANGER || (blamesCatalogue && !isActive(id, brokers))) {
+            ofProcesses.put(
+                    id,
+                    "the process " + notice.process() + " is not this cluster's broker " + id
+                            + ", and stays closed alone. Give it its own database. It reports: " + refusal.reason());
+        } else if (blamesCatalogue) {
+            ofCatalogue.add("broker " + id + " (" + notice.process() + ") refuses the catalogue: " + refusal.reason());
+            seenIds.addAll(refusal.seenIds());
+            mayBeFromStranger |= awaitsOtherProcess(broker.registration(), notice, now);
+        } else {
+            ofProcesses.put(id, "a process of broker " + id + " stays closed: " + refusal.reason());
+        }
+    }
+
+    /** A broker whose plugin stays closed still serves its local logs, so Kafka does not fence it. */
+    private static boolean isActive(int brokerId, @Nullable Brokers brokers) {
+        return brokers == null || brokers.registeredBrokers().getOrDefault(brokerId, false);
+    }
+
+    private static boolean awaitsOtherProcess(BrokerRegistration registration, ProcessRefusal notice, Instant now) {
+        return registration.isRunning()
+                && !registration.process().equals(notice.process())
+                && notice.at().plus(UNMASKING).isAfter(now);
+    }
+
+    /** Returns a sentence for each broker that refuses the catalogue. Only a recovery ends that. */
+    public List<String> ofCatalogue() {
+        return List.copyOf(ofCatalogue);
+    }
+
+    /** Whether any broker refuses the catalogue. */
+    public boolean isCatalogueRefused() {
+        return !ofCatalogue.isEmpty();
+    }
+
+    /** Returns a sentence for each process that stays closed through no fault of the catalogue, by broker id. */
+    Map<Integer, String> ofProcesses() {
+        return Collections.unmodifiableMap(ofProcesses);
+    }
+
+    /** Returns the catalogues that the refusing brokers have worked with, and that a recovered one must replace. */
+    public Set<String> seenIds() {
+        return Set.copyOf(seenIds);
+    }
+
+    /** Whether a refusal is so new that the registered process of that broker may not have disowned it yet. */
+    public boolean mayBeFromStranger() {
+        return mayBeFromStranger;
+    }
+
+    /** Prints a warning for each refusal of a whole catalogue. */
+    public static void warn(StoreAdministration administration, Instant now, PrintWriter err) {
+        try {
+            for (ClusterRecord cluster : administration.clusters()) {
+                for (String refusal :
+                        read(administration, cluster.clusterId(), now).ofCatalogue()) {
+                    err.println("warning  " + cluster.clusterId() + ": " + refusal + ". Follow docs/restore.md");
+                }
+            }
+        } catch (StoreException.Corrupt e) {
+            // A damaged row of one cluster must not keep an operator from closing another.
+            err.println("warning  whether brokers refuse the catalogue is not known: " + e.getMessage());
+        }
+    }
+}

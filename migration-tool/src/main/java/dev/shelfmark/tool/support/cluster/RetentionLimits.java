@@ -1,0 +1,24 @@
+package dev.shelfmark.tool.support.cluster;
+
+import dev.shelfmark.store.SegmentRecord;
+import java.time.Instant;
+
+/**
+ * A topic's total retention. A negative limit is none.
+ *
+ * @param ms the value of {@code retention.ms}
+ * @param bytes the value of {@code retention.bytes}
+ */
+public record RetentionLimits(long ms, long bytes) {
+
+    /**
+     * Returns whether Kafka deletes a log's oldest segment. It never leaves less than {@code retention.bytes}.
+     *
+     * @param bytesWithout the size of the log without that segment
+     */
+    public boolean deletes(SegmentRecord oldest, long bytesWithout, Instant now) {
+        boolean tooBig = bytes >= 0 && bytesWithout >= bytes;
+        boolean tooOld = ms >= 0 && oldest.maxTimestampMs() <= now.toEpochMilli() - ms;
+        return tooBig || tooOld;
+    }
+}

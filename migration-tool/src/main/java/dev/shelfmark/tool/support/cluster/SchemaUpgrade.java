@@ -1,0 +1,93 @@
+package dev.shelfmark.tool.support.cluster;
+
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The brokers that an upgrade of the schema would close, because their last heartbeat is one of the previous release.
+ * Brokers that were forgotten have no heartbeat.
+ *
+ * @param running those that still use the catalogue. The upgrade waits for them
+ * @param stopped those that have shut down, or are silent. Nothing waits for them, because they may never return. One that
+ *     does stays closed until it has the new plugin
+ */
+public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat> stopped) {
+
+    private static final String PREVIOUS_RELEASE = "0.2";
+
+    /** The latest schema that the previous release works with. */
+    private static final int PREVIOUS_SCHEMA = 2;
+
+    private static final String STEPS = "docs/lifecycle.md#upgrade-the-plugin";
+
+    /** Finds these brokers in all clusters. There are none unless the upgrade takes the schema beyond what they know. */
+    public static SchemaUpgrade read(StoreAdministration administration, Instant now) {
+        SchemaStatus schema = administration.schema();
+        boolean closesThem = schema.current() == PREVIOUS_SCHEMA && schema.supported() > PREVIOUS_SCHEMA;
+        List<ClusterRecord> clusters = closesThem ? administration.clusters() : List.of();
+        List<BrokerHeartbeat> running = new ArrayList<>();
+        List<BrokerHeartbeat> stopped = new ArrayList<>();
+        for (ClusterRecord cluster : clusters) {
+            Optional<CatalogueProgress> progress = Refusals.readableProgress(administration, cluster.clusterId());
+            for (BrokerHeartbeat beat : administration.heartbeats(cluster.clusterId())) {
+                if (beat.version().startsWith(PREVIOUS_RELEASE + ".")) {
+                    (hasStopped(beat, progress, Heartbeats.storeTime(administration, now)) ? stopped : running)
+                            .add(beat);
+                }
+            }
+        }
+        return new SchemaUpgrade(running, stopped);
+    }
+
+    private static boolean hasStopped(BrokerHeartbeat beat, Optional<CatalogueProgress> progress, Instant now) {
+        // A broker in bridge mode runs without registering while Kafka's topic is the source of truth.
+        boolean hasShutDown = beat.mode() == BrokerHeartbeat.Mode.CATALOGUE
+                && progress.map(found ->
+                                found.broker(beat.brokerId()).registration().state())
+                        .equals(Optional.of(BrokerRegistration.State.STOPPED));
+        return hasShutDown || beat.at().plus(Heartbeats.SILENT).isBefore(now);
+    }
+
+    /** Returns why the schema must not be upgraded yet. */
+    public Optional<String> objection() {
+        if (running.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("the new schema would close brokers that still run release " + PREVIOUS_RELEASE + ": "
+                + describe(running)
+                + ". Upgrade their plugin first (" + STEPS + "). A broker that was killed counts for "
+                + Heartbeats.SILENT.toMinutes() + " minutes");
+    }
+
+    /** Fails while a broker of the previous release uses the catalogue. */
+    public void requireNoObjection() {
+        objection().ifPresent(why -> {
+            throw CommandException.refused(why + ". Nothing was changed");
+        });
+    }
+
+    /** Returns a warning of the stopped brokers, if there are any. */
+    public Optional<String> warning() {
+        if (stopped.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("stopped brokers of release " + PREVIOUS_RELEASE
+                + " stay closed on the new schema until their plugin is upgraded: " + describe(stopped));
+    }
+
+    private static String describe(List<BrokerHeartbeat> brokers) {
+        return brokers.stream()
+                .map(beat -> "broker " + beat.brokerId() + " of cluster " + beat.clusterId())
+                .collect(Collectors.joining(", "));
+    }
+}

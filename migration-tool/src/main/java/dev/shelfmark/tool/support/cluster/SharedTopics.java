@@ -1,0 +1,50 @@
+package dev.shelfmark.tool.support.cluster;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Topics that two clusters of a catalogue have, as after one was restored in the place of the other. The retention of
+ * each would delete objects that the other needs.
+ */
+public final class SharedTopics {
+
+    private SharedTopics() {}
+
+    /**
+     * Fails if another cluster has one of this cluster's topics. Call it before a catalogue is opened.
+     *
+     * @param ofBrokers the ids of the topics that its brokers have, because its rows may have been deleted
+     */
+    public static void requireNone(CatalogueListing listing, String clusterId, Set<Uuid> ofBrokers) {
+        Map<UUID, String> own = topics(listing, clusterId);
+        for (ClusterRecord other : listing.clusters()) {
+            if (other.clusterId().equals(clusterId)) {
+                continue;
+            }
+            topics(listing, other.clusterId()).forEach((id, name) -> {
+                if (own.containsKey(id) || ofBrokers.contains(KafkaMapping.uuid(id))) {
+                    throw CommandException.refused(
+                            "cluster " + other.clusterId() + " has the topic " + name + " of cluster " + clusterId
+                                    + " too, and each would delete the other's objects. Stop the one that was replaced, and remove"
+                                    + " it with 'shelfmark state delete'. Nothing was changed");
+                }
+            });
+        }
+    }
+
+    private static Map<UUID, String> topics(CatalogueListing listing, String clusterId) {
+        Map<UUID, String> names = new HashMap<>();
+        listing.partitions(clusterId)
+                .onUnreadable(reportedByCheck -> {})
+                .forEach(partition -> names.put(partition.key().topicId(), partition.topicName()));
+        return names;
+    }
+}

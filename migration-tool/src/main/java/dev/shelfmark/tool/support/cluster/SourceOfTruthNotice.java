@@ -1,0 +1,60 @@
+package dev.shelfmark.tool.support.cluster;
+
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.tool.support.console.Formats;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the reader of an audit that the catalogue is not what the brokers work from, so that its rows prove nothing. */
+public final class SourceOfTruthNotice {
+
+    private SourceOfTruthNotice() {}
+
+    /**
+     * Returns the notice as whole sentences; empty if the catalogue is the cluster's source of truth.
+     *
+     * @param record empty if the cluster is not registered
+     */
+    public static Optional<String> of(String clusterId, Optional<ClusterRecord> record, Instant now) {
+        if (record.isEmpty()) {
+            return Optional.of(
+                    "Cluster " + clusterId + " is not registered in this catalogue. Unless it has used"
+                            + " Shelfmark before, Kafka's metadata topic is the source of truth, and the catalogue has no copy.");
+        }
+        Instant changedAt = record.get().changedAt();
+        String since = Formats.time(changedAt);
+        String age = Formats.duration(
+                1000 * Math.max(1, Duration.between(changedAt, now).toSeconds()));
+        String topicIsSource = "Kafka's metadata topic is the source of truth of cluster " + clusterId + ". ";
+        return switch (record.get().state()) {
+            case READY, DRAINING_TO_BRIDGED -> Optional.empty();
+            case IMPORTING ->
+                Optional.of(topicIsSource + "The catalogue has a copy from the last 'shelfmark migrate' since " + since
+                        + ": up to " + age + " old, and incomplete unless that import finished.");
+            case DRAINING_TO_READY ->
+                Optional.of(topicIsSource + "The catalogue has a copy from the cutover that began at " + since
+                        + ": about " + age + " old.");
+            case BRIDGED ->
+                Optional.of(topicIsSource + "The catalogue has a copy from the rollback at " + since + ": " + age
+                        + " old.");
+            case RESTORING ->
+                Optional.of("Cluster " + clusterId + " has been in the state restoring since " + since
+                        + ". No broker uses the catalogue, and its rows may be incomplete.");
+        };
+    }
+
+    /**
+     * Returns the notices of registered clusters.
+     *
+     * @param only the id of the one cluster to look at; null for all
+     */
+    public static List<String> ofAll(List<ClusterRecord> clusters, @Nullable String only, Instant now) {
+        return clusters.stream()
+                .filter(cluster -> only == null || only.equals(cluster.clusterId()))
+                .flatMap(cluster -> of(cluster.clusterId(), Optional.of(cluster), now).stream())
+                .toList();
+    }
+}

@@ -1,0 +1,61 @@
+package dev.shelfmark.tool.support.cluster;
+
+import dev.shelfmark.store.cluster.ClusterState;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Describes the states of a cluster to operators. */
+public final class StateMeaning {
+
+    private static final String OTHERS = "; others with the plugin serve local data only";
+
+    private StateMeaning() {}
+
+    /** The name as operators type it, in lower case. */
+    public static String name(ClusterState state) {
+        return state.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** What brokers do in this state. */
+    public static String forBrokers(ClusterState state) {
+        return switch (state) {
+            case IMPORTING ->
+                "brokers in bridge mode use Kafka's topic; others with the plugin wait for the import: nothing "
+                        + "is copied or deleted, reads of tiered data fail and are retried, local data is served";
+            case DRAINING_TO_READY ->
+                "a cutover is under way: uploads and remote deletions pause; brokers in bridge mode read Kafka's topic"
+                        + OTHERS;
+            case READY -> "brokers use the catalogue";
+            case DRAINING_TO_BRIDGED ->
+                "a rollback is under way: uploads and remote deletions pause; brokers in bridge mode read the catalogue"
+                        + OTHERS;
+            case BRIDGED -> "rolled back: brokers in bridge mode use Kafka's topic" + OTHERS;
+            case RESTORING ->
+                "brokers are closed (for a recovery or a move): nothing is copied or deleted, reads of"
+                        + " tiered data fail and are retried, local data is served";
+        };
+    }
+
+    /** The operator's next step; empty if there is none. */
+    public static Optional<String> nextStep(ClusterState state) {
+        return switch (state) {
+            case IMPORTING -> Optional.of("run 'shelfmark migrate', unless it is running; it says what it waits for");
+            case DRAINING_TO_READY ->
+                Optional.of("uploads pause until 'shelfmark migrate' ends; if it is not running, run it again");
+            case DRAINING_TO_BRIDGED ->
+                Optional.of("uploads pause until 'shelfmark rollback' ends; if it is not running, run it again");
+            case BRIDGED ->
+                Optional.of("configure Kafka's own metadata manager on the brokers, one by one; to migrate again, "
+                        + "run 'shelfmark migrate'");
+            case RESTORING -> Optional.of("follow docs/restore.md (during a move: docs/lifecycle.md)");
+            case READY -> Optional.empty();
+        };
+    }
+
+    /** Says that a cutover or a rollback holds up all uploads, and what ends that; empty in other states. */
+    public static Optional<String> pause(ClusterState state) {
+        return nextStep(state)
+                .filter(step -> state.draining())
+                .map(step -> "the cluster is " + name(state) + ": " + step);
+    }
+}

@@ -1,0 +1,283 @@
+package dev.shelfmark.tool.support.cluster;
+
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether the uploads of a partition are stalled, for {@code check} and {@code explain}.
+ *
+ * <p>Uploads that hang or fail leave rows, dated by the broker's clock. Uploads that never begin leave nothing, and no
+ * client can see where a broker's segments end. They count only if more waits than the active segment can hold.
+ */
+public final class UploadProgress {
+
+    /** How long an upload may take. A segment of 1 GiB needs that long at 1.7 MiB a second. */
+    public static final Duration DEFAULT_STALLED_AFTER = Duration.ofMinutes(10);
+
+    /** How uploads are stalled. */
+    public enum Cause {
+        /** The last upload began and did not end. */
+        HANGS,
+        /** Uploads begin again and again, and none finishes. */
+        FAILS,
+        /** A closed segment waits for the end of a transaction. */
+        OPEN_TRANSACTION,
+        /** A closed segment waits, and no upload begins. Found only with the brokers' help. */
+        NOT_STARTED
+    }
+
+    /**
+     * Stalled uploads.
+     *
+     * @param broker the broker that should upload; null if the partition has no leader
+     * @param since null if it is not known
+     */
+    public record Stall(
+            Cause cause, @Nullable Integer broker, @Nullable Instant since, String detail, String advice) {}
+
+    private final PartitionHead head;
+    private final @Nullable PartitionLog log;
+    private final long lastUploadMs;
+    private final long lastUploadVersion;
+
+    /** The finished segments, without those beyond the end of the leader's log. */
+    private final List<SegmentRecord> tiered = new ArrayList<>();
+
+    /** The attempts to upload the records that wait, the latest last. */
+    private final List<SegmentRecord> attempts;
+
+    /**
+     * Evaluates a partition.
+     *
+     * @param rows in any order, with the deleted ones, because Kafka deletes a failed upload
+     * @param log null if the brokers were not asked
+     */
+    public UploadProgress(PartitionHead head, Collection<SegmentRecord> rows, @Nullable PartitionLog log) {
+        this.head = head;
+        this.log = log;
+        long uploadMs = -1;
+        long uploadVersion = -1;
+        for (SegmentRecord row : rows) {
+            uploadVersion = Math.max(uploadVersion, row.finishedVersion());
+            if (row.finished()) {
+                uploadMs = Math.max(uploadMs, row.eventTimestampMs());
+                if (!isBeyondLogEnd(row.endOffset())) {
+                    tiered.add(row);
+                }
+            }
+        }
+        this.lastUploadMs = uploadMs;
+        this.lastUploadVersion = uploadVersion;
+        this.attempts = new ArrayList<>(rows);
+        attempts.removeIf(row -> !isPendingAttempt(row));
+        attempts.sort(Comparator.comparingLong(SegmentRecord::version));
+    }
+
+    private static long max(Collection<SegmentRecord> rows, ToLongFunction<SegmentRecord> value) {
+        return rows.stream().mapToLong(value).max().orElse(-1);
+    }
+
+    private boolean isBeyondLogEnd(long offset) {
+        return log != null && log.end() >= 0 && offset >= log.end();
+    }
+
+    private long logStart() {
+        return log == null ? 0 : log.start();
+    }
+
+    /** Returns the first offset that waits for an upload. */
+    private long nextOffset() {
+        Map.Entry<Integer, Long> highest = head.highestOffsets().lastEntry();
+        if (highest == null) {
+            return Math.max(max(tiered, SegmentRecord::endOffset) + 1, logStart());
+        }
+        if (log != null && isBeyondLogEnd(highest.getValue())) {
+            // An unclean election has cut the log below what was tiered. No client sees where, so any local record may
+            // wait.
+            return Math.max(log.localStart(), logStart());
+        }
+        return Math.max(highest.getValue() + 1, logStart());
+    }
+
+    /**
+     * Returns whether a row is an attempt to upload records that still wait, and not the remains of a replaced upload.
+     * It compares within the row's leader epoch, because a leader that was elected uncleanly uses offsets again.
+     */
+    public boolean isPendingAttempt(SegmentRecord row) {
+        if (row.finishedVersion() != 0
+                || row.state() == SegmentState.COPY_SEGMENT_FINISHED
+                || row.endOffset() < logStart()) {
+            return false;
+        }
+        int epoch = row.leaderEpochs().lastEpoch();
+        boolean uploadedSince = row.endOffset() <= head.highestOffsets().getOrDefault(epoch, -1L);
+        boolean overtakenByLaterEpoch =
+                head.highestOffsets().higherKey(epoch) != null && row.version() < lastUploadVersion;
+        return !uploadedSince && !overtakenByLaterEpoch;
+    }
+
+    /**
+     * Returns how the uploads are stalled, if they have been for longer than {@code stalledAfter}.
+     *
+     * @param brokers asked for timestamps, and only if more may wait than the active segment can hold
+     */
+    public Optional<Stall> stall(Instant now, Duration stalledAfter, @Nullable Brokers brokers) {
+        long dueMs = now.minus(stalledAfter).toEpochMilli();
+        if (lastUploadMs > dueMs || (log != null && !log.topic().uploadsEnabled())) {
+            return Optional.empty();
+        }
+        SegmentRecord lastAttempt = lastAttempt();
+        if (lastAttempt != null) {
+            return stallOfAttempts(lastAttempt, dueMs);
+        }
+        if (log == null || brokers == null || !recordsWait() || log.topic().copyLagMs() < 0) {
+            return Optional.empty();
+        }
+        return stallOfBacklog(log, brokers, now, dueMs);
+    }
+
+    private Optional<Stall> stallOfBacklog(PartitionLog log, Brokers brokers, Instant now, long dueMs) {
+        // Twice the size, because one segment may have closed a moment ago.
+        if (log.topic().copyLagMs() == 0 && waitingBytes() > 2 * log.topic().segmentBytes()) {
+            long firstMs = firstWaitingMs(brokers);
+            if (firstMs > dueMs && !isInTheFuture(firstMs, now)) {
+                return Optional.empty();
+            }
+            return notStarted(log, null, Formats.bytes(waitingBytes()) + " wait from offset " + nextOffset());
+        }
+        long closedMs = closedByTimeMs(log, brokers);
+        if (closedMs < 0 || closedMs > dueMs - log.topic().copyLagMs()) {
+            return Optional.empty();
+        }
+        return notStarted(
+                log,
+                Instant.ofEpochMilli(closedMs),
+                "the records from offset " + nextOffset() + " span more than segment.ms");
+    }
+
+    /** Returns whether a record's timestamp, in milliseconds, is further ahead than clocks usually differ. */
+    public static boolean isInTheFuture(long timestampMs, Instant now) {
+        return timestampMs > now.plus(Duration.ofMinutes(1)).toEpochMilli();
+    }
+
+    private Optional<Stall> stallOfAttempts(SegmentRecord last, long dueMs) {
+        long firstAttemptMs = attempts.stream()
+                .mapToLong(SegmentRecord::eventTimestampMs)
+                .min()
+                .orElseThrow();
+        if (firstAttemptMs > dueMs) {
+            return Optional.empty();
+        }
+        Instant since = Instant.ofEpochMilli(firstAttemptMs);
+        int broker = last.brokerId();
+        String upload = "the upload of offsets " + last.startOffset() + " to " + last.endOffset();
+        boolean running = last.state() == SegmentState.COPY_SEGMENT_STARTED;
+        if (last.eventTimestampMs() > dueMs) {
+            long failures = running ? attempts.size() - 1 : attempts.size();
+            String detail = upload + " has failed " + Formats.count(failures) + " times, last on broker " + broker;
+            String advice =
+                    "Search the log of broker " + broker + " for 'Error occurred while copying' and 'Copy failed'.";
+            // One unfinished attempt is what a restart or a leader change leaves.
+            return failures < 2 ? Optional.empty() : Optional.of(new Stall(Cause.FAILS, broker, since, detail, advice));
+        } else if (running && (log == null || log.leader() == broker)) {
+            String leads = log == null
+                    ? "If broker " + broker + " still leads the partition,"
+                    : "Broker " + broker + " runs and leads the partition:";
+            String advice =
+                    leads + " take a thread dump, then restart it or move the leader. If a kafka-rlm thread was in"
+                            + " the storage plugin, that needs a timeout. If none was, an error such as OutOfMemoryError has ended"
+                            + " the task, and Kafka does not start it again.";
+            String detail = upload + " hangs on broker " + broker + ", or its copy task has died";
+            return Optional.of(new Stall(Cause.HANGS, broker, since, detail, advice));
+        }
+        return log == null ? Optional.empty() : notStarted(log, since, upload + " did not finish");
+    }
+
+    private Optional<Stall> notStarted(PartitionLog log, @Nullable Instant since, String what) {
+        if (log.leader() < 0) {
+            String detail = what + ", and the partition has no leader";
+            return Optional.of(new Stall(Cause.NOT_STARTED, null, since, detail, "Start one of its replicas."));
+        }
+        if (waitsForTransaction()) {
+            String detail = "a transaction is open at offset " + log.stable()
+                    + ", and Kafka uploads nothing beyond it: " + what;
+            String advice =
+                    "Let its producer commit or abort it. 'kafka-transactions.sh find-hanging' finds it if it hangs.";
+            return Optional.of(new Stall(Cause.OPEN_TRANSACTION, log.leader(), since, detail, advice));
+        }
+        String advice =
+                "Search the log of broker " + log.leader() + " for 'catalogue is not ready' and 'Custom metadata size',"
+                        + " and check its copy quota and threads; else restart it or move the leader. A lowered segment.ms or segment.bytes"
+                        + " applies only with the next record.";
+
+        String detail = what + ", and broker " + log.leader() + " begins no upload";
+        return Optional.of(new Stall(Cause.NOT_STARTED, log.leader(), since, detail, advice));
+    }
+
+    /**
+     * Returns whether an open transaction holds up the next upload. One that lies behind a whole segment of waiting records,
+     * by their average size, does not: transactional producers have one open most of the time.
+     */
+    public boolean waitsForTransaction() {
+        if (log == null || log.stable() < 0 || log.stable() >= log.end() || !recordsWait() || !attempts.isEmpty()) {
+            return false;
+        }
+        double shareBefore = (double) (log.stable() - nextOffset()) / (log.end() - nextOffset());
+        return shareBefore * waitingBytes() <= log.topic().segmentBytes();
+    }
+
+    /** Kafka closes a segment at the first record that is more than {@code segment.ms} newer than the segment's first. */
+    private long closedByTimeMs(PartitionLog log, Brokers brokers) {
+        long newestTieredMs = max(tiered, SegmentRecord::maxTimestampMs);
+        long segmentMs = log.topic().segmentMs();
+        long firstMs = log.newestMs() - newestTieredMs > segmentMs ? firstWaitingMs(brokers) : -1;
+        return firstMs >= 0 && log.newestMs() - firstMs > segmentMs
+                ? brokers.firstTimestampSince(log.partition(), firstMs + segmentMs + 1)
+                : -1;
+    }
+
+    /** The timestamp of the first record that is newer than all tiered ones, or -1. Causes no remote read. */
+    public long firstWaitingMs(Brokers brokers) {
+        long newestTieredMs = max(tiered, SegmentRecord::maxTimestampMs);
+        return log == null || log.newestMs() <= newestTieredMs
+                ? -1
+                : brokers.firstTimestampSince(log.partition(), newestTieredMs + 1);
+    }
+
+    /** Whether the log has records that are not tiered. */
+    public boolean recordsWait() {
+        return log != null && log.end() > nextOffset();
+    }
+
+    /** The bytes that only the brokers have, or -1 if that is not known. */
+    public long waitingBytes() {
+        if (log == null || log.bytes() < 0 || log.localStart() < 0) {
+            return -1;
+        }
+        long localStart = log.localStart();
+        long tieredLocalBytes = tiered.stream()
+                .filter(row -> row.endOffset() >= localStart)
+                .mapToLong(SegmentRecord::sizeInBytes)
+                .sum();
+        return Math.max(0, log.bytes() - tieredLocalBytes);
+    }
+
+    /** The last attempt to upload the records that wait, or null. */
+    public @Nullable SegmentRecord lastAttempt() {
+        return attempts.isEmpty() ? null : attempts.get(attempts.size() - 1);
+    }
+}

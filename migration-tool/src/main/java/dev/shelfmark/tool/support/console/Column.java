@@ -1,0 +1,91 @@
+package dev.shelfmark.tool.support.console;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A column of a {@link Table}.
+ *
+ * @param name its name in JSON, in CSV and for {@code --columns}, such as {@code changedBy}
+ * @param title its heading in text output
+ * @param getter takes its value from a row. Null is printed as nothing
+ */
+public record Column<R>(String name, String title, Function<R, @Nullable Object> getter, Set<Form> forms) {
+
+    /** How text output shows a column. */
+    public enum Form {
+        /** Numbers with thousands separators. */
+        COUNT,
+        /** Bytes, with a unit. */
+        BYTES,
+        /** Instants to the second, in UTC. */
+        TIME,
+        /** Instants to the day, in UTC. */
+        DATE,
+        /** Milliseconds, with a unit. */
+        DURATION,
+        /** Long text, printed below the row on lines of its own. */
+        NOTE,
+        /** Printed once above the rows that share it. A new value starts a new section. */
+        GROUP,
+        /** Shown only with {@code --wide}. */
+        WIDE
+    }
+
+    /** A column whose heading follows from its name: {@code CHANGED BY} from {@code changedBy}. */
+    public static <R> Column<R> of(String name, Function<R, @Nullable Object> getter, Form... forms) {
+        String words = name.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toUpperCase(Locale.ROOT);
+        Set<Form> all = Set.of(forms);
+        return titled(
+                name, all.contains(Form.TIME) || all.contains(Form.DATE) ? words + " (UTC)" : words, getter, forms);
+    }
+
+    /** Creates a column whose title in tables differs from its name in JSON and CSV. */
+    public static <R> Column<R> titled(String name, String title, Function<R, @Nullable Object> getter, Form... forms) {
+        return new Column<>(name, title, getter, Set.of(forms));
+    }
+
+    boolean is(Form form) {
+        return forms.contains(form);
+    }
+
+    /** Whether two rows have the same value. */
+    boolean same(R one, R other) {
+        return Objects.equals(getter.apply(one), getter.apply(other));
+    }
+
+    /** The value for JSON. All but lists, numbers and booleans become strings. */
+    @Nullable
+    Object json(R row) {
+        Object value = getter.apply(row);
+        boolean kept = value instanceof List || value instanceof Number || value instanceof Boolean;
+        return kept || value == null ? value : value.toString();
+    }
+
+    /** The exact value as text. Spaces separate the elements of a list. */
+    String exact(R row) {
+        Object value = getter.apply(row);
+        return value instanceof List<?> list
+                ? list.stream().map(String::valueOf).collect(Collectors.joining(" "))
+                : Objects.toString(value, "");
+    }
+
+    /** The value for people. */
+    String rounded(R row) {
+        Object value = getter.apply(row);
+        if (value instanceof Instant instant) {
+            return is(Form.DATE) ? Formats.day(instant).toString() : Formats.TIME.format(instant);
+        } else if (value instanceof Number number && is(Form.COUNT)) {
+            return Formats.count(number.longValue());
+        } else if (value instanceof Number number && is(Form.BYTES)) {
+            return Formats.bytes(number.longValue());
+        }
+        return value instanceof Number number && is(Form.DURATION) ? Formats.duration(number.longValue()) : exact(row);
+    }
+}

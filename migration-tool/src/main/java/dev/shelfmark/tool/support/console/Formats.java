@@ -1,0 +1,84 @@
+package dev.shelfmark.tool.support.console;
+
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+
+/** Formats sizes, numbers, times, durations and paragraphs for people. */
+public final class Formats {
+
+    private static final int WIDTH = 120;
+    private static final long KIB = 1024;
+    private static final String[] UNITS = {"KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
+    static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private Formats() {}
+
+    /** Formats bytes as {@code 1.5 GiB}. */
+    public static String bytes(long bytes) {
+        if (bytes < KIB) {
+            return bytes + " B";
+        }
+        double value = bytes;
+        int unit = -1;
+        do {
+            value /= KIB;
+            unit++;
+        } while (value >= KIB - 0.05 && unit < UNITS.length - 1);
+        return String.format(Locale.ROOT, "%.1f %s", value, UNITS[unit]);
+    }
+
+    /** Formats a number as {@code 1,954}. */
+    public static String count(long number) {
+        return String.format(Locale.ROOT, "%,d", number);
+    }
+
+    /** Formats a number of things as {@code 1 segment} or {@code 1,954 segments}. */
+    public static String count(long number, String noun) {
+        return count(number) + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    /** Formats an instant as {@code 2026-05-03 10:15:00 UTC}. */
+    public static String time(Instant instant) {
+        return TIME.format(instant) + " UTC";
+    }
+
+    /** The day of an instant in UTC. */
+    public static LocalDate day(Instant instant) {
+        return LocalDate.ofInstant(instant, ZoneOffset.UTC);
+    }
+
+    /** Formats milliseconds with at most two units, as {@code 5 min 5 s}. */
+    public static String duration(long millis) {
+        long[] sizes = {86_400_000, 3_600_000, 60_000, 1_000, 1};
+        String[] names = {"d", "h", "min", "s", "ms"};
+        for (int i = 0; i < sizes.length; i++) {
+            long whole = millis / sizes[i];
+            if (whole > 0) {
+                long rest = i + 1 < sizes.length ? millis % sizes[i] / sizes[i + 1] : 0;
+                return whole + " " + names[i] + (rest > 0 ? " " + rest + " " + names[i + 1] : "");
+            }
+        }
+        return millis + " ms";
+    }
+
+    /**
+     * Prints a label and its text, unless that is empty, in lines of 120 characters.
+     *
+     * @param gap where lines may break. What stands between two gaps is never cut, so a line may be longer
+     */
+    public static void wrap(PrintWriter out, String label, int indent, String gap, String text) {
+        int from = 0;
+        while (from < text.length()) {
+            String begin = from == 0 ? label : " ".repeat(indent);
+            String rest = text.substring(from) + gap;
+            int length = Math.max(rest.indexOf(gap), rest.lastIndexOf(gap, WIDTH - begin.length()));
+            out.println(begin + rest.substring(0, length).stripTrailing());
+            from += length + gap.length();
+        }
+    }
+}

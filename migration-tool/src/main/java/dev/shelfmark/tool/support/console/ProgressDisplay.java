@@ -1,0 +1,98 @@
+package dev.shelfmark.tool.support.console;
+
+import java.io.PrintWriter;
+import java.util.Locale;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Shows a command's progress on a terminal, where it is redrawn in place. Elsewhere only messages are printed. */
+public final class ProgressDisplay {
+
+    private static final int WIDTH = 30;
+    private static final double NANOS = 1e9;
+    private static final long REDRAWN_NANOS = 200_000_000;
+
+    private final PrintWriter err;
+    private final boolean terminal;
+    private final LongSupplier nanoTime;
+    private long total;
+    private long done;
+    private long startedAt;
+    private long shownAt;
+    private boolean drawn;
+
+    public ProgressDisplay(PrintWriter err, boolean terminal, LongSupplier nanoTime) {
+        this.err = err;
+        this.terminal = terminal;
+        this.nanoTime = nanoTime;
+        this.startedAt = nanoTime.getAsLong();
+        this.shownAt = startedAt;
+    }
+
+    /** Begins a bar for this many records. */
+    public void startBar(long records) {
+        total = records;
+        done = 0;
+        startedAt = nanoTime.getAsLong();
+        shownAt = startedAt;
+        line("reading " + Formats.count(records) + " records");
+    }
+
+    /** Counts records that were processed. */
+    public void advance(long records) {
+        done += records;
+        if (isRedrawDue() || (terminal && done == total)) {
+            show(bar());
+        }
+    }
+
+    private String bar() {
+        double seconds = Math.max(1e-3, (nanoTime.getAsLong() - startedAt) / NANOS);
+        double share = total == 0 ? 1 : (double) done / total;
+        double rate = done / seconds;
+        int filled = (int) (share * WIDTH);
+        String left = done == 0 ? "?" : Formats.duration(1_000 * (long) Math.ceil((total - done) / rate));
+        return String.format(
+                Locale.ROOT,
+                "[%s%s] %3.0f %%  %s of %s records  %s/s  %s left",
+                "#".repeat(filled),
+                "-".repeat(WIDTH - filled),
+                share * 100,
+                Formats.count(done),
+                Formats.count(total),
+                Formats.count((long) rate),
+                left);
+    }
+
+    /** Shows the progress of work of unknown length. Evaluates the text only when it is time to print. */
+    public void showStatus(Supplier<String> text) {
+        if (isRedrawDue()) {
+            show(text.get());
+        }
+    }
+
+    private boolean isRedrawDue() {
+        return terminal && nanoTime.getAsLong() - shownAt >= REDRAWN_NANOS;
+    }
+
+    private void show(String text) {
+        shownAt = nanoTime.getAsLong();
+        err.print("\r" + EscapingWriter.oneLine(text) + "\u001b[K");
+        err.flush();
+        drawn = true;
+    }
+
+    /** Prints a message on a line of its own, below the progress bar. */
+    public void line(String text) {
+        end();
+        new EscapingWriter(err).println(text);
+    }
+
+    /** Ends the line of the progress bar, if one is drawn. */
+    public void end() {
+        if (drawn) {
+            err.println();
+            drawn = false;
+        }
+    }
+}

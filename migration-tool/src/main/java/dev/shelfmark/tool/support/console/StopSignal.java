@@ -1,0 +1,50 @@
+package dev.shelfmark.tool.support.console;
+
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/** Handles Ctrl-C and SIGTERM: asks the command to stop, and delays the exit of the process until it has. */
+public final class StopSignal implements BooleanSupplier {
+
+    private final Duration timeout;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile boolean stopped;
+
+    /**
+     * Creates a signal that is not yet raised.
+     *
+     * @param timeout how long the exit of the process is delayed at most
+     */
+    public StopSignal(Duration timeout) {
+        this.timeout = timeout;
+        Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "shelfmark-stop"));
+    }
+
+    private void stop() {
+        stopped = true;
+        if (ended.getCount() > 0) {
+            System.err.println(
+                    "stopping: finishing the work in progress, which takes at most " + timeout.toSeconds() + " s");
+        }
+        try {
+            if (!ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                System.err.println("shelfmark: error: stopped, but the work in progress did not end within "
+                        + timeout.toSeconds() + " s; check 'shelfmark state', and run the same command again");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Lets the process exit. Call it when the command has ended. */
+    public void markEnded() {
+        ended.countDown();
+    }
+
+    @Override
+    public boolean getAsBoolean() {
+        return stopped;
+    }
+}

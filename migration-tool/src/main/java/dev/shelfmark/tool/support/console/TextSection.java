@@ -1,0 +1,106 @@
+package dev.shelfmark.tool.support.console;
+
+import dev.shelfmark.tool.support.console.Column.Form;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** A section of text output: rows under one heading, with numbers aligned to the right. */
+final class TextSection<R> {
+
+    private static final String GAP = "  ";
+    private static final String WIDE_GAP = "   ";
+    private static final String INDENT = "    ";
+
+    private final boolean raw;
+    private final PrintWriter out;
+    private final R first;
+    private final List<Column<R>> shared = new ArrayList<>();
+    private final List<Column<R>> notes = new ArrayList<>();
+    private final List<Column<R>> numbers = new ArrayList<>();
+    private final Map<Column<R>, Integer> widths = new LinkedHashMap<>();
+    private boolean begun;
+
+    /**
+     * Lays out a table's columns.
+     *
+     * @param rows the first rows, at least one, which decide the layout
+     */
+    TextSection(OutputOption options, List<Column<R>> columns, List<R> rows, PrintWriter out) {
+        this.raw = options.raw;
+        this.out = out;
+        this.first = rows.get(0);
+        for (Column<R> column : columns) {
+            // At least one column stays in the rows.
+            boolean movable = options.fitsToWidth() && shared.size() < columns.size() - 1;
+            if (movable && isShared(column, rows)) {
+                shared.add(column);
+            } else if (movable && column.is(Form.NOTE)) {
+                notes.add(column);
+            } else {
+                widths.put(column, column.title().length());
+            }
+            if (rows.stream().map(column.getter()).allMatch(value -> value == null || value instanceof Number)) {
+                numbers.add(column);
+            }
+        }
+    }
+
+    private boolean isShared(Column<R> column, List<R> rows) {
+        // A count or size above the rows would look like their total.
+        boolean measure = (column.is(Form.COUNT) || column.is(Form.BYTES))
+                && !column.exact(first).equals("0");
+        return (column.json(first) == null || column.is(Form.GROUP) || (rows.size() > 1 && !measure))
+                && rows.stream().allMatch(row -> column.same(first, row));
+    }
+
+    /** Whether a row has the values that the section prints once for all its rows. */
+    boolean holds(R row) {
+        return shared.stream().allMatch(column -> column.same(first, row));
+    }
+
+    void print(List<R> rows) {
+        for (R row : rows) {
+            widths.replaceAll(
+                    (column, width) -> Math.max(width, text(column, row).length()));
+        }
+        if (!begun) {
+            begun = true;
+            String pairs = shared.stream()
+                    .filter(column -> column.json(first) != null)
+                    .map(column -> label(column) + text(column, first))
+                    .collect(Collectors.joining(WIDE_GAP));
+            Formats.wrap(out, "", 0, WIDE_GAP, pairs);
+            printLine(Column::title);
+        }
+        for (R row : rows) {
+            printLine(column -> text(column, row));
+            notes.forEach(note -> Formats.wrap(out, INDENT + label(note), 2 * INDENT.length(), " ", text(note, row)));
+        }
+    }
+
+    private String label(Column<R> column) {
+        return column.title().toLowerCase(Locale.ROOT).replace("(utc)", "(UTC)") + ": ";
+    }
+
+    private void printLine(Function<Column<R>, String> texts) {
+        StringJoiner line = new StringJoiner(GAP);
+        widths.forEach((column, width) -> {
+            String text = texts.apply(column);
+            String padding = " ".repeat(width - text.length());
+            line.add(numbers.contains(column) ? padding + text : text + padding);
+        });
+        out.println(line.toString().stripTrailing());
+    }
+
+    /** A value on one line: line breaks, such as those in a note, become spaces. */
+    private String text(Column<R> column, R row) {
+        return EscapingWriter.oneLine((raw ? column.exact(row) : column.rounded(row)).replaceAll("\\R", " "));
+    }
+}

@@ -1,0 +1,29 @@
+package dev.shelfmark.tool.support.failure;
+
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+
+/** Describes file errors. For the most common ones, the message of Java's exception is only the file's name. */
+public final class FileErrors {
+
+    private FileErrors() {}
+
+    /** Says why a file could not be read or written. */
+    public static String reason(IOException e) {
+        if (e instanceof NoSuchFileException missing) {
+            return "there is no " + missing.getFile();
+        } else if (e instanceof AccessDeniedException denied) {
+            return "access to " + denied.getFile() + " is denied";
+        } else if (e instanceof DirectoryNotEmptyException directory) {
+            return directory.getFile() + " is a directory";
+        } else if (e instanceof CharacterCodingException) {
+            return "it is not text in UTF-8";
+        }
+        boolean nameOnly = e instanceof FileSystemException problem && problem.getReason() == null;
+        return nameOnly || e.getMessage() == null ? e.toString() : e.getMessage();
+    }
+}

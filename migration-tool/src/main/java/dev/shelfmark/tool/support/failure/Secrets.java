@@ -1,0 +1,71 @@
+package dev.shelfmark.tool.support.failure;
+
+import java.io.File;
+import java.io.PrintStream;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the credentials of object storages out of texts that others have written: the errors and logs of libraries, and
+ * the answers of servers. It knows their values, and the forms that they have in URLs and connection strings.
+ */
+public final class Secrets {
+
+    private static final String HIDDEN = "[hidden]";
+
+    private static final Pattern VARIABLE = Pattern.compile(
+            "(AWS|AZURE|GOOGLE)_\\w*(SECRET|PASSWORD|TOKEN|TOKEN_FILE|KEY|CREDENTIALS|CONNECTION_STRING)");
+
+    private static final Pattern PARAMETER =
+            Pattern.compile("(?i)\\b(sig|X-(?:Amz|Goog)-Signature|X-Amz-Security-Token|AccountKey)=[^\\s&;]+");
+
+    /** A library may quote a value without its quotation marks, or with its parts in another order. */
+    private static final Pattern BETWEEN_PARTS = Pattern.compile("[\\s\"'&;]+");
+
+    /** Shorter texts are in every message. */
+    private static final int SHORTEST_PART = 8;
+
+    private final List<String> texts;
+
+    /** Knows these values, and their parts. */
+    public Secrets(Collection<String> values) {
+        Stream<String> parts =
+                values.stream().flatMap(BETWEEN_PARTS::splitAsStream).filter(part -> part.length() >= SHORTEST_PART);
+        texts = Stream.concat(values.stream().map(String::strip).filter(value -> !value.isEmpty()), parts)
+                .sorted(Comparator.comparing(String::length).reversed())
+                .toList();
+    }
+
+    /** Knows the variables of the clouds' SDKs. One that should name a file, and does not, may hold its content. */
+    public static Secrets inEnvironment(Map<String, String> environment) {
+        return new Secrets(environment.entrySet().stream()
+                .filter(variable -> VARIABLE.matcher(variable.getKey()).matches())
+                .map(Map.Entry::getValue)
+                .filter(value -> value.length() >= SHORTEST_PART && !new File(value).exists())
+                .toList());
+    }
+
+    /** Returns the text with {@code [hidden]} in the place of each secret. */
+    public String hide(String text) {
+        String safe = text;
+        for (String secret : texts) {
+            safe = safe.replace(secret, HIDDEN);
+        }
+        return PARAMETER.matcher(safe).replaceAll("$1=" + HIDDEN);
+    }
+
+    /** Returns a stream for loggers, which print each message and each line of a stack trace as one text. */
+    public PrintStream hiding(PrintStream log) {
+        return new PrintStream(log, true) {
+            @Override
+            public void print(@Nullable String text) {
+                log.print(hide(String.valueOf(text)));
+            }
+        };
+    }
+}

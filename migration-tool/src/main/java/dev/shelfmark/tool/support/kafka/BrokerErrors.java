@@ -1,0 +1,162 @@
+package dev.shelfmark.tool.support.kafka;
+
+import dev.shelfmark.retry.Causes;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.FileErrors;
+import dev.shelfmark.tool.support.failure.NativeCodecs;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.security.auth.login.LoginException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.utils.Utils;
+
+/** Turns exceptions of Kafka's clients into one-line messages for the operator. */
+final class BrokerErrors {
+
+    private static final int PROBE_MS = 500;
+    private static final Pattern LOGIN_MODULE = Pattern.compile("^\\s*([\\w$]+\\.[\\w.$]+)\\s+required\\b");
+
+    private BrokerErrors() {}
+
+    /** Translates the failure of a request. */
+    static CommandException translate(KafkaConnection connection, String action, Throwable failure) {
+        Throwable cause = cause(failure);
+        return NativeCodecs.notLoaded(cause)
+                .orElseGet(() -> CommandException.kafka(describe(connection, action, cause), cause));
+    }
+
+    private static String describe(KafkaConnection connection, String action, Throwable cause) {
+        String brokers = "the brokers at " + connection;
+        if (cause instanceof SslAuthenticationException) {
+            return "no TLS connection to " + brokers + ": " + Causes.root(cause).getMessage()
+                    + "; check the certificates, the name in --bootstrap-server and the ssl. settings in the "
+                    + "file of --command-config";
+        } else if (cause instanceof AuthenticationException) {
+            return brokers + " refused the login; check the security settings in the file of --command-config";
+        } else if (cause instanceof AuthorizationException) {
+            return brokers + " do not let this login " + action + " ("
+                    + String.valueOf(cause.getMessage()).replaceFirst("\\.$", "")
+                    + "); grant the permission, or use another login";
+        } else if (cause instanceof TimeoutException) {
+            String advice = probe(connection.bootstrapServers()).allMatch(Port.CLOSED::equals)
+                    ? ": connection refused; correct --bootstrap-server, or start the brokers"
+                    : "; check the address, the network and whether the listener wants TLS or SASL (--command-config)";
+            return "no answer from " + brokers + advice;
+        }
+        return brokers + " could not " + action + ": " + cause.getMessage();
+    }
+
+    enum Port {
+        OPEN,
+        CLOSED,
+        UNKNOWN
+    }
+
+    /** Connects to each address. Kafka's client does not tell what it found: it tries again until its time is up. */
+    static Stream<Port> probe(String bootstrapServers) {
+        return Arrays.stream(bootstrapServers.split(",")).map(String::strip).map(BrokerErrors::port);
+    }
+
+    private static Port port(String address) {
+        String host = Utils.getHost(address);
+        Integer port = Utils.getPort(address);
+        if (host == null || port == null) {
+            return Port.UNKNOWN;
+        }
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(host, port), PROBE_MS);
+            return Port.OPEN;
+        } catch (ConnectException e) {
+            return Port.CLOSED;
+        } catch (IOException e) {
+            return Port.UNKNOWN;
+        }
+    }
+
+    /**
+     * Translates the failure to create a client. No broker was contacted yet, so the cause is mostly a wrong setting.
+     */
+    static CommandException translateCreationFailure(KafkaConnection connection, Throwable failure) {
+        Throwable cause = cause(failure);
+        String message = String.valueOf(cause.getMessage());
+        Optional<String> missing = missingClass(connection.clientProperties(), failure);
+        if (missing.isPresent()) {
+            // Without the cause, which may quote sasl.jaas.config.
+            return CommandException.usage("the Kafka client's settings (--command-config) cannot be used: this command"
+                    + " lacks the class " + missing.get() + "; name its jars in the environment variable CLASSPATH");
+        }
+        if (cause instanceof ConfigException && message.startsWith("No resolvable bootstrap urls")) {
+            // Kafka's client calls this a configuration error, but the cause may be the name service.
+            return CommandException.kafka(
+                    "no host of --bootstrap-server " + connection.bootstrapServers()
+                            + " has an address; check the names, and whether this machine can resolve names",
+                    cause);
+        } else if (cause instanceof LoginException) {
+            return CommandException.kafka(
+                    "no login for the brokers at " + connection.bootstrapServers() + ": " + cause.getMessage()
+                            + "; check the sasl. settings in the file of --command-config and what they name",
+                    cause);
+        }
+        String settings = "the Kafka client's settings for the brokers at " + connection.bootstrapServers()
+                + " (--command-config) are wrong: ";
+        if (cause instanceof IllegalArgumentException && message.endsWith(" in JAAS config")) {
+            // The message quotes sasl.jaas.config, which may contain a password. Neither it nor its trace is shown.
+            return CommandException.usage(
+                    settings + "sasl.jaas.config must be the name of a login module, 'required', pairs of"
+                            + " key=\"value\", and a semicolon");
+        }
+        return CommandException.usage(settings + reason(failure, cause), cause);
+    }
+
+    /** Returns a class that the settings name, or that such a class needs, if it is not on the class path. */
+    private static Optional<String> missingClass(Properties settings, Throwable failure) {
+        if (Causes.root(failure) instanceof ClassNotFoundException needed) {
+            return Optional.ofNullable(needed.getMessage());
+        }
+        Stream<String> handlers = settings.stringPropertyNames().stream()
+                .filter(key -> key.endsWith(".class"))
+                .map(key -> settings.getProperty(key).strip());
+        Stream<String> modules = LOGIN_MODULE
+                .matcher(settings.getProperty(SaslConfigs.SASL_JAAS_CONFIG, ""))
+                .results()
+                .map(found -> found.group(1));
+        return Stream.concat(handlers, modules)
+                .filter(name -> ClassLoader.getSystemResource(name.replace('.', '/') + ".class") == null)
+                .findFirst();
+    }
+
+    /** Kafka wraps the reason in an exception that says which file could not be loaded. */
+    private static String reason(Throwable failure, Throwable cause) {
+        String why = cause instanceof IOException trouble ? FileErrors.reason(trouble) : cause.getMessage();
+        for (Throwable above = failure; above != cause && above != null; above = above.getCause()) {
+            if (above.getCause() == cause && String.valueOf(above.getMessage()).startsWith("Failed to load")) {
+                return above.getMessage() + ": " + why;
+            }
+        }
+        return String.valueOf(why);
+    }
+
+    private static Throwable cause(Throwable failure) {
+        Throwable cause = failure;
+        while (cause.getCause() != null
+                && (cause instanceof ExecutionException || cause.getClass() == KafkaException.class)) {
+
+            cause = cause.getCause();
+        }
+        return cause;
+    }
+}

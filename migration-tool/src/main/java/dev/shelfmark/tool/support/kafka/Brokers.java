@@ -1,0 +1,133 @@
+package dev.shelfmark.tool.support.kafka;
+
+import dev.shelfmark.retry.Deadline;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/** A Kafka cluster, as seen by an operator's client. Every call has a time limit. */
+public interface Brokers extends AutoCloseable {
+
+    /**
+     * Limits all later calls, including writes, to this deadline, give or take a second. Readers have only
+     * the client's own limits.
+     */
+    void endBy(Deadline deadline);
+
+    /** Returns the id of the cluster that the brokers form. */
+    String clusterId();
+
+    /** The topic of Kafka's default metadata manager; empty only if the brokers say that it does not exist. */
+    Optional<MetadataTopic> metadataTopic();
+
+    /** All topics that this login may see, by id. */
+    Map<Uuid, TopicInfo> topics();
+
+    /**
+     * Returns whether topics exist, as far as this login can tell, and their leaders.
+     *
+     * @param names the topics' names by id. The lookup is by name, because by id a topic that this login may not
+     *     describe looks like a deleted one
+     */
+    Map<Uuid, TopicStatus> topicStatuses(Map<Uuid, String> names);
+
+    /**
+     * The first local offset of each wanted partition of the tiered topics that this login may see. What lies between the log
+     * start and it is in the remote storage only. Fails if a partition has no leader.
+     */
+    Map<TopicIdPartition, Long> localStarts(Predicate<TopicIdPartition> wanted);
+
+    /** The partitions that have no leader, of the tiered topics that this login may see. */
+    Set<TopicIdPartition> leaderlessTieredPartitions();
+
+    /**
+     * The last offset that the leader of each partition counts as uploaded, or -1. Leaves out partitions that do not exist
+     * any more, and fails if one has no leader.
+     */
+    Map<TopicPartition, Long> latestTieredOffsets(Set<TopicPartition> partitions);
+
+    /** What the leaders of the wanted partitions in {@link #localStarts} expect the remote storage to hold. */
+    default Map<TopicIdPartition, TieredOffsets> tieredOffsets(Predicate<TopicIdPartition> wanted) {
+        Map<TopicIdPartition, Long> localStarts = localStarts(wanted);
+        Map<TopicPartition, Long> latest = latestTieredOffsets(localStarts.keySet().stream()
+                .map(TopicIdPartition::topicPartition)
+                .collect(Collectors.toSet()));
+        Map<TopicIdPartition, TieredOffsets> offsets = new HashMap<>();
+        localStarts.forEach((partition, localStart) -> offsets.put(
+                partition, new TieredOffsets(localStart, latest.getOrDefault(partition.topicPartition(), -1L))));
+        return offsets;
+    }
+
+    /** The logs of all partitions of these topics, without topics that do not exist. Works while the catalogue is closed. */
+    Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics);
+
+    /**
+     * The timestamp of the first record that is not older than a time, in milliseconds since 1970; -1 if there is none,
+     * or if the leader does not answer.
+     */
+    long firstTimestampSince(TopicPartition partition, long timestampMs);
+
+    /** Where the logs of partitions begin and end, without those of partitions that do not exist any more. */
+    Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions);
+
+    /**
+     * The registered brokers by id, each with whether it is active. Includes brokers that are down until they are
+     * unregistered, if the cluster can list them.
+     */
+    Map<Integer, Boolean> registeredBrokers();
+
+    /** Returns the brokers, the replica assignments and this login's ACLs. Works while partitions have no leader. */
+    ClusterLayout layout();
+
+    /** Returns whether the metadata topic exists. Works while its partitions have no leader. */
+    boolean hasMetadataTopic();
+
+    /** Creates a reader of the metadata topic. */
+    MetadataReader reader();
+
+    /**
+     * Writes records without a key to the metadata topic, as Kafka's own manager does, and waits until all in-sync
+     * replicas have them.
+     *
+     * @param writing passes on each record's partition and value, in the order in which they are to be written
+     */
+    void write(Consumer<Writer> writing);
+
+    /** Takes a record's partition and value. */
+    interface Writer extends BiConsumer<Integer, byte[]> {
+
+        /** Waits until all records so far are written. */
+        default void flush() {}
+    }
+
+    /** Deletes the metadata topic's records before an offset of each of these partitions, on all live replicas. */
+    void deleteBefore(Map<Integer, Long> offsets);
+
+    /**
+     * Creates the metadata topic as Kafka's default manager would: not tiered, not compacted, with unlimited retention.
+     * Does nothing if it exists.
+     */
+    void createMetadataTopic(int partitions, short replicationFactor);
+
+    /** Returns whether this login's ACLs let it create the metadata topic. Creates nothing. */
+    boolean mayCreateMetadataTopic();
+
+    @Override
+    void close();
+
+    /** Creates the client for a cluster. */
+    @FunctionalInterface
+    interface Connector {
+        /** Returns without connecting. If the cluster is unreachable, the first call fails. */
+        Brokers connect(KafkaConnection connection);
+    }
+}

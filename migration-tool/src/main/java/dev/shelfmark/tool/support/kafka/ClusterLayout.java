@@ -1,0 +1,73 @@
+package dev.shelfmark.tool.support.kafka;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster's brokers and topics, and what this login may do with the topics.
+ *
+ * @param registeredBrokers see {@link Brokers#registeredBrokers}
+ * @param topics those that this login may describe
+ * @param metadataTopicPresence whether {@link MetadataTopic#NAME} exists, as far as this login can tell
+ * @param seesAllTopics whether this login may describe topics of any name
+ */
+public record ClusterLayout(
+        Map<Integer, Boolean> registeredBrokers,
+        List<Topic> topics,
+        TopicStatus.Presence metadataTopicPresence,
+        boolean seesAllTopics) {
+
+    /**
+     * A topic with its replica assignment.
+     *
+     * @param internal whether Kafka keeps it for itself, as {@code __consumer_offsets}
+     * @param allowed what this login may do with it
+     * @param settings null if this login may not read them
+     */
+    public record Topic(
+            String name,
+            Uuid id,
+            boolean internal,
+            List<Partition> partitions,
+            Set<AclOperation> allowed,
+            @Nullable TopicInfo settings) {
+
+        /** Returns whether the topic is known to be tiered. */
+        public boolean tiered() {
+            return settings != null && settings.tiered();
+        }
+    }
+
+    /**
+     * A partition with its replicas.
+     *
+     * @param leader null if it has none
+     * @param inSync the number of in-sync replicas
+     */
+    public record Partition(int number, @Nullable Integer leader, List<Integer> replicas, int inSync) {}
+
+    /** Returns the topic of Kafka's own metadata manager, if this login sees it. */
+    public Optional<Topic> metadataTopic() {
+        return topics.stream()
+                .filter(topic -> topic.name().equals(MetadataTopic.NAME))
+                .findAny();
+    }
+
+    /** Returns the brokers that are registered or have a replica. Kafka 3.9 does not list one that is down or frozen. */
+    public Set<Integer> knownBrokers() {
+        Set<Integer> brokers = new TreeSet<>(registeredBrokers.keySet());
+        topics.forEach(topic -> topic.partitions().forEach(partition -> brokers.addAll(partition.replicas())));
+        return brokers;
+    }
+
+    /** Returns whether the controller counts a broker as running. */
+    public boolean isRunning(int broker) {
+        return registeredBrokers.getOrDefault(broker, false);
+    }
+}

@@ -1,0 +1,312 @@
+package dev.shelfmark.tool.support.kafka;
+
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.TopicListing;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+
+/** A real cluster. */
+public final class KafkaBrokers implements Brokers {
+
+    /**
+     * The reader asks only for records that exist, so brokers need not wait for any. The consumer also fetches ahead at
+     * the end of each partition, and the next partition waits for that answer.
+     */
+    private static final Map<String, Object> READER = Map.of("max.poll.records", 5_000, "fetch.max.wait.ms", 1);
+
+    private static final int MOST_UNCONFIRMED = 50_000;
+    private static final Duration STALL = Duration.ofSeconds(60);
+
+    private final KafkaConnection connection;
+    private final KafkaClients kafka;
+    private final Admin admin;
+    private final PartitionLogs logs;
+
+    /**
+     * Creates a client for a Kafka cluster.
+     *
+     * @param notices receives a message for the user when the brokers are slow to answer
+     */
+    public KafkaBrokers(KafkaConnection connection, Consumer<String> notices) {
+        this.connection = connection;
+        this.kafka = new KafkaClients(connection, notices);
+        this.admin = kafka.admin();
+        this.logs = new PartitionLogs(kafka, notices);
+    }
+
+    @Override
+    public void endBy(Deadline deadline) {
+        kafka.endBy(deadline);
+    }
+
+    @Override
+    public String clusterId() {
+        return kafka.clusterId();
+    }
+
+    @Override
+    public Optional<MetadataTopic> metadataTopic() {
+        List<String> name = List.of(MetadataTopic.NAME);
+        return kafka.describe(name).stream().findAny().map(topic -> {
+            List<TopicPartition> partitions = KafkaClients.partitions(topic);
+            Map<TopicPartition, LogRange> ranges = logRanges(Set.copyOf(partitions));
+            List<MetadataTopic.Offsets> offsets = new ArrayList<>();
+            for (TopicPartition partition : partitions) {
+                LogRange range = ranges.get(partition);
+                if (range == null) {
+                    throw CommandException.kafka(
+                            "the brokers returned no offsets for " + partition + "; try again", null);
+                }
+                offsets.add(new MetadataTopic.Offsets(partition.partition(), range.start(), range.end()));
+            }
+            return new MetadataTopic(
+                    topic.topicId(), offsets, kafka.settings(name).apply(topic.name()));
+        });
+    }
+
+    @Override
+    public Map<Uuid, TopicInfo> topics() {
+        Map<String, TopicListing> listed = kafka.topics();
+        Function<String, TopicInfo> settings = kafka.settings(listed.keySet());
+        Map<Uuid, TopicInfo> topics = new HashMap<>();
+        listed.forEach((name, topic) -> topics.put(topic.topicId(), settings.apply(name)));
+        return topics;
+    }
+
+    @Override
+    public Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics) {
+        return logs.of(topics);
+    }
+
+    @Override
+    public long firstTimestampSince(TopicPartition partition, long timestampMs) {
+        return logs.firstTimestampSince(partition, timestampMs);
+    }
+
+    @Override
+    public Map<Uuid, TopicStatus> topicStatuses(Map<Uuid, String> names) {
+        Map<Uuid, String> known = new HashMap<>(names);
+        // A name that is not known is empty, or the topic's id.
+        known.entrySet()
+                .removeIf(topic -> topic.getValue().isEmpty()
+                        || topic.getValue().equals(topic.getKey().toString()));
+        Map<Uuid, TopicStatus> statuses = new HashMap<>();
+        names.keySet().forEach(id -> statuses.put(id, TopicStatus.of(Presence.HIDDEN)));
+        for (List<Map.Entry<Uuid, String>> batch : KafkaClients.batches(known.entrySet(), KafkaClients.PER_REQUEST)) {
+            var answers = admin.describeTopics(
+                            batch.stream().map(Map.Entry::getValue).distinct().toList())
+                    .topicNameValues();
+            for (Map.Entry<Uuid, String> topic : batch) {
+                KafkaFuture<TopicDescription> answer = Objects.requireNonNull(answers.get(topic.getValue()));
+                statuses.put(topic.getKey(), status(topic.getKey(), topic.getValue(), answer));
+            }
+        }
+        return statuses;
+    }
+
+    private TopicStatus status(Uuid id, String name, KafkaFuture<TopicDescription> answer) {
+        try {
+            // With another id, the topic was deleted, and a new one has its name.
+            return kafka.ifExists("describe the topic " + name, answer)
+                    .filter(topic -> topic.topicId().equals(id))
+                    .map(topic -> KafkaClients.leaders(List.of(topic)).entrySet().stream()
+                            .collect(Collectors.toMap(led -> led.getKey().partition(), Map.Entry::getValue)))
+                    .map(leaders -> new TopicStatus(Presence.PRESENT, leaders))
+                    .orElse(TopicStatus.of(Presence.GONE));
+        } catch (CommandException e) {
+            if (e.getCause() instanceof TopicAuthorizationException || e.getCause() instanceof InvalidTopicException) {
+                return TopicStatus.of(Presence.HIDDEN);
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public Set<TopicIdPartition> leaderlessTieredPartitions() {
+        Set<TopicIdPartition> leaderless = new HashSet<>();
+        for (TopicDescription topic : describeTieredTopics()) {
+            Set<TopicPartition> led = KafkaClients.leaders(List.of(topic)).keySet();
+            KafkaClients.partitions(topic).stream()
+                    .filter(partition -> !led.contains(partition))
+                    .forEach(partition -> leaderless.add(new TopicIdPartition(topic.topicId(), partition)));
+        }
+        return leaderless;
+    }
+
+    private Collection<TopicDescription> describeTieredTopics() {
+        return kafka.describe(topics().values().stream()
+                .filter(TopicInfo::tiered)
+                .map(TopicInfo::name)
+                .toList());
+    }
+
+    @Override
+    public Map<TopicIdPartition, Long> localStarts(Predicate<TopicIdPartition> wanted) {
+        Map<TopicPartition, Uuid> ids = new HashMap<>();
+        for (TopicDescription topic : describeTieredTopics()) {
+            KafkaClients.partitions(topic).stream()
+                    .filter(partition -> wanted.test(new TopicIdPartition(topic.topicId(), partition)))
+                    .forEach(partition -> ids.put(partition, topic.topicId()));
+        }
+        Map<TopicIdPartition, Long> starts = new HashMap<>();
+        kafka.offsets(ids.keySet(), OffsetSpec.earliestLocal())
+                .forEach((partition, start) ->
+                        starts.put(new TopicIdPartition(ids.get(partition), partition), start.offset()));
+        return starts;
+    }
+
+    @Override
+    public Map<TopicPartition, Long> latestTieredOffsets(Set<TopicPartition> partitions) {
+        Map<TopicPartition, Long> latest = new HashMap<>();
+        kafka.offsets(partitions, OffsetSpec.latestTiered())
+                .forEach((partition, last) -> latest.put(partition, last.offset()));
+        return latest;
+    }
+
+    @Override
+    public Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions) {
+        return kafka.logRanges(partitions);
+    }
+
+    @Override
+    public Map<Integer, Boolean> registeredBrokers() {
+        String action = "list the brokers";
+        var withFenced = admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true));
+        Map<Integer, Boolean> brokers = new TreeMap<>();
+        kafka.getUnless(UnsupportedVersionException.class, action, withFenced.nodes())
+                .orElseGet(() -> kafka.get(action, admin.describeCluster().nodes()))
+                .forEach(node -> brokers.put(node.id(), !node.isFenced()));
+        return brokers;
+    }
+
+    @Override
+    public ClusterLayout layout() {
+        return new LayoutReader(kafka).read(registeredBrokers());
+    }
+
+    @Override
+    public boolean hasMetadataTopic() {
+        return !kafka.describe(List.of(MetadataTopic.NAME)).isEmpty();
+    }
+
+    @Override
+    public MetadataReader reader() {
+        return new MetadataReader(connection, connection.consumer(READER), STALL);
+    }
+
+    @Override
+    public void write(Consumer<Writer> writing) {
+        String action = "write to " + MetadataTopic.NAME;
+        Queue<Future<?>> unconfirmed = new ArrayDeque<>();
+        KafkaProducer<byte[], byte[]> producer = connection.producer(Duration.ofNanos(kafka.nanosLeft()));
+        Writer writer = new Writer() {
+            @Override
+            public void accept(Integer partition, byte[] value) {
+                unconfirmed.add(producer.send(new ProducerRecord<>(MetadataTopic.NAME, partition, null, value)));
+                while (!unconfirmed.isEmpty()
+                        && (unconfirmed.element().isDone() || unconfirmed.size() > MOST_UNCONFIRMED)) {
+                    kafka.get(action, unconfirmed.remove());
+                }
+            }
+
+            @Override
+            public void flush() {
+                // KafkaProducer.flush() does not know the deadline.
+                unconfirmed.forEach(sent -> kafka.get(action, sent));
+                unconfirmed.clear();
+            }
+        };
+        try {
+            writing.accept(writer);
+            writer.flush();
+        } catch (KafkaException e) {
+            throw BrokerErrors.translate(connection, action, e);
+        } finally {
+            producer.close(KafkaClients.CLOSE_TIMEOUT);
+        }
+    }
+
+    @Override
+    public void deleteBefore(Map<Integer, Long> offsets) {
+        Map<TopicPartition, RecordsToDelete> request = new HashMap<>();
+        offsets.forEach((partition, offset) ->
+                request.put(new TopicPartition(MetadataTopic.NAME, partition), RecordsToDelete.beforeOffset(offset)));
+        Future<Void> deleted = admin.deleteRecords(request).all();
+        kafka.get("delete records of " + MetadataTopic.NAME, deleted);
+    }
+
+    @Override
+    public void createMetadataTopic(int partitions, short replicationFactor) {
+        NewTopic topic = new NewTopic(MetadataTopic.NAME, partitions, replicationFactor)
+                .configs(Map.of(
+                        TopicConfig.RETENTION_MS_CONFIG, "-1",
+                        TopicConfig.RETENTION_BYTES_CONFIG, "-1",
+                        TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE,
+                        TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, "false"));
+        Future<Void> created = admin.createTopics(List.of(topic)).all();
+        kafka.getUnless(TopicExistsException.class, "create the topic " + MetadataTopic.NAME, created);
+    }
+
+    @Override
+    public boolean mayCreateMetadataTopic() {
+        NewTopic topic = new NewTopic(MetadataTopic.NAME, 1, (short) 1);
+        Future<Void> validated = admin.createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(true))
+                .all();
+        try {
+            kafka.get("validate the creation of the topic " + MetadataTopic.NAME, validated);
+            return true;
+        } catch (CommandException e) {
+            // Brokers test the ACL first. What a policy says about these stand-in numbers does not matter.
+            if (e.getCause() instanceof PolicyViolationException || e.getCause() instanceof TopicExistsException) {
+                return true;
+            }
+            if (e.getCause() instanceof TopicAuthorizationException) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public void close() {
+        kafka.close();
+    }
+}

@@ -1,0 +1,301 @@
+package dev.shelfmark.tool.support.kafka;
+
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.TopicListing;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Kafka's own clients, with bounded waits. A request that fails throws a {@link CommandException} of one line, with Kafka's
+ * exception as its cause.
+ */
+public final class KafkaClients implements AutoCloseable {
+    /** How many topics, partitions or groups one request should name. */
+    public static final int PER_REQUEST = 500;
+
+    static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    /**
+     * The minimum time for a call, so that one made just before the deadline, or to report what is missing at the
+     * deadline, can succeed.
+     */
+    private static final long LEAST_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** After this time the user is told once that the command is waiting for the brokers. */
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final KafkaConnection connection;
+    private final Consumer<String> notices;
+    private final Admin admin;
+    private boolean noticed;
+    private @Nullable Deadline deadline;
+
+    /**
+     * Creates the clients without waiting for the brokers.
+     *
+     * @param notices receives a message for the user when the brokers are slow to answer
+     */
+    public KafkaClients(KafkaConnection connection, Consumer<String> notices) {
+        this.connection = connection;
+        this.notices = notices;
+        this.admin = connection.admin();
+    }
+
+    /** Returns the admin client, which is closed with this object. */
+    public Admin admin() {
+        return admin;
+    }
+
+    void endBy(Deadline end) {
+        deadline = end;
+    }
+
+    long nanosLeft() {
+        return deadline == null ? Long.MAX_VALUE : Math.max(LEAST_NANOS, deadline.nanosLeft());
+    }
+
+    /**
+     * Waits for an answer.
+     *
+     * @param action completes "the brokers could not"
+     */
+    public <T> T get(String action, Future<T> answer) {
+        try {
+            return await(answer);
+        } catch (ExecutionException e) {
+            throw BrokerErrors.translate(connection, action, e);
+        } catch (TimeoutException e) {
+            // Reported like a timeout of Kafka's client.
+            throw BrokerErrors.translate(connection, action, new org.apache.kafka.common.errors.TimeoutException(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw CommandException.kafka("interrupted while it tried to " + action, e);
+        }
+    }
+
+    /** Waits for an answer as {@link #get} does; empty if the brokers answer with the expected error. */
+    public <T> Optional<T> getUnless(Class<? extends ApiException> expected, String action, Future<T> answer) {
+        try {
+            return Optional.ofNullable(get(action, answer));
+        } catch (CommandException e) {
+            if (expected.isInstance(e.getCause())) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    <T> Optional<T> ifExists(String action, Future<T> answer) {
+        return getUnless(UnknownTopicOrPartitionException.class, action, answer);
+    }
+
+    private <T> T await(Future<T> answer) throws ExecutionException, TimeoutException, InterruptedException {
+        if (!noticed && nanosLeft() > QUIET_NANOS) {
+            try {
+                return answer.get(QUIET_NANOS, TimeUnit.NANOSECONDS);
+            } catch (TimeoutException e) {
+                noticed = true;
+                notices.accept("waiting for the brokers at " + connection.bootstrapServers());
+            }
+        }
+        return answer.get(nanosLeft(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Asks the brokers for their cluster's id. */
+    public String clusterId() {
+        return get("read the cluster's id", admin.describeCluster().clusterId());
+    }
+
+    /** The topics that this login may see, by name. */
+    public Map<String, TopicListing> topics() {
+        return get("list the topics", admin.listTopics().namesToListings());
+    }
+
+    /** Describes those of the topics that exist. */
+    public List<TopicDescription> describe(Collection<String> topics) {
+        List<TopicDescription> described = new ArrayList<>();
+        admin.describeTopics(topics)
+                .topicNameValues()
+                .forEach((name, answer) ->
+                        ifExists("describe the topic " + name, answer).ifPresent(described::add));
+        return described;
+    }
+
+    /** Reads the settings of topics, and returns them by name. A topic that does not exist has none. */
+    public Function<String, TopicInfo> settings(Collection<String> topics) {
+        Map<String, Config> configs = new HashMap<>();
+        for (List<String> batch : batches(topics, PER_REQUEST)) {
+            List<ConfigResource> resources = batch.stream()
+                    .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
+                    .toList();
+            admin.describeConfigs(resources)
+                    .values()
+                    .forEach((topic, answer) -> ifExists("describe the settings of topics", answer)
+                            .ifPresent(config -> configs.put(topic.name(), config)));
+        }
+        return topic -> new TopicInfo(topic, configs.getOrDefault(topic, new Config(List.of())));
+    }
+
+    /** See {@link Brokers#logRanges}. */
+    public Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions) {
+        Map<TopicPartition, ListOffsetsResultInfo> ends = offsets(partitions, OffsetSpec.latest());
+        Map<TopicPartition, LogRange> ranges = new HashMap<>();
+        offsets(partitions, OffsetSpec.earliest()).forEach((partition, start) -> {
+            ListOffsetsResultInfo end = ends.get(partition);
+            if (end != null) {
+                int epoch = start.leaderEpoch().orElse(-1);
+                ranges.put(partition, new LogRange(start.offset(), epoch, end.offset()));
+            }
+        });
+        return ranges;
+    }
+
+    /**
+     * Leaves out partitions that were deleted since the caller listed them. Kafka's client remembers their leaders, and
+     * asks these until its time is up.
+     */
+    Map<TopicPartition, ListOffsetsResultInfo> offsets(Collection<TopicPartition> partitions, OffsetSpec which) {
+        Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        Set<String> existing =
+                describe(topics).stream().map(TopicDescription::name).collect(Collectors.toSet());
+        Map<TopicPartition, OffsetSpec> request = new HashMap<>();
+        partitions.stream().filter(each -> existing.contains(each.topic())).forEach(each -> request.put(each, which));
+        Map<TopicPartition, ListOffsetsResultInfo> offsets = new HashMap<>();
+        ListOffsetsResult answers = admin.listOffsets(request);
+        for (TopicPartition partition : request.keySet()) {
+            try {
+                ifExists("list the offsets of " + partition, answers.partitionResult(partition))
+                        .ifPresent(offset -> offsets.put(partition, offset));
+            } catch (CommandException e) {
+                if (!describe(List.of(partition.topic())).isEmpty()) {
+                    throw e;
+                }
+            }
+        }
+        return offsets;
+    }
+
+    /** A topic's partitions, in order. */
+    public static List<TopicPartition> partitions(TopicDescription topic) {
+        return IntStream.range(0, topic.partitions().size())
+                .mapToObj(number -> new TopicPartition(topic.name(), number))
+                .toList();
+    }
+
+    /** The leader of each partition of these topics that has one. */
+    public static Map<TopicPartition, Integer> leaders(Collection<TopicDescription> topics) {
+        Map<TopicPartition, Integer> leaders = new HashMap<>();
+        for (TopicDescription topic : topics) {
+            for (TopicPartitionInfo partition : topic.partitions()) {
+                Node leader = partition.leader();
+                if (leader != null && !leader.isEmpty()) {
+                    leaders.put(new TopicPartition(topic.name(), partition.partition()), leader.id());
+                }
+            }
+        }
+        return leaders;
+    }
+
+    /** Splits items into parts of at most {@code size}. */
+    public static <T> List<List<T>> batches(Collection<T> items, int size) {
+        List<T> all = List.copyOf(items);
+        List<List<T>> batches = new ArrayList<>();
+        for (int from = 0; from < all.size(); from += size) {
+            batches.add(all.subList(from, Math.min(all.size(), from + size)));
+        }
+        return batches;
+    }
+
+    /** Runs something with a consumer that is in no group and has these further settings. */
+    public void consume(String action, Map<String, Object> more, Consumer<KafkaConsumer<byte[], byte[]>> reading) {
+        try (KafkaConsumer<byte[], byte[]> consumer = connection.consumer(more)) {
+            reading.accept(consumer);
+        } catch (KafkaException e) {
+            throw BrokerErrors.translate(connection, action, e);
+        }
+    }
+
+    /** Writes records in their order, and waits until the brokers have acknowledged each. */
+    public void produce(String action, List<ProducerRecord<byte[], byte[]>> records) {
+        KafkaProducer<byte[], byte[]> producer = connection.producer(Duration.ofNanos(nanosLeft()));
+        try {
+            for (List<ProducerRecord<byte[], byte[]>> batch : batches(records, PER_REQUEST)) {
+                List<Future<?>> sent = new ArrayList<>();
+                for (ProducerRecord<byte[], byte[]> record : batch) {
+                    Future<?> answer = producer.send(record);
+                    sent.add(answer);
+                    if (answer.isDone()) {
+                        // If the brokers are away, each further record would wait for them again.
+                        get(action, answer);
+                    }
+                }
+                sent.forEach(answer -> get(action, answer));
+            }
+        } catch (KafkaException e) {
+            throw BrokerErrors.translate(connection, action, e);
+        } finally {
+            producer.close(CLOSE_TIMEOUT);
+        }
+    }
+
+    /**
+     * Runs something with an idempotent producer that has one request in flight, so that it can be stopped at the first
+     * failed batch.
+     *
+     * @param defaults settings that the operator's override
+     */
+    public <T> T withOrderedProducer(
+            String action, Map<String, Object> defaults, Function<KafkaProducer<byte[], byte[]>, T> writing) {
+        Properties settings = new Properties();
+        defaults.forEach((key, value) -> settings.setProperty(key, value.toString()));
+        settings.putAll(connection.clientProperties());
+        settings.setProperty("max.in.flight.requests.per.connection", "1");
+        KafkaProducer<byte[], byte[]> producer =
+                new KafkaConnection(connection.bootstrapServers(), settings).producer(Duration.ofMinutes(1));
+        try {
+            return writing.apply(producer);
+        } catch (KafkaException e) {
+            throw BrokerErrors.translate(connection, action, e);
+        } finally {
+            producer.close(CLOSE_TIMEOUT);
+        }
+    }
+
+    @Override
+    public void close() {
+        admin.close(CLOSE_TIMEOUT);
+    }
+}

@@ -1,0 +1,124 @@
+package dev.shelfmark.tool.support.kafka;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Properties;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/**
+ * The address of a Kafka cluster, and the settings of its clients.
+ *
+ * @param bootstrapServers host:port, separated by commas
+ * @param clientProperties the properties of {@code --command-config}, as for Kafka's own tools
+ */
+public record KafkaConnection(String bootstrapServers, Properties clientProperties) {
+
+    private static final String REQUEST_TIMEOUT = "request.timeout.ms";
+    private static final String CALL_TIMEOUT = "default.api.timeout.ms";
+
+    /**
+     * Short enough to try another broker within one call. A broker that accepts connections but never answers, such as
+     * a suspended one, is given up only after twice this time.
+     */
+    private static final int REQUEST_TIMEOUT_MS = 5_000;
+
+    private static final int CALL_TIMEOUT_MS = 30_000;
+    private static final String LINGER = "linger.ms";
+    private static final int LINGER_MS = 20;
+    private static final int DELIVERY_TIMEOUT_MS = 60_000;
+
+    /**
+     * How long a broker may wait for new records before it answers a fetch. Short, because a fetch at the end of one
+     * partition delays the fetches of other partitions from the same broker.
+     */
+    private static final int FETCH_WAIT_MS = 20;
+
+    /** Lets the socket's buffer grow. With Kafka's 64 KiB, a fetch cannot arrive while the last one is being decoded. */
+    private static final int BUFFER_OF_OPERATING_SYSTEM = -1;
+
+    /**
+     * The client's settings, with bounded waits unless the operator sets others. Kafka requires
+     * {@code default.api.timeout.ms} to be at least {@code request.timeout.ms}, so if the operator sets one of them,
+     * the other is adapted.
+     */
+    Map<String, Object> settings() {
+        Map<String, Object> settings = new LinkedHashMap<>();
+        int request = number(REQUEST_TIMEOUT, Math.min(REQUEST_TIMEOUT_MS, number(CALL_TIMEOUT, CALL_TIMEOUT_MS)));
+        int call = number(CALL_TIMEOUT, Math.max(CALL_TIMEOUT_MS, request));
+        settings.put(REQUEST_TIMEOUT, request);
+        settings.put(CALL_TIMEOUT, call);
+        clientProperties.stringPropertyNames().forEach(key -> settings.put(key, clientProperties.getProperty(key)));
+        settings.put("bootstrap.servers", bootstrapServers);
+        settings.putIfAbsent("client.id", "shelfmark-command");
+        // Do not send client metrics to the brokers.
+        settings.put("enable.metrics.push", false);
+        // Nobody reads a command's metrics by JMX, and registering them slows its start.
+        settings.putIfAbsent("metric.reporters", "");
+        return settings;
+    }
+
+    Admin admin() {
+        return create(() -> Admin.create(settings()));
+    }
+
+    /** Creates a consumer without a group, which reads only where it is told to. */
+    KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> more) {
+        Map<String, Object> settings = settings();
+        settings.remove("group.id");
+        settings.put("enable.auto.commit", false);
+        settings.put("auto.offset.reset", "none");
+        settings.put("allow.auto.create.topics", false);
+        settings.putIfAbsent("fetch.max.wait.ms", FETCH_WAIT_MS);
+        settings.putIfAbsent("receive.buffer.bytes", BUFFER_OF_OPERATING_SYSTEM);
+        settings.putAll(more);
+        return create(() -> new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
+    }
+
+    /** Creates an idempotent producer, whose retries neither duplicate nor reorder records. */
+    KafkaProducer<byte[], byte[]> producer(Duration longestBlock) {
+        Map<String, Object> settings = settings();
+        settings.remove("transactional.id");
+        settings.put("acks", "all");
+        settings.put("enable.idempotence", true);
+        settings.putIfAbsent(LINGER, LINGER_MS);
+        // Kafka refuses a shorter delivery.timeout.ms.
+        int least = number(REQUEST_TIMEOUT, REQUEST_TIMEOUT_MS) + number(LINGER, LINGER_MS);
+        settings.putIfAbsent("delivery.timeout.ms", Math.max(DELIVERY_TIMEOUT_MS, least));
+        settings.putIfAbsent("max.block.ms", Math.min(longestBlock.toMillis(), number(CALL_TIMEOUT, CALL_TIMEOUT_MS)));
+        return create(() -> new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer()));
+    }
+
+    private <T> T create(Supplier<T> client) {
+        try {
+            return client.get();
+        } catch (RuntimeException | NoClassDefFoundError e) {
+            throw BrokerErrors.translateCreationFailure(this, e);
+        }
+    }
+
+    /**
+     * The operator's value, or the default. Returns the default for invalid values too; Kafka's client then rejects the
+     * original.
+     */
+    private int number(String key, int otherwise) {
+        String value = clientProperties.getProperty(key, "").trim();
+        return value.matches("\\d{1,9}") ? Integer.parseInt(value) : otherwise;
+    }
+
+    /** Whether any of the addresses accepts a connection, whatever protocol it speaks. */
+    public boolean acceptsConnections() {
+        return BrokerErrors.probe(bootstrapServers).anyMatch(BrokerErrors.Port.OPEN::equals);
+    }
+
+    /** The address only, because the properties may contain secrets. */
+    @Override
+    public String toString() {
+        return bootstrapServers;
+    }
+}

@@ -1,0 +1,94 @@
+package dev.shelfmark.tool.support.kafka;
+
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+
+/** Reads a {@link ClusterLayout}. Asks no partition's leader, and nothing that this login may not know. */
+final class LayoutReader {
+
+    private final KafkaClients kafka;
+
+    LayoutReader(KafkaClients kafka) {
+        this.kafka = kafka;
+    }
+
+    ClusterLayout read(Map<Integer, Boolean> registeredBrokers) {
+        List<TopicDescription> described = describeAll();
+        Set<String> readable = described.stream()
+                .filter(topic -> allowed(topic).contains(AclOperation.DESCRIBE_CONFIGS))
+                .map(TopicDescription::name)
+                .collect(Collectors.toSet());
+        Function<String, TopicInfo> settings = kafka.settings(readable);
+        List<ClusterLayout.Topic> topics = described.stream()
+                .map(topic -> new ClusterLayout.Topic(
+                        topic.name(),
+                        topic.topicId(),
+                        topic.isInternal(),
+                        topic.partitions().stream().map(LayoutReader::partition).toList(),
+                        allowed(topic),
+                        readable.contains(topic.name()) ? settings.apply(topic.name()) : null))
+                .toList();
+        // Brokers say that a topic does not exist only to a login that may describe it.
+        boolean seesAll = presence("shelfmark-" + UUID.randomUUID()) != Presence.HIDDEN;
+        return new ClusterLayout(registeredBrokers, topics, presence(MetadataTopic.NAME), seesAll);
+    }
+
+    private Presence presence(String topic) {
+        try {
+            return kafka.describe(List.of(topic)).isEmpty() ? Presence.GONE : Presence.PRESENT;
+        } catch (CommandException e) {
+            if (e.getCause() instanceof TopicAuthorizationException) {
+                return Presence.HIDDEN;
+            }
+            throw e;
+        }
+    }
+
+    private List<TopicDescription> describeAll() {
+        Set<String> names = kafka.get(
+                "list the topics",
+                kafka.admin()
+                        .listTopics(new ListTopicsOptions().listInternal(true))
+                        .names());
+        List<TopicDescription> described = new ArrayList<>();
+        for (List<String> batch : KafkaClients.batches(new TreeSet<>(names), KafkaClients.PER_REQUEST)) {
+            kafka.admin()
+                    .describeTopics(batch, new DescribeTopicsOptions().includeAuthorizedOperations(true))
+                    .topicNameValues()
+                    .forEach((name, answer) ->
+                            kafka.ifExists("describe the topic " + name, answer).ifPresent(described::add));
+        }
+        return described;
+    }
+
+    /** Brokers that do not tell are taken to allow everything. They then refuse the request itself. */
+    private static Set<AclOperation> allowed(TopicDescription topic) {
+        return Objects.requireNonNullElse(topic.authorizedOperations(), EnumSet.allOf(AclOperation.class));
+    }
+
+    private static ClusterLayout.Partition partition(TopicPartitionInfo partition) {
+        Node leader = partition.leader();
+        return new ClusterLayout.Partition(
+                partition.partition(),
+                leader == null || leader.isEmpty() ? null : leader.id(),
+                partition.replicas().stream().map(Node::id).toList(),
+                partition.isr().size());
+    }
+}

@@ -1,0 +1,76 @@
+package dev.shelfmark.tool.support.kafka;
+
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ObjLongConsumer;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+/** Reads the metadata topic, one partition at a time. Not thread-safe. */
+public final class MetadataReader implements AutoCloseable {
+    private static final Duration POLL = Duration.ofMillis(500);
+
+    private final KafkaConnection connection;
+    private final Consumer<byte[], byte[]> consumer;
+    private final Duration stall;
+
+    /**
+     * Creates a reader of the metadata topic.
+     *
+     * @param stall how long the brokers may send nothing before the end is reached
+     */
+    MetadataReader(KafkaConnection connection, Consumer<byte[], byte[]> consumer, Duration stall) {
+        this.connection = connection;
+        this.consumer = consumer;
+        this.stall = stall;
+    }
+
+    /**
+     * Reads a partition up to an end offset. It goes by the position, because the last offsets may have no records.
+     *
+     * @param step receives the records that arrived, possibly none, and the next offset to read, at most the end
+     * @throws CommandException if the brokers fail, or send nothing for too long
+     */
+    public void read(int partition, long from, long end, ObjLongConsumer<List<MetadataRecord>> step) {
+        TopicPartition assigned = new TopicPartition(MetadataTopic.NAME, partition);
+        consumer.assign(List.of(assigned));
+        consumer.seek(assigned, from);
+        long position = from;
+        long waited = 0;
+        while (position < end) {
+            // Only waiting for the brokers counts, not the time that the step takes.
+            long began = System.nanoTime();
+            long before = position;
+            List<MetadataRecord> records = new ArrayList<>();
+            try {
+                for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
+                    if (record.offset() < end) {
+                        records.add(new MetadataRecord(partition, record.offset(), record.timestamp(), record.value()));
+                    }
+                }
+                position = Math.min(end, consumer.position(assigned));
+            } catch (KafkaException e) {
+                throw BrokerErrors.translate(connection, "read " + MetadataTopic.NAME, e);
+            }
+            waited = position > before ? 0 : waited + System.nanoTime() - began;
+            if (waited > stall.toNanos()) {
+                throw CommandException.kafka(
+                        "the brokers sent nothing for " + stall.toSeconds() + " s, although partition " + partition
+                                + " of " + MetadataTopic.NAME + " has records from offset " + position
+                                + " on; check that partition's leader, then run the same command again",
+                        null);
+            }
+            step.accept(records, position);
+        }
+    }
+
+    @Override
+    public void close() {
+        consumer.close(CloseOptions.timeout(KafkaClients.CLOSE_TIMEOUT));
+    }
+}

@@ -1,0 +1,60 @@
+package dev.shelfmark.tool.support.kafka;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.metadata.storage.RemoteLogMetadataTopicPartitioner;
+
+/**
+ * The current state of the topic {@code __remote_log_metadata}.
+ *
+ * @param id its topic id. Offsets are valid only for this id, not for a topic that was created again
+ * @param partitions the offsets of its partitions, by partition number
+ */
+public record MetadataTopic(Uuid id, List<Offsets> partitions, TopicInfo settings) {
+
+    /** The topic's name, which is fixed in Kafka. */
+    public static final String NAME = "__remote_log_metadata";
+
+    /** The partition in which Kafka keeps the events of a user partition. */
+    public int partitionOf(TopicIdPartition partition) {
+        return new RemoteLogMetadataTopicPartitioner(partitions.size()).metadataPartition(partition);
+    }
+
+    /** The maximum number of records, because some offsets may have none. */
+    public long records() {
+        return partitions.stream()
+                .mapToLong(offsets -> offsets.end() - offsets.start())
+                .sum();
+    }
+
+    /** The end offsets, by partition. */
+    public Map<Integer, Long> ends() {
+        return partitions.stream().collect(Collectors.toMap(Offsets::partition, Offsets::end));
+    }
+
+    /** The topic as it will be when the records before these offsets are deleted. */
+    public MetadataTopic from(Map<Integer, Long> starts) {
+        List<Offsets> rest = partitions.stream()
+                .map(all -> new Offsets(
+                        all.partition(), Math.max(all.start(), starts.getOrDefault(all.partition(), 0L)), all.end()))
+                .toList();
+        return new MetadataTopic(id, rest, settings);
+    }
+
+    /** The number of offsets before the partitions' start offsets. */
+    public long removed() {
+        return partitions.stream().mapToLong(Offsets::start).sum();
+    }
+
+    /**
+     * The offsets of one partition.
+     *
+     * @param partition its number
+     * @param start the first offset that still exists
+     * @param end the end offset, one past the last record
+     */
+    public record Offsets(int partition, long start, long end) {}
+}

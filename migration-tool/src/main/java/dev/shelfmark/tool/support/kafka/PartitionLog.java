@@ -1,0 +1,25 @@
+package dev.shelfmark.tool.support.kafka;
+
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The log of a partition, as its leader reports it. A number is -1 if it is not known; without a leader, none is.
+ *
+ * @param leader the leader's broker id
+ * @param start the log start offset
+ * @param localStart the first offset on the leader's disk
+ * @param stable the first offset of the oldest open transaction, or {@code end}
+ * @param end the offset after the last record that all in-sync replicas have
+ * @param bytes the size on the leader's disk; known if the login may describe the cluster
+ * @param newestMs the greatest timestamp on the leader's disk, in milliseconds since 1970
+ */
+public record PartitionLog(
+        TopicPartition partition,
+        TopicInfo topic,
+        int leader,
+        long start,
+        long localStart,
+        long stable,
+        long end,
+        long bytes,
+        long newestMs) {}

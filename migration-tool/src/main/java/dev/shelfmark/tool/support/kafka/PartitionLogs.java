@@ -1,0 +1,131 @@
+package dev.shelfmark.tool.support.kafka;
+
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+
+/** Asks the leaders about their logs. What one of them does not answer is unknown, and the rest is still reported. */
+final class PartitionLogs {
+
+    private static final int TIMEOUT_MS = 10_000;
+
+    private final KafkaClients kafka;
+    private final Consumer<String> notices;
+    private final Set<String> failed = new HashSet<>();
+
+    PartitionLogs(KafkaClients kafka, Consumer<String> notices) {
+        this.kafka = kafka;
+        this.notices = notices;
+    }
+
+    /** See {@link Brokers#logs}. */
+    Map<TopicIdPartition, PartitionLog> of(Collection<String> names) {
+        List<TopicDescription> topics = kafka.describe(names);
+        Function<String, TopicInfo> settings = kafka.settings(names);
+        Map<TopicPartition, Integer> leaders = KafkaClients.leaders(topics);
+        ListOffsetsResult starts = list(leaders.keySet(), OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED);
+        ListOffsetsResult local = list(leaders.keySet(), OffsetSpec.earliestLocal(), IsolationLevel.READ_UNCOMMITTED);
+        ListOffsetsResult newest = list(leaders.keySet(), OffsetSpec.maxTimestamp(), IsolationLevel.READ_UNCOMMITTED);
+        ListOffsetsResult ends = list(leaders.keySet(), OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
+        Map<TopicPartition, Long> sizes = sizes(leaders);
+        // After the ends, so that records written in between do not look like an open transaction.
+        ListOffsetsResult stable = list(leaders.keySet(), OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
+
+        Map<TopicIdPartition, PartitionLog> logs = new HashMap<>();
+        topics.forEach(topic -> KafkaClients.partitions(topic).forEach(partition -> {
+            TopicInfo info = settings.apply(topic.name());
+            Integer leader = leaders.get(partition);
+            logs.put(
+                    new TopicIdPartition(topic.topicId(), partition),
+                    leader == null
+                            ? new PartitionLog(partition, info, -1, -1, -1, -1, -1, -1, -1)
+                            : new PartitionLog(
+                                    partition,
+                                    info,
+                                    leader,
+                                    offset(starts, partition),
+                                    offset(local, partition),
+                                    offset(stable, partition),
+                                    offset(ends, partition),
+                                    sizes.getOrDefault(partition, -1L),
+                                    timestamp("list offsets", newest, partition)));
+        }));
+        return logs;
+    }
+
+    /** See {@link Brokers#firstTimestampSince}. */
+    long firstTimestampSince(TopicPartition partition, long timestampMs) {
+        // A broker whose catalogue is closed lets each such request time out, so one failure ends them.
+        String action = "look up timestamps";
+        if (failed.contains(action)) {
+            return -1;
+        }
+        OffsetSpec since = OffsetSpec.forTimestamp(timestampMs);
+        return timestamp(action, list(Set.of(partition), since, IsolationLevel.READ_UNCOMMITTED), partition);
+    }
+
+    private Map<TopicPartition, Long> sizes(Map<TopicPartition, Integer> leaders) {
+        Map<TopicPartition, Long> sizes = new HashMap<>();
+        kafka.admin()
+                .describeLogDirs(Set.copyOf(leaders.values()))
+                .descriptions()
+                .forEach((broker, directories) -> {
+                    for (LogDirDescription directory : answer("read the sizes of logs", directories)
+                            .orElse(Map.of())
+                            .values()) {
+                        directory.replicaInfos().forEach((partition, replica) -> {
+                            if (broker.equals(leaders.get(partition)) && !replica.isFuture()) {
+                                sizes.put(partition, replica.size());
+                            }
+                        });
+                    }
+                });
+        return sizes;
+    }
+
+    private ListOffsetsResult list(Set<TopicPartition> partitions, OffsetSpec which, IsolationLevel isolation) {
+        Map<TopicPartition, OffsetSpec> request = new HashMap<>();
+        partitions.forEach(partition -> request.put(partition, which));
+        return kafka.admin().listOffsets(request, new ListOffsetsOptions(isolation).timeoutMs(TIMEOUT_MS));
+    }
+
+    private long offset(ListOffsetsResult answers, TopicPartition partition) {
+        return answer("list offsets", answers.partitionResult(partition))
+                .map(ListOffsetsResultInfo::offset)
+                .orElse(-1L);
+    }
+
+    private long timestamp(String action, ListOffsetsResult answers, TopicPartition partition) {
+        return answer(action, answers.partitionResult(partition))
+                .map(ListOffsetsResultInfo::timestamp)
+                .orElse(-1L);
+    }
+
+    private <T> Optional<T> answer(String action, KafkaFuture<T> future) {
+        try {
+            return Optional.of(kafka.get(action, future));
+        } catch (CommandException e) {
+            if (failed.add(action)) {
+                notices.accept("warning: " + e.getMessage());
+            }
+            return Optional.empty();
+        }
+    }
+}

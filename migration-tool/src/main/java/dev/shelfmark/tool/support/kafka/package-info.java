@@ -1,0 +1,8 @@
+/**
+ * Access to a Kafka cluster: its id, brokers and topics, and reading and writing the topic in which Kafka's default
+ * manager keeps metadata. {@link dev.shelfmark.tool.support.kafka.BrokerErrors} translates the exceptions of Kafka's clients.
+ */
+@NullMarked
+package dev.shelfmark.tool.support.kafka;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** {@code check --read-data}: reads segments, and compares their bytes with their rows. */
-@NullMarked
-package dev.shelfmark.tool.verify;
-
-import org.jspecify.annotations.NullMarked;

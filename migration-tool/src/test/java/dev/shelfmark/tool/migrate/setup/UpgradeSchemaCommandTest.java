@@ -1,0 +1,81 @@
+package dev.shelfmark.tool.migrate.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.tool.Shell;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class UpgradeSchemaCommandTest {
+
+    private final Shell shell;
+
+    UpgradeSchemaCommandTest(@TempDir Path directory) throws IOException {
+        shell = new Shell(directory);
+    }
+
+    @Test
+    void dryRunShowsWhatIsPendingAndChangesNothing() {
+        assertThat(shell.runConfigured("upgrade-schema", "--dry-run").exits(0).out())
+                .contains("pending: V1 segments", "pending: V2 audit views", "nothing was changed");
+        assertThat(shell.provider.schemaVersion).isZero();
+    }
+
+    private void heartbeat(int broker, String version, Duration age) {
+        shell.store()
+                .heartbeat(new BrokerHeartbeat(
+                        Shell.CLUSTER,
+                        broker,
+                        "start",
+                        1,
+                        BrokerHeartbeat.Mode.CATALOGUE,
+                        version,
+                        null,
+                        0,
+                        Duration.ZERO,
+                        Shell.NOW.minus(age),
+                        ""));
+    }
+
+    @Test
+    void theUpgradeWaitsForRunningBrokersOfThePreviousReleaseAndWarnsOfStoppedOnes() {
+        shell.registered();
+        shell.provider.supportedVersion = 3;
+        shell.store().initCatalogueId(Shell.CLUSTER, "id");
+        heartbeat(1, "0.2.0", Duration.ofMinutes(1));
+        heartbeat(2, "0.20.0", Duration.ZERO);
+        heartbeat(3, "0.2.0", Duration.ofMinutes(6));
+        heartbeat(4, "0.2.0", Duration.ZERO);
+        shell.store().putRegistration(Shell.CLUSTER, 4, BrokerRegistration.stopped(""));
+        String onlyTheFirst = "broker 1 of cluster " + Shell.CLUSTER + ". Upgrade";
+
+        assertThat(shell.runConfigured("upgrade-schema").exits(1).err()).contains("release 0.2: " + onlyTheFirst);
+        assertThat(shell.runConfigured("init", "--cluster-id", "new", "--no-broker-check")
+                        .exits(1)
+                        .err())
+                .contains(onlyTheFirst);
+        assertThat(shell.runConfigured("upgrade-schema", "--dry-run").exits(0).err())
+                .contains(onlyTheFirst);
+        assertThat(shell.provider.schemaVersion).isEqualTo(2);
+
+        heartbeat(1, "0.3.0", Duration.ZERO);
+        assertThat(shell.runConfigured("upgrade-schema").exits(0).err())
+                .contains("stay closed", "broker 3", "broker 4");
+        assertThat(shell.provider.schemaVersion).isEqualTo(3);
+    }
+
+    @Test
+    void migratesAndRegistersNobody() {
+        assertThat(shell.runConfigured("upgrade-schema").exits(0).out())
+                .startsWith("done: ")
+                .endsWith("the schema is at version 2\n");
+        assertThat(shell.provider.schemaVersion).isEqualTo(2);
+        assertThat(shell.provider.database.clusters()).isEmpty();
+        assertThat(shell.runConfigured("upgrade-schema", "--dry-run").out()).contains("nothing is pending");
+    }
+}

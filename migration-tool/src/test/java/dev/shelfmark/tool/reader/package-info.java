@@ -1,5 +1,0 @@
-/** Tests of the commands that read records. */
-@NullMarked
-package dev.shelfmark.tool.reader;
-
-import org.jspecify.annotations.NullMarked;

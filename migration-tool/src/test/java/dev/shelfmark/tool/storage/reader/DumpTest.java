@@ -1,0 +1,217 @@
+package dev.shelfmark.tool.storage.reader;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.AuditFixture;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.support.console.Json;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code dump} on segments that Kafka's own classes wrote. */
+final class DumpTest {
+
+    private final TieredPartition orders;
+
+    DumpTest(@TempDir Path directory) throws IOException {
+        orders = new TieredPartition(directory);
+    }
+
+    private Shell.Result dump(String options) {
+        orders.plugin.fetches.clear();
+        return orders.run(("dump --topic orders " + options).strip());
+    }
+
+    private static List<Integer> offsets(Shell.Result result) {
+        return Pattern.compile("\"offset\":(\\d+)")
+                .matcher(result.out())
+                .results()
+                .map(offset -> Integer.valueOf(offset.group(1)))
+                .toList();
+    }
+
+    @Test
+    void printsEveryPartOfARecordExactly() throws IOException {
+        Header[] headers = {new RecordHeader("a", new byte[] {'1'}), new RecordHeader("a", null)};
+        orders.write(new SimpleRecord(77, "k\u00e4\n".getBytes(StandardCharsets.UTF_8), null, headers));
+        orders.write(new SimpleRecord(78, null, new byte[] {-1})).upload();
+
+        Shell.Result text = dump("").exits(2);
+        assertThat(text.out())
+                .isEqualTo(
+                        "{\"topic\":\"orders\",\"partition\":0,\"offset\":0,\"timestamp\":77,\"key\":\"k\\u00E4\\n\","
+                                + "\"value\":null,\"headers\":[{\"key\":\"a\",\"value\":\"1\"},{\"key\":\"a\",\"value\":null}]}\n");
+        assertThat(text.err()).contains("offset 1 of orders-0 is not text in UTF-8; use --encoding base64");
+        assertThat(dump("--encoding base64").exits(0).out()).contains("\"key\":null,\"value\":\"/w==\"");
+    }
+
+    @Test
+    void hidesATransactionWhoseAbortIsInALaterSegment() throws IOException {
+        orders.transactional(7).transactional(8).write(1).upload();
+        orders.transactional(7).upload(row -> row.txnIndexEmpty(false));
+        orders.abort(7).commit(8).transactional(7).commit(7).upload();
+        orders.write(1).upload();
+
+        assertThat(offsets(dump("").exits(0))).containsExactly(1, 2, 3, 7, 9, 10);
+        assertThat(offsets(dump("--isolation-level read_uncommitted"))).containsExactly(0, 1, 2, 3, 4, 7, 9, 10);
+        assertThat(offsets(dump("--to-offset 2"))).containsExactly(1, 2);
+        assertThat(orders.plugin.fetches).noneMatch(fetch -> fetch.startsWith("9.") || fetch.startsWith("5.log"));
+    }
+
+    @Test
+    void endsAtATransactionThatIsOpenAtTheTieredEnd() throws IOException {
+        orders.transactional(7).commit(7).write(1).transactional(7).upload();
+        orders.write(1).upload();
+
+        Shell.Result result = dump("").exits(0);
+
+        assertThat(offsets(result)).containsExactly(0, 2, 3);
+        assertThat(result.err()).contains("offsets 4 to 6 of orders-0 are left out");
+    }
+
+    @Test
+    void takesNoOutcomeFromBeyondAGap() throws IOException {
+        orders.write(1).transactional(7).upload();
+        orders.abort(7).upload(row -> row.state(SegmentState.DELETE_SEGMENT_FINISHED));
+        orders.write(1).upload();
+
+        Shell.Result result = dump("").exits(1);
+
+        assertThat(offsets(result)).containsExactly(0, 1, 4, 5);
+        assertThat(result.err()).contains("offsets 2 to 2 of orders-0 are left out", "no segment holds offsets 3 to 3");
+        dump("--from-offset 4").exits(0);
+    }
+
+    @Test
+    void aMissingTransactionIndexDoesNotPassForAnEmptyOne() throws IOException {
+        orders.transactional(7).upload();
+        SegmentRecord lost = orders.abort(7).upload();
+        Files.delete(orders.object(lost, "TRANSACTION"));
+        assertThat(dump("").exits(6).err()).contains("lacks the abort at offset 1");
+
+        Files.delete(orders.object(lost, "LEADER_EPOCH"));
+        Shell.Result result = dump("").exits(6);
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).contains("(offsets 1 to 1) was not found");
+    }
+
+    @Test
+    void followsTheLogThroughOverlapsAndAnUncleanElection() throws IOException {
+        orders.write(2).upload();
+        orders.write(1).elect(6, 2).write(1).transactional(7).commit(7).write(1).upload();
+        // The next leader lacks the commit, and aborts.
+        orders.elect(9, 9).write(1).abort(7).transactional(8).commit(8).upload();
+
+        assertThat(offsets(dump("").exits(0))).containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 9, 10, 12);
+    }
+
+    @Test
+    void ignoresAnAbortThatWasTruncated() throws IOException {
+        orders.transactional(7).abort(7).upload();
+        orders.elect(1, 1).commit(7).upload();
+
+        assertThat(offsets(dump("").exits(0))).containsExactly(0);
+    }
+
+    @Test
+    void readsOnlyWhatItNeeds() throws IOException {
+        orders.write(10).upload();
+        SegmentRecord middle = orders.write(10).upload();
+        orders.write(10).upload();
+
+        assertThat(offsets(dump("--from-offset 35 --to-offset 39"))).containsExactly(35, 36, 37, 38, 39);
+        assertThat(orders.plugin.fetches)
+                .allMatch(fetch -> fetch.startsWith("20."))
+                .doesNotContain("20.log@0");
+
+        assertThat(offsets(dump("--from-time 1970-01-01T00:00:23Z --to-time 1970-01-01T00:00:26Z")))
+                .containsExactly(23, 24, 25);
+        assertThat(orders.plugin.fetches).containsExactly("20.log@0");
+
+        for (int wrong : List.of(orders.position(middle, 38), 33)) {
+            orders.damage(middle, "OFFSET", index -> index.limit(8).putInt(4, wrong));
+            assertThat(offsets(dump("--from-offset 35 --to-offset 36"))).containsExactly(35, 36);
+        }
+    }
+
+    @Test
+    void batchesMayLieAcrossTheBlocksOfADownload() throws IOException {
+        List<String> values = new ArrayList<>();
+        // The first batch fills the window. The next two together have exactly the size of a block.
+        for (int size : List.of(4_500_000, 3, (4 << 20) - 145, 3, 400_000)) {
+            values.add(Integer.toString(values.size()).repeat(size));
+            // After a hole the reader looks ahead, and that must not move the bytes of the batch.
+            orders.write(new SimpleRecord(1, values.get(values.size() - 1).getBytes(StandardCharsets.UTF_8)));
+            orders.skip(values.size() < 5 ? 1 : 0);
+        }
+        orders.upload();
+
+        List<String> printed = new ArrayList<>();
+        for (String line : dump("").exits(0).out().lines().toList()) {
+            printed.add(Json.MAPPER.readTree(line).get("value").asText());
+        }
+
+        assertThat(printed.equals(values)).as("the values are equal").isTrue();
+        assertThat(orders.plugin.fetches).containsExactly("0.log@0");
+    }
+
+    @Test
+    void printsNoRecordUnderAWrongOffset() throws IOException {
+        SegmentRecord row = orders.write(3).upload();
+        orders.damage(row, "log", log -> log.putLong(orders.position(row, 2), 3));
+
+        Shell.Result result = dump("").exits(6);
+
+        assertThat(offsets(result)).containsExactly(0, 1);
+        assertThat(result.err()).contains("is damaged");
+    }
+
+    @Test
+    void beginsAtTheLogStartIfBrokersTellIt() throws IOException {
+        orders.write(3).upload();
+        assertThat(dump("").err()).contains("records that delete-records has removed may be printed");
+
+        orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
+        orders.shell.logStart("orders", 0, 3, 0);
+        Shell.Result result = dump("--bootstrap-server broker:9092").exits(0);
+
+        assertThat(offsets(result)).containsExactly(3, 4, 5);
+        assertThat(result.err()).doesNotContain("note");
+    }
+
+    @Test
+    void refusesANameThatTwoTopicsHad() throws IOException {
+        orders.write(1).upload();
+        new AuditFixture(orders.shell.store(), new PartitionKey(Shell.CLUSTER, new UUID(5, 5), 0), "orders")
+                .put(AuditFixture.finished(0, 0, 9));
+
+        assertThat(dump("").exits(2).err()).contains("several topics match", "--topic ID");
+    }
+
+    @Test
+    void aQuarantinedPartitionMayLackRowsEvenIfItHasNone() throws IOException {
+        orders.write(1).upload();
+        orders.quarantine(1);
+
+        Shell.Result result = dump("").exits(1);
+
+        assertThat(offsets(result)).containsExactly(0, 1);
+        assertThat(result.err()).contains("rows may be missing", "orders-1", "shelfmark repair");
+        assertThat(dump("--partition 0").exits(0).err()).doesNotContain("missing");
+        assertThat(orders.shell.runConfigured("segments").exits(0).err()).contains("rows may be missing");
+    }
+}

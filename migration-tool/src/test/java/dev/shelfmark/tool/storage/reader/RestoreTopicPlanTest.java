@@ -1,0 +1,126 @@
+package dev.shelfmark.tool.storage.reader;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.servers.VersionedS3Server;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.tool.AuditFixture;
+import dev.shelfmark.tool.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The plan of {@code restore topic}, as far as it needs no real brokers. */
+final class RestoreTopicPlanTest {
+
+    private final TieredPartition orders;
+    private final Path objects;
+
+    RestoreTopicPlanTest(@TempDir Path directory) throws IOException {
+        orders = new TieredPartition(directory);
+        objects = directory.resolve("objects.txt");
+        Files.writeString(orders.brokerFile, "rsm.config.key.prefix=kafka/\n", StandardOpenOption.APPEND);
+    }
+
+    /** Uploads a segment of two records, and deletes it as a broker does. */
+    private SegmentRecord deleted(Duration ago) throws IOException {
+        SegmentRecord row = orders.write(1)
+                .upload(builder -> builder.state(SegmentState.DELETE_SEGMENT_FINISHED)
+                        .finishedVersion(1)
+                        .eventTimestampMs(Shell.NOW.minus(ago).toEpochMilli()));
+        Files.delete(orders.object(row, "log"));
+        return row;
+    }
+
+    private Shell.Result plan(String options) {
+        return orders.run("restore topic --topic orders --to new --bootstrap-server broker:9092 --output csv"
+                + " --columns startOffset,endOffset,toUndelete,offsetsInGaps --objects " + objects + options);
+    }
+
+    @Test
+    void ofAnExistingTopicItTakesWhatRetentionHasDeleted() throws IOException {
+        deleted(Duration.ofDays(3));
+        SegmentRecord byMistake = deleted(Duration.ofHours(1));
+        orders.write(1).upload();
+        orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
+        orders.shell.logStart("orders", 0, 4, 0);
+
+        assertThat(plan("").exits(0).out().lines()).contains("0,3,2,0");
+        assertThat(plan(" --deleted-since 2h").exits(0).out().lines()).contains("2,3,1,0");
+        String path = "kafka/orders-" + TextualId.of(orders.rows.key().topicId()) + "/0/00000000000000000002-"
+                + TextualId.of(byMistake.segmentId());
+        assertThat(Files.readAllLines(objects))
+                .containsExactlyInAnyOrder(path + ".log", path + ".indexes", path + ".rsm-manifest");
+    }
+
+    @Test
+    void itUndeletesTheMissingObjectsOnS3AndNoOthers() throws IOException {
+        deleted(Duration.ofHours(1));
+        assertThat(plan("").exits(0).err()).contains("next: undelete the 3 objects");
+        assertThat(plan(" --undelete").exits(2).err()).contains("on S3");
+        List<String> keys = Files.readAllLines(objects);
+        try (VersionedS3Server s3 = new VersionedS3Server("tiered")) {
+            for (String key : keys) {
+                s3.putAndDelete(key);
+                s3.putAndDelete(key + ".other");
+            }
+            // As when Kafka repeats a deletion.
+            s3.delete(keys.get(0));
+            Files.write(
+                    orders.brokerFile,
+                    List.of(
+                            "rsm.config.storage.backend.class=io.aiven.kafka.tieredstorage.storage.s3.S3Storage",
+                            "rsm.config.storage.s3.bucket.name=tiered",
+                            "rsm.config.storage.s3.endpoint.url=" + s3.endpoint(),
+                            "rsm.config.storage.s3.path.style.access.enabled=true"),
+                    StandardOpenOption.APPEND);
+            assertThat(s3.keys()).isEmpty();
+
+            plan(" --undelete").exits(0);
+
+            assertThat(s3.keys()).containsExactlyInAnyOrderElementsOf(keys);
+        }
+    }
+
+    @Test
+    void aNewTopicOfTheSameNameIsNotInTheWay() throws IOException {
+        deleted(Duration.ofHours(1));
+        UUID newId = new UUID(5, 5);
+        new AuditFixture(orders.shell.store(), new PartitionKey(Shell.CLUSTER, newId, 0), "orders")
+                .put(AuditFixture.finished(0, 0, 9));
+        orders.shell.topic(newId, "orders", -1);
+        orders.shell.logStart("orders", 0, 0, 0);
+
+        assertThat(plan(" --skip-missing").exits(1).err()).contains("undelete 3 objects first");
+    }
+
+    @Test
+    void anUploadThatNeverFinishedIsAGap() throws IOException {
+        orders.write(1).upload();
+        orders.write(1).upload(row -> row.state(SegmentState.DELETE_SEGMENT_FINISHED));
+        orders.write(1).upload();
+
+        Shell.Result result = plan("").exits(1);
+
+        assertThat(result.out().lines()).contains("0,5,0,2");
+        assertThat(result.err()).contains("no row holds some of the offsets");
+    }
+
+    @Test
+    void aQuarantinedPartitionIsNotTakenForComplete() throws IOException {
+        orders.write(1).upload();
+        orders.quarantine(0);
+
+        assertThat(plan("").exits(1).err())
+                .contains("rows may be missing", "orders-0", "shelfmark repair", "--skip-missing copies");
+    }
+}

@@ -1,0 +1,5 @@
+/** Tests of the commands that read records. */
+@NullMarked
+package dev.shelfmark.tool.storage.reader;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,165 @@
+package dev.shelfmark.tool.support.cluster;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.support.cluster.UploadProgress.Cause;
+import dev.shelfmark.tool.support.cluster.UploadProgress.Stall;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Offsets 0 to 20 are tiered, one in each segment, and the log ends at 71. */
+final class UploadProgressTest {
+
+    private static final Instant NOW = Instant.parse("2026-05-03T10:00:00Z");
+    private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
+    private static final long GIB = 1L << 30;
+    private static final long DAY = 24 * 60;
+
+    private final MemoryBrokers brokers = new MemoryBrokers("c", 1);
+    private final List<SegmentRecord> rows = new ArrayList<>();
+    private TopicInfo topic = MemoryBrokers.tiered("orders");
+
+    UploadProgressTest() {
+        for (int offset = 0; offset <= 20; offset++) {
+            row(offset, COPY_SEGMENT_FINISHED, 30 * DAY);
+        }
+    }
+
+    @Test
+    void anUploadThatHangsIsBlamedOnItsBrokerOnlyWhileThatLeads() {
+        row(21, COPY_SEGMENT_STARTED, 11);
+
+        Stall hangs = stall(log(2, 100)).orElseThrow();
+        assertThat(hangs.detail()).endsWith("hangs on broker 2, or its copy task has died");
+        assertThat(hangs.advice()).contains("restart it or move the leader", "OutOfMemoryError");
+        assertThat(stall(null).map(Stall::cause)).contains(Cause.HANGS);
+        assertThat(stall(log(3, 100)).orElseThrow().detail()).endsWith("broker 3 begins no upload");
+        assertThat(stall(log(-1, -1)).orElseThrow().detail()).endsWith("has no leader");
+
+        row(21, COPY_SEGMENT_STARTED, 0);
+        assertThat(stall(log(2, 100))).as("tried again after a restart").isEmpty();
+    }
+
+    @Test
+    void neitherAYoungUploadNorAReplacedOneIsStalled() {
+        row(20, COPY_SEGMENT_STARTED, 500);
+        assertThat(stall(log(2, 100))).isEmpty();
+        row(21, COPY_SEGMENT_STARTED, 9);
+        assertThat(stall(log(2, 9 * GIB))).isEmpty();
+    }
+
+    @Test
+    void aRecordFromTheFutureHidesNothing() {
+        rows.set(0, rows.get(0).toBuilder().maxTimestampMs(ago(-74 * 365 * DAY)).build());
+        assertThat(stall(log(2, 3 * GIB)).map(Stall::cause)).contains(Cause.NOT_STARTED);
+
+        row(21, DELETE_SEGMENT_FINISHED, 11);
+        row(21, DELETE_SEGMENT_FINISHED, 0);
+        assertThat(stall(null).map(Stall::cause)).contains(Cause.FAILS);
+
+        topic = MemoryBrokers.tiered("orders", "remote.log.copy.disable=true");
+        assertThat(stall(log(2, 3 * GIB))).as("copying is disabled").isEmpty();
+    }
+
+    @Test
+    void recordsLagOnlyIfTheActiveSegmentCannotHoldThem() {
+        brokers.timestamps.put(PARTITION, new TreeSet<>(Set.of(ago(6 * DAY), ago(60))));
+        assertThat(stall(log(2, 5_000))).isEmpty();
+
+        brokers.timestamps.put(PARTITION, new TreeSet<>(Set.of(ago(8 * DAY), ago(60))));
+        assertThat(stall(log(2, 5_000)).map(Stall::since)).contains(NOW.minusSeconds(3_600));
+
+        topic = MemoryBrokers.tiered("orders", "remote.copy.lag.ms=3600000");
+        assertThat(stall(log(2, 3 * GIB))).as("within remote.copy.lag.ms").isEmpty();
+    }
+
+    @Test
+    void anOpenTransactionIsTheOnlyCauseNamedUnlessWholeSegmentsLieBeforeIt() {
+        assertThat(stall(new PartitionLog(PARTITION, topic, 2, 0, 21, 25, 71, 3 * GIB, ago(60)))
+                        .orElseThrow()
+                        .advice())
+                .contains("kafka-transactions.sh")
+                .doesNotContain("restart");
+        assertThat(stall(new PartitionLog(PARTITION, topic, 2, 0, 21, 70, 71, 3 * GIB, ago(60)))
+                        .orElseThrow()
+                        .advice())
+                .contains("restart")
+                .doesNotContain("transaction");
+    }
+
+    @Test
+    void aBacklogIsNoStallBeforeItsFirstRecordHasWaitedLongEnough() {
+        PartitionLog log = new PartitionLog(PARTITION, topic, 2, 0, 21, 71, 71, 3 * GIB, ago(0));
+        brokers.timestamps.put(PARTITION, new TreeSet<>(Set.of(ago(5))));
+        assertThat(stall(log)).isEmpty();
+        brokers.timestamps.put(PARTITION, new TreeSet<>(Set.of(ago(11))));
+        assertThat(stall(log)).isPresent();
+    }
+
+    @Test
+    void afterAnUncleanElectionAnUploadBelowTheHighestOffsetCanHang() {
+        rows.add(SegmentRecord.builder(UUID.randomUUID(), 10, 12, LeaderEpochs.of(1, 10))
+                .state(COPY_SEGMENT_STARTED)
+                .brokerId(2)
+                .eventTimestampMs(ago(11))
+                .version(rows.size())
+                .build());
+        assertThat(stall(null).map(Stall::cause)).contains(Cause.HANGS);
+    }
+
+    @Test
+    void afterAnUncleanElectionRecordsBelowTheHighestOffsetCanWait() {
+        assertThat(stall(new PartitionLog(PARTITION, topic, 2, 0, 10, 15, 15, 3 * GIB, ago(60)))
+                        .map(Stall::cause))
+                .contains(Cause.NOT_STARTED);
+        assertThat(stall(new PartitionLog(PARTITION, topic, 2, 0, 10, 15, 15, 100, ago(60))))
+                .isEmpty();
+    }
+
+    private void row(long offset, SegmentState state, long minutesAgo) {
+        rows.add(SegmentRecord.builder(
+                        UUID.randomUUID(), offset, offset, LeaderEpochs.of(new TreeMap<>(Map.of(0, offset))))
+                .state(state)
+                .brokerId(2)
+                .eventTimestampMs(ago(minutesAgo))
+                .maxTimestampMs(ago(minutesAgo))
+                .version(rows.size())
+                .build());
+    }
+
+    private static long ago(long minutes) {
+        return NOW.minusSeconds(60 * minutes).toEpochMilli();
+    }
+
+    private PartitionLog log(int leader, long bytes) {
+        return new PartitionLog(PARTITION, topic, leader, 0, 21, 71, 71, bytes, ago(60));
+    }
+
+    private Optional<Stall> stall(@Nullable PartitionLog log) {
+        PartitionHead head =
+                new PartitionHead(1, "orders", 21, 0, PartitionDeletion.NONE, new TreeMap<>(Map.of(0, 20L)));
+        UploadProgress progress = new UploadProgress(head, rows, log);
+        return progress.stall(NOW, UploadProgress.DEFAULT_STALLED_AFTER, brokers);
+    }
+}

@@ -1,0 +1,394 @@
+package dev.shelfmark.tool.support.kafka;
+
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.MetadataTopic.Offsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.MockConsumer;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.server.log.remote.metadata.storage.RemoteLogMetadataTopicPartitioner;
+import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
+import org.jspecify.annotations.Nullable;
+
+/** A cluster whose metadata topic stands in memory, written with Kafka's own serde. */
+public final class MemoryBrokers implements Brokers {
+
+    public static final int LED_PARTITIONS = 16;
+
+    private final String clusterId;
+    private final Uuid topicId = Uuid.randomUuid();
+    private final RemoteLogMetadataTopicPartitioner partitioner;
+    private final RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
+    private final List<List<MetadataRecord>> partitions = new ArrayList<>();
+    private final Map<Integer, Long> starts = new HashMap<>();
+    public final Map<Uuid, TopicInfo> topics = new HashMap<>();
+    public Optional<MetadataTopic> described = Optional.empty();
+    public Map<Integer, Boolean> registered = new TreeMap<>(Map.of(1, true));
+    public final Map<TopicIdPartition, Long> localStarts = new HashMap<>();
+    public final Map<TopicPartition, Long> latestTiered = new HashMap<>();
+    public final Map<TopicPartition, LogRange> logRanges = new HashMap<>();
+    /** For partitions of topics: the first offset that is as new as each time; the last entry is the end. */
+    public final Map<TopicPartition, NavigableMap<Long, Long>> offsets = new HashMap<>();
+
+    public final Map<TopicIdPartition, PartitionLog> logs = new HashMap<>();
+    /** The timestamps of each partition's records. */
+    public final Map<TopicPartition, NavigableSet<Long>> timestamps = new HashMap<>();
+    /** Names of topics that this login may not see. */
+    public final Set<String> hidden = new HashSet<>();
+    /** Names of topics whose partitions have no leader. */
+    public final Set<String> leaderless = new HashSet<>();
+
+    /** The leader of every partition, or null for none. */
+    public @Nullable Integer leader = 1;
+    /** Done whenever somebody has asked for topics, before he has the answer. */
+    public Runnable onTopicStatuses = () -> {};
+
+    public boolean away;
+    /** Done whenever somebody asks which brokers there are. */
+    public Runnable onRegistered = () -> {};
+
+    /** Runs before each answer about where logs begin and end. */
+    public Runnable onLogRanges = () -> {};
+
+    /** Runs whenever the leaders are asked which offsets are tiered. */
+    public Runnable onTieredOffsets = () -> {};
+    /** Done whenever somebody has asked for the topic, before he has the answer. */
+    public Runnable onDescribed = () -> {};
+    /** Done whenever somebody reads. */
+    public Runnable onPoll = () -> {};
+
+    /** Done before each record that a writer sends, and before each partition from which it deletes. */
+    public Runnable onChange = () -> {};
+
+    /** How many records readers were given. */
+    public final AtomicLong polled = new AtomicLong();
+
+    Duration stall = Duration.ofMinutes(1);
+    int recordsPerPoll = 7;
+    private boolean created;
+
+    /** What this login may not do with the metadata topic. */
+    public final EnumSet<AclOperation> denied = EnumSet.noneOf(AclOperation.class);
+    /** The replicas of every partition. */
+    public List<Integer> replicas = List.of(1);
+    /** The leader of the metadata topic's partitions, or null for none. */
+    public @Nullable Integer metadataLeader = 1;
+
+    public int minInSync = 1;
+    public boolean uncleanElection;
+    public long retentionMs = -1;
+    public String cleanupPolicy = "delete";
+
+    public MemoryBrokers(String clusterId, int metadataPartitions) {
+        this.clusterId = clusterId;
+        this.partitioner = new RemoteLogMetadataTopicPartitioner(metadataPartitions);
+        for (int i = 0; i < metadataPartitions; i++) {
+            partitions.add(new ArrayList<>());
+        }
+    }
+
+    /** A tiered topic with unlimited retention and Kafka's other defaults, unless a "key=value" says otherwise. */
+    public static TopicInfo tiered(String name, String... settings) {
+        Map<String, String> all = new HashMap<>(Map.of(
+                "remote.storage.enable",
+                "true",
+                "segment.ms",
+                "604800000",
+                "segment.bytes",
+                "1073741824",
+                "local.retention.ms",
+                "-2",
+                "local.retention.bytes",
+                "-2",
+                "cleanup.policy",
+                "delete"));
+        Stream.of(settings).map(setting -> setting.split("=", 2)).forEach(pair -> all.put(pair[0], pair[1]));
+        return new TopicInfo(
+                name,
+                new Config(all.entrySet().stream()
+                        .map(setting -> new ConfigEntry(setting.getKey(), setting.getValue()))
+                        .toList()));
+    }
+
+    /** Appends as Kafka's producer does. */
+    public void write(RemoteLogMetadata metadata) {
+        TopicIdPartition partition = metadata.topicIdPartition();
+        topics.putIfAbsent(partition.topicId(), tiered(partition.topic()));
+        write(partitioner.metadataPartition(partition), serde.serialize(metadata));
+    }
+
+    /** Appends these bytes to a metadata partition. */
+    public synchronized void write(int partition, byte @Nullable [] value) {
+        List<MetadataRecord> log = partitions.get(partition);
+        log.add(new MetadataRecord(partition, log.size(), 1_000L * log.size(), value));
+    }
+
+    /** Removes records from the head, as retention does. */
+    public void truncate(int partition, long start) {
+        starts.put(partition, start);
+    }
+
+    /** The topic without its last records: as it was when only so many were there in all. */
+    public synchronized MetadataTopic upTo(long records) {
+        long left = records;
+        List<Offsets> offsets = new ArrayList<>();
+        for (int i = 0; i < partitions.size(); i++) {
+            long end = Math.min(left, partitions.get(i).size());
+            offsets.add(new Offsets(i, starts.getOrDefault(i, 0L), end));
+            left -= end;
+        }
+        return new MetadataTopic(
+                topicId,
+                offsets,
+                tiered(
+                        MetadataTopic.NAME,
+                        "remote.storage.enable=false",
+                        "retention.ms=" + retentionMs,
+                        "min.insync.replicas=" + minInSync,
+                        "unclean.leader.election.enable=" + uncleanElection,
+                        "cleanup.policy=" + cleanupPolicy));
+    }
+
+    /** How many records there are. */
+    public synchronized long size() {
+        return partitions.stream().mapToLong(List::size).sum();
+    }
+
+    /** Every record that is not deleted, metadata partition after metadata partition. */
+    public synchronized List<MetadataRecord> records() {
+        return partitions.stream()
+                .flatMap(List::stream)
+                .filter(record -> record.offset() >= starts.getOrDefault(record.partition(), 0L))
+                .toList();
+    }
+
+    @Override
+    public void endBy(Deadline deadline) {}
+
+    @Override
+    public String clusterId() {
+        if (away) {
+            throw CommandException.kafka("no answer from the brokers at nowhere:1", null);
+        }
+        return clusterId;
+    }
+
+    @Override
+    public Optional<MetadataTopic> metadataTopic() {
+        Optional<MetadataTopic> topic =
+                described.isPresent() || (size() == 0 && !created) ? described : Optional.of(upTo(Long.MAX_VALUE));
+        onDescribed.run();
+        return topic;
+    }
+
+    @Override
+    public Map<Uuid, TopicInfo> topics() {
+        Map<Uuid, TopicInfo> seen = new HashMap<>(topics);
+        seen.values().removeIf(topic -> hidden.contains(topic.name()));
+        return seen;
+    }
+
+    @Override
+    public Map<Uuid, TopicStatus> topicStatuses(Map<Uuid, String> names) {
+        Map<Uuid, TopicStatus> statuses = new HashMap<>();
+        onTopicStatuses.run();
+        names.forEach((id, name) -> {
+            if (hidden.contains(name)) {
+                statuses.put(id, TopicStatus.of(TopicStatus.Presence.HIDDEN));
+            } else if (!topics.containsKey(id)) {
+                statuses.put(id, TopicStatus.of(TopicStatus.Presence.GONE));
+            } else {
+                Map<Integer, Integer> leaders = new HashMap<>();
+                Integer leads = leaderless.contains(name) ? null : leader;
+                for (int i = 0; leads != null && i < LED_PARTITIONS; i++) {
+                    leaders.put(i, leads);
+                }
+                statuses.put(id, new TopicStatus(TopicStatus.Presence.PRESENT, leaders));
+            }
+        });
+        return statuses;
+    }
+
+    @Override
+    public Map<TopicIdPartition, Long> localStarts(Predicate<TopicIdPartition> wanted) {
+        if (leaderlessTieredPartitions().stream().anyMatch(wanted)) {
+            throw CommandException.kafka("no answer from the brokers: check the address and TLS", null);
+        }
+        Map<TopicIdPartition, Long> asked = new HashMap<>(localStarts);
+        asked.keySet().removeIf(wanted.negate());
+        return asked;
+    }
+
+    @Override
+    public Set<TopicIdPartition> leaderlessTieredPartitions() {
+        return localStarts.keySet().stream()
+                .filter(partition -> leader == null || leaderless.contains(partition.topic()))
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Map<TopicPartition, Long> latestTieredOffsets(Set<TopicPartition> partitions) {
+        Map<TopicPartition, Long> asked = new HashMap<>();
+        partitions.forEach(partition -> asked.put(partition, latestTiered.getOrDefault(partition, -1L)));
+        return asked;
+    }
+
+    @Override
+    public Map<TopicIdPartition, PartitionLog> logs(Collection<String> names) {
+        Map<TopicIdPartition, PartitionLog> asked = new HashMap<>(logs);
+        asked.keySet().removeIf(partition -> !names.contains(partition.topic()));
+        return asked;
+    }
+
+    @Override
+    public long firstTimestampSince(TopicPartition partition, long timestampMs) {
+        Long first = timestamps.getOrDefault(partition, new TreeSet<>()).ceiling(timestampMs);
+        return first == null ? -1 : first;
+    }
+
+    @Override
+    public Map<TopicIdPartition, TieredOffsets> tieredOffsets(Predicate<TopicIdPartition> wanted) {
+        onTieredOffsets.run();
+        return Brokers.super.tieredOffsets(wanted);
+    }
+
+    @Override
+    public Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions) {
+        onLogRanges.run();
+        Map<TopicPartition, LogRange> asked = new HashMap<>();
+        partitions.forEach(partition ->
+                asked.put(partition, logRanges.getOrDefault(partition, new LogRange(0, 0, Long.MAX_VALUE))));
+        return asked;
+    }
+
+    @Override
+    public Map<Integer, Boolean> registeredBrokers() {
+        onRegistered.run();
+        return registered;
+    }
+
+    @Override
+    public ClusterLayout layout() {
+        List<ClusterLayout.Topic> all = new ArrayList<>();
+        topics().forEach((id, topic) -> all.add(new ClusterLayout.Topic(
+                topic.name(), id, false, layoutOf(LED_PARTITIONS, leader), EnumSet.allOf(AclOperation.class), topic)));
+        if (hasMetadataTopic()) {
+            Set<AclOperation> allowed = EnumSet.complementOf(denied);
+            TopicInfo settings = allowed.contains(AclOperation.DESCRIBE_CONFIGS) ? upTo(0).settings() : null;
+            all.add(new ClusterLayout.Topic(
+                    MetadataTopic.NAME,
+                    topicId,
+                    false,
+                    layoutOf(partitions.size(), metadataLeader),
+                    allowed,
+                    settings));
+        }
+        TopicStatus.Presence presence = hasMetadataTopic() ? TopicStatus.Presence.PRESENT : TopicStatus.Presence.GONE;
+        return new ClusterLayout(Map.copyOf(registered), all, presence, hidden.isEmpty());
+    }
+
+    private List<ClusterLayout.Partition> layoutOf(int count, @Nullable Integer ledBy) {
+        int inSync = (int) replicas.stream()
+                .filter(id -> registered.getOrDefault(id, false))
+                .count();
+        return IntStream.range(0, count)
+                .mapToObj(number -> new ClusterLayout.Partition(number, ledBy, replicas, inSync))
+                .toList();
+    }
+
+    @Override
+    public boolean hasMetadataTopic() {
+        return described.isPresent() || size() > 0 || created;
+    }
+
+    @Override
+    public MetadataReader reader() {
+        return new MetadataReader(new KafkaConnection("memory:1", new Properties()), new Reader(), stall);
+    }
+
+    @Override
+    public void write(Consumer<Writer> writing) {
+        writing.accept((partition, value) -> {
+            onChange.run();
+            write(partition, value);
+        });
+    }
+
+    @Override
+    public void deleteBefore(Map<Integer, Long> offsets) {
+        offsets.forEach((partition, offset) -> {
+            onChange.run();
+            starts.merge(partition, offset, Math::max);
+        });
+    }
+
+    @Override
+    public void createMetadataTopic(int count, short replicationFactor) {
+        if (count != partitions.size()) {
+            throw new IllegalArgumentException("this cluster was made for " + partitions.size() + " partitions");
+        }
+        created = true;
+    }
+
+    @Override
+    public boolean mayCreateMetadataTopic() {
+        return !denied.contains(AclOperation.CREATE);
+    }
+
+    @Override
+    public void close() {}
+
+    private final class Reader extends MockConsumer<byte[], byte[]> {
+        Reader() {
+            super("none");
+        }
+
+        @Override
+        public synchronized ConsumerRecords<byte[], byte[]> poll(Duration wait) {
+            onPoll.run();
+            TopicPartition assigned = assignment().iterator().next();
+            synchronized (MemoryBrokers.this) {
+                List<MetadataRecord> log = partitions.get(assigned.partition());
+                int from = Math.toIntExact(position(assigned));
+                for (int i = from; i < Math.min(log.size(), from + recordsPerPoll); i++) {
+                    addRecord(new ConsumerRecord<>(
+                            assigned.topic(),
+                            assigned.partition(),
+                            i,
+                            null,
+                            log.get(i).value()));
+                    polled.incrementAndGet();
+                }
+            }
+            return super.poll(wait);
+        }
+    }
+}
