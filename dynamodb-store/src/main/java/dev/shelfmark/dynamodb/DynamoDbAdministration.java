@@ -1,7 +1,7 @@
 package dev.shelfmark.dynamodb;
 
 import dev.shelfmark.dynamodb.cluster.ClusterTable;
-import dev.shelfmark.dynamodb.cluster.ProgressTable;
+import dev.shelfmark.dynamodb.cluster.CoordinationTable;
 import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
@@ -21,10 +21,10 @@ import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.RepairFence;
+import dev.shelfmark.store.cluster.CoordinationState;
+import dev.shelfmark.store.cluster.RepairLock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ import java.util.function.LongConsumer;
 
 /** Creates and upgrades the table, and keeps the cluster records. */
 record DynamoDbAdministration(
-        DynamoDbTable table, ClusterTable clusterTable, ProgressTable progressTable, PartitionWriter writer)
+        DynamoDbTable table, ClusterTable clusterTable, CoordinationTable coordinationTable, PartitionWriter writer)
         implements StoreAdministration {
 
     private static final int DELETED_AT_ONCE = 100;
@@ -83,7 +83,7 @@ record DynamoDbAdministration(
     @Override
     public void forgetBroker(String clusterId, int brokerId) {
         TableSchema.require(table);
-        progressTable.put(clusterId, brokerId, BrokerRegistration.NONE);
+        coordinationTable.put(clusterId, brokerId, BrokerRegistration.NONE);
         Call call = table.changing("forget.broker", "removal of broker " + brokerId);
         call.delete(ItemKeys.brokers(clusterId), List.of(ItemKeys.broker(brokerId)));
     }
@@ -130,9 +130,9 @@ record DynamoDbAdministration(
     }
 
     @Override
-    public void discardUnreadableProgress(String clusterId) {
+    public void discardUnreadableCoordination(String clusterId) {
         TableSchema.require(table);
-        progressTable.discardUnreadable(clusterId);
+        coordinationTable.discardUnreadable(clusterId);
     }
 
     @Override
@@ -141,20 +141,20 @@ record DynamoDbAdministration(
     }
 
     @Override
-    public Optional<CatalogueProgress> progress(String clusterId) {
-        return progressTable.find(clusterId);
+    public Optional<CoordinationState> coordination(String clusterId) {
+        return coordinationTable.find(clusterId);
     }
 
     @Override
     public boolean replaceCatalogueId(String clusterId, Optional<String> current, String next, Set<String> replaces) {
         TableSchema.require(table);
-        return progressTable.putId(clusterId, current.orElse(null), next, replaces);
+        return coordinationTable.putId(clusterId, current.orElse(null), next, replaces);
     }
 
     @Override
-    public boolean putFence(String clusterId, RepairFence next) {
+    public boolean putRepairLock(String clusterId, RepairLock next) {
         TableSchema.require(table);
-        return progressTable.putFence(clusterId, next);
+        return coordinationTable.putRepairLock(clusterId, next);
     }
 
     @Override

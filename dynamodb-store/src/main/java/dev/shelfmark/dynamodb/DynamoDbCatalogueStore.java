@@ -1,7 +1,7 @@
 package dev.shelfmark.dynamodb;
 
 import dev.shelfmark.dynamodb.cluster.ClusterTable;
-import dev.shelfmark.dynamodb.cluster.ProgressTable;
+import dev.shelfmark.dynamodb.cluster.CoordinationTable;
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
 import dev.shelfmark.dynamodb.items.ItemKeys;
@@ -22,10 +22,10 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.CoordinationState;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
@@ -39,13 +39,13 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
     private final FullyVisibleVersions known = new FullyVisibleVersions();
     private final PartitionWriter writer;
     private final ClusterTable clusters;
-    private final ProgressTable progress;
+    private final CoordinationTable coordination;
 
     DynamoDbCatalogueStore(DynamoDbTable table, Retention retention) {
         this.table = table;
         this.writer = new PartitionWriter(table, retention);
         this.clusters = new ClusterTable(table);
-        this.progress = new ProgressTable(table);
+        this.coordination = new CoordinationTable(table);
     }
 
     @Override
@@ -100,23 +100,23 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
     }
 
     @Override
-    public Optional<CatalogueProgress> progress(String clusterId) {
-        return progress.find(clusterId);
+    public Optional<CoordinationState> coordination(String clusterId) {
+        return coordination.find(clusterId);
     }
 
     @Override
     public void initCatalogueId(String clusterId, String catalogueId) {
-        boolean unused = progress.putId(clusterId, null, catalogueId, Set.of());
+        boolean unused = coordination.putId(clusterId, null, catalogueId, Set.of());
     }
 
     @Override
-    public void putProgress(String clusterId, BrokerProgress of) {
-        progress.put(clusterId, of);
+    public void putBrokerRecord(String clusterId, BrokerRecord of) {
+        coordination.put(clusterId, of);
     }
 
     @Override
     public void putRegistration(String clusterId, int brokerId, BrokerRegistration registration) {
-        progress.put(clusterId, brokerId, registration);
+        coordination.put(clusterId, brokerId, registration);
     }
 
     @Override
@@ -137,7 +137,7 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
 
     @Override
     public StoreAdministration administration() {
-        return new DynamoDbAdministration(table, clusters, progress, writer);
+        return new DynamoDbAdministration(table, clusters, coordination, writer);
     }
 
     @Override

@@ -49,7 +49,7 @@ final class AccessPoliciesTest {
     @Test
     void onlyTheOwnerWritesAFence() {
         assertThat(AccessPolicy.BROKER.json(TABLE))
-                .contains("StringNotEquals\": {\"dynamodb:Attributes\": [\"fencePartitions\", \"fenceRevision\"]}");
+                .contains("StringNotEquals\": {\"dynamodb:Attributes\": [\"fencePartitions\", \"lockRevision\"]}");
         assertThat(AccessPolicy.OWNER.json(TABLE)).doesNotContain("fence");
     }
 

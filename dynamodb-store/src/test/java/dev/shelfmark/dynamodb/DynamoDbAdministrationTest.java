@@ -13,7 +13,7 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -351,7 +351,7 @@ final class DynamoDbAdministrationTest {
         items.forEach(item -> client.putItem(request -> request.tableName(table).item(item.attributes())));
 
         assertThat(store.cluster("c").orElseThrow().condition()).isEqualTo(CatalogueCondition.REPLACED);
-        BrokerProgress broker = store.progress("c").orElseThrow().broker(1);
+        BrokerRecord broker = store.coordination("c").orElseThrow().broker(1);
         assertThat(broker.status().closedBecause()).isPresent();
         assertThat(broker.registration()).isEqualTo(BrokerRegistration.stopped(""));
     }

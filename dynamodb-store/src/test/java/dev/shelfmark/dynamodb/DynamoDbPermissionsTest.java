@@ -19,7 +19,7 @@ import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -125,8 +125,8 @@ final class DynamoDbPermissionsTest {
         store.purgeDeleted(key.clusterId(), 10);
         store.purgeHistory(10);
         store.initCatalogueId(key.clusterId(), "an id");
-        store.progress(key.clusterId());
-        store.putProgress(key.clusterId(), new BrokerProgress(1, 1, BrokerStatus.NONE));
+        store.coordination(key.clusterId());
+        store.putBrokerRecord(key.clusterId(), new BrokerRecord(1, 1, BrokerStatus.NONE));
         store.putRegistration(key.clusterId(), 1, BrokerRegistration.stopped(""));
         store.heartbeat(new BrokerHeartbeat(
                 key.clusterId(),

@@ -1,7 +1,7 @@
 package dev.shelfmark.jdbc;
 
 import dev.shelfmark.jdbc.cluster.ClusterDao;
-import dev.shelfmark.jdbc.cluster.ProgressDao;
+import dev.shelfmark.jdbc.cluster.CoordinationDao;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.listing.UnreadableRows;
@@ -17,10 +17,10 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.RepairFence;
+import dev.shelfmark.store.cluster.CoordinationState;
+import dev.shelfmark.store.cluster.RepairLock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,8 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 
 /** Administers the PostgreSQL catalogue as its owner, on the connections of a store. */
-record JdbcAdministration(Database database, ClusterDao clusterDao, ProgressDao progressDao, CatalogueListing listing)
+record JdbcAdministration(
+        Database database, ClusterDao clusterDao, CoordinationDao coordinationDao, CatalogueListing listing)
         implements StoreAdministration {
 
     @Override
@@ -76,7 +77,8 @@ record JdbcAdministration(Database database, ClusterDao clusterDao, ProgressDao 
     @Override
     public void forgetBroker(String clusterId, int brokerId) {
         ensureSupported();
-        progressDao.put(Request.ownersChange("forget.broker", clusterId), clusterId, brokerId, BrokerRegistration.NONE);
+        coordinationDao.put(
+                Request.ownersChange("forget.broker", clusterId), clusterId, brokerId, BrokerRegistration.NONE);
         clusterDao.deleteHeartbeat(clusterId, brokerId);
     }
 
@@ -93,9 +95,9 @@ record JdbcAdministration(Database database, ClusterDao clusterDao, ProgressDao 
     }
 
     @Override
-    public void discardUnreadableProgress(String clusterId) {
+    public void discardUnreadableCoordination(String clusterId) {
         ensureSupported();
-        progressDao.discardUnreadable(clusterId);
+        coordinationDao.discardUnreadable(clusterId);
     }
 
     @Override
@@ -104,14 +106,14 @@ record JdbcAdministration(Database database, ClusterDao clusterDao, ProgressDao 
     }
 
     @Override
-    public Optional<CatalogueProgress> progress(String clusterId) {
-        return progressDao.find(clusterId);
+    public Optional<CoordinationState> coordination(String clusterId) {
+        return coordinationDao.find(clusterId);
     }
 
     @Override
     public boolean replaceCatalogueId(String clusterId, Optional<String> current, String next, Set<String> replaces) {
         ensureSupported();
-        return progressDao.putId(
+        return coordinationDao.putId(
                 Request.ownersChange("progress.accept", clusterId), clusterId, current.orElse(null), next, replaces);
     }
 
@@ -122,9 +124,9 @@ record JdbcAdministration(Database database, ClusterDao clusterDao, ProgressDao 
     }
 
     @Override
-    public boolean putFence(String clusterId, RepairFence next) {
+    public boolean putRepairLock(String clusterId, RepairLock next) {
         ensureSupported();
-        return progressDao.putFence(clusterId, next);
+        return coordinationDao.putRepairLock(clusterId, next);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.shelfmark.jdbc;
 
 import dev.shelfmark.jdbc.cluster.ClusterDao;
-import dev.shelfmark.jdbc.cluster.ProgressDao;
+import dev.shelfmark.jdbc.cluster.CoordinationDao;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Request;
@@ -23,10 +23,10 @@ import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.CoordinationState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,7 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
     private final CommitDao commits;
     private final PurgeDao purges;
     private final ClusterDao clusters;
-    private final ProgressDao progress;
+    private final CoordinationDao coordination;
 
     JdbcCatalogueStore(StoreContext context) {
         this.client = context.applicationName().startsWith(StoreContext.BROKER)
@@ -59,7 +59,7 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
         this.commits = new CommitDao(database, millis(context.retention().history()));
         this.purges = new PurgeDao(database, millis(context.retention().deletedSegments()));
         this.clusters = new ClusterDao(database);
-        this.progress = new ProgressDao(database);
+        this.coordination = new CoordinationDao(database);
     }
 
     /** Returns the duration in milliseconds, capped so that PostgreSQL's timestamp arithmetic cannot overflow. */
@@ -113,24 +113,24 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
     }
 
     @Override
-    public Optional<CatalogueProgress> progress(String clusterId) {
-        return progress.find(clusterId);
+    public Optional<CoordinationState> coordination(String clusterId) {
+        return coordination.find(clusterId);
     }
 
     @Override
     public void initCatalogueId(String clusterId, String catalogueId) {
-        progress.putId(Request.change("progress.begin", clusterId), clusterId, null, catalogueId, Set.of());
+        coordination.putId(Request.change("progress.begin", clusterId), clusterId, null, catalogueId, Set.of());
     }
 
     @Override
-    public void putProgress(String clusterId, BrokerProgress of) {
-        progress.put(clusterId, of);
+    public void putBrokerRecord(String clusterId, BrokerRecord of) {
+        coordination.put(clusterId, of);
     }
 
     @Override
     public void putRegistration(String clusterId, int brokerId, BrokerRegistration registration) {
         Request request = Request.change("progress.presence", "broker " + brokerId + " of cluster " + clusterId);
-        progress.put(request, clusterId, brokerId, registration);
+        coordination.put(request, clusterId, brokerId, registration);
     }
 
     @Override
@@ -155,7 +155,7 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
 
     @Override
     public StoreAdministration administration() {
-        return new JdbcAdministration(database, clusters, progress, listing());
+        return new JdbcAdministration(database, clusters, coordination, listing());
     }
 
     @Override

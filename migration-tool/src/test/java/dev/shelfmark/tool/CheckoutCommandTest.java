@@ -40,7 +40,8 @@ final class CheckoutCommandTest {
     void checkout() throws IOException {
         root = directory.resolve("a checkout");
         commands = Files.createDirectories(directory.resolve("commands"));
-        for (String module : List.of("api/spi", "api/catalogue", "api/plugin", "jdbc-store", "dynamodb-store", "migration-tool", "bin")) {
+        for (String module : List.of(
+                "api/spi", "api/catalogue", "api/plugin", "jdbc-store", "dynamodb-store", "migration-tool", "bin")) {
             Files.createDirectories(root.resolve(module));
         }
         Files.createFile(root.resolve("pom.xml"));

@@ -8,9 +8,9 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
@@ -61,7 +61,7 @@ public final class MemoryStoreProvider implements StoreProvider {
     public volatile @Nullable StoreException failureOfHeartbeats;
 
     /** Whether a broker's progress cannot be read, until it is discarded. */
-    public volatile boolean hasUnreadableProgress;
+    public volatile boolean hasUnreadableCoordination;
     /** The states that clusters had whenever unreadable progress was discarded. */
     public final List<ClusterState> discardedIn = new CopyOnWriteArrayList<>();
     /** How far the store says that its clock is ahead of the command's. */
@@ -195,20 +195,20 @@ public final class MemoryStoreProvider implements StoreProvider {
         }
 
         @Override
-        public Optional<CatalogueProgress> progress(String clusterId) {
+        public Optional<CoordinationState> coordination(String clusterId) {
             onProgress.run();
-            if (hasUnreadableProgress) {
+            if (hasUnreadableCoordination) {
                 throw new StoreException.Corrupt("the row of broker 2 cannot be read", null);
             }
-            return super.progress(clusterId)
-                    .map(found -> new CatalogueProgress(
-                            found.catalogueId(), found.replaces(), found.brokers(), found.fence(), server));
+            return super.coordination(clusterId)
+                    .map(found -> new CoordinationState(
+                            found.catalogueId(), found.replaces(), found.brokers(), found.repairLock(), server));
         }
 
         @Override
-        public void discardUnreadableProgress(String clusterId) {
+        public void discardUnreadableCoordination(String clusterId) {
             discardedIn.add(cluster(clusterId).orElseThrow().state());
-            hasUnreadableProgress = false;
+            hasUnreadableCoordination = false;
         }
 
         @Override

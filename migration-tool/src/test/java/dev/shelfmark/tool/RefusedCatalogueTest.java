@@ -2,7 +2,7 @@ package dev.shelfmark.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Refusal;
@@ -49,7 +49,7 @@ final class RefusedCatalogueTest {
         BrokerStatus refusal = BrokerStatus.of("older")
                 .withClosure(
                         new Refusal(Refusal.Kind.OLDER_CATALOGUE, "older", Set.of(), "the database was rolled back"));
-        shell.store().putProgress(Shell.CLUSTER, new BrokerProgress(1, 0, refusal));
+        shell.store().putBrokerRecord(Shell.CLUSTER, new BrokerRecord(1, 0, refusal));
     }
 
     static Stream<String> commands() {

@@ -15,10 +15,10 @@ import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.time.Clock;
 import java.time.Duration;
@@ -170,9 +170,9 @@ class WatchedStore implements CatalogueStore {
     }
 
     @Override
-    public Optional<CatalogueProgress> progress(String clusterId) {
+    public Optional<CoordinationState> coordination(String clusterId) {
         ensureUp();
-        return reference.progress(clusterId);
+        return reference.coordination(clusterId);
     }
 
     @Override
@@ -182,9 +182,9 @@ class WatchedStore implements CatalogueStore {
     }
 
     @Override
-    public void putProgress(String clusterId, BrokerProgress progress) {
+    public void putBrokerRecord(String clusterId, BrokerRecord coordination) {
         ensureUp();
-        reference.putProgress(clusterId, progress);
+        reference.putBrokerRecord(clusterId, coordination);
     }
 
     @Override

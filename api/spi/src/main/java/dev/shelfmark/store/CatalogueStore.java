@@ -3,10 +3,10 @@ package dev.shelfmark.store;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.DatabaseServer;
 import java.time.Duration;
 import java.util.Optional;
@@ -117,7 +117,7 @@ public interface CatalogueStore extends AutoCloseable {
      * Returns a cluster's progress, or empty before {@link #initCatalogueId}. Sees every change that was acknowledged
      * before the call.
      */
-    Optional<CatalogueProgress> progress(String clusterId);
+    Optional<CoordinationState> coordination(String clusterId);
 
     /** Gives a cluster's catalogue an id. Changes nothing if it already has one. Idempotent. */
     void initCatalogueId(String clusterId, String catalogueId);
@@ -125,14 +125,14 @@ public interface CatalogueStore extends AutoCloseable {
     /**
      * Replaces a broker's counter and status, unless the stored counter is higher; then this changes nothing. A write
      * whose answer was lost may arrive after later ones, and must not undo them.
-     * Leaves the {@link BrokerProgress#registration} as it is. Idempotent.
+     * Leaves the {@link BrokerRecord#registration} as it is. Idempotent.
      *
      * @throws StoreException.OutcomeUnknown if the progress may have been written, or may be written shortly
      */
-    void putProgress(String clusterId, BrokerProgress progress);
+    void putBrokerRecord(String clusterId, BrokerRecord coordination);
 
     /**
-     * Replaces a broker's {@link BrokerProgress#registration} and nothing else. Idempotent.
+     * Replaces a broker's {@link BrokerRecord#registration} and nothing else. Idempotent.
      *
      * @throws StoreException.OutcomeUnknown if it may have been written, or may be written shortly
      */

@@ -220,7 +220,7 @@ final class ArchitectureTest {
 
     @Test
     void theToolsTasksAreIndependentOfEachOther() {
-        for (String task : Set.of("setup", "migrate", "repair")) {
+        for (String task : Set.of("migrate", "repair")) {
             noClasses()
                     .that()
                     .resideInAPackage("dev.shelfmark.tool." + task + "..")
@@ -236,7 +236,14 @@ final class ArchitectureTest {
 
     @Test
     void theToolsSharedPackagesUseOnlyThoseBelowThem() {
-        List<String> upwards = Stream.of("failure", "console", "kafka", "cluster", "cli", "reader", "bucket")
+        List<String> upwards = Stream.of(
+                        "support.failure",
+                        "support.console",
+                        "support.kafka",
+                        "support.cluster",
+                        "support.cli",
+                        "storage.reader",
+                        "storage.bucket")
                 .map(name -> "dev.shelfmark.tool." + name + "..")
                 .toList();
         for (int layer = 0; layer < upwards.size(); layer++) {

@@ -2,12 +2,12 @@ package dev.shelfmark.compat;
 
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.tool.support.cli.PartitionFilter;
-import dev.shelfmark.tool.support.cli.ToolContext;
-import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.repair.CheckOptions;
 import dev.shelfmark.tool.repair.ConsistencyChecker;
 import dev.shelfmark.tool.repair.Finding;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.time.Clock;

@@ -3,9 +3,9 @@ package dev.shelfmark.simulation;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.DatabaseServer;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,8 +59,8 @@ final class Database {
         return oldPrimary;
     }
 
-    CatalogueProgress progress() {
-        return primary.progress(CLUSTER).orElseThrow();
+    CoordinationState coordination() {
+        return primary.coordination(CLUSTER).orElseThrow();
     }
 
     boolean isUp() {

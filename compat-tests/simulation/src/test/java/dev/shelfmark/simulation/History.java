@@ -182,7 +182,7 @@ final class History {
         long limitNanos = loop.nanoTime() + MAX_FAULT_TIME.toNanos();
         do {
             if (loop.nanoTime() > limitNanos) {
-                throw new AssertionError("the faults do not end: " + database.progress());
+                throw new AssertionError("the faults do not end: " + database.coordination());
             }
             database.causePendingFault();
             loop.runFor(Duration.ofNanos(Math.max(0, faultsEndAtNanos - loop.nanoTime()) + 1_000));
@@ -346,13 +346,13 @@ final class History {
             return;
         }
         if (Collections.disjoint(caused, MAY_NEED_A_REPAIR)) {
-            throw new AssertionError(stalled + " have not healed by themselves: " + database.progress());
+            throw new AssertionError(stalled + " have not healed by themselves: " + database.coordination());
         }
         neededRepair = true;
         operator.repairQuarantinedPartitions();
         stalled = stalledPartitions();
         if (!stalled.isEmpty()) {
-            throw new AssertionError(stalled + " still wait after a repair: " + database.progress());
+            throw new AssertionError(stalled + " still wait after a repair: " + database.coordination());
         }
     }
 

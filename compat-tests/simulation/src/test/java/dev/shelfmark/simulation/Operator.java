@@ -41,7 +41,7 @@ final class Operator {
 
     /** Returns what {@code shelfmark state} shows of a partition. */
     List<Quarantine> quarantinesOf(Partition partition) {
-        return database.progress().statuses().values().stream()
+        return database.coordination().statuses().values().stream()
                 .flatMap(status -> status.quarantine().partitions().stream())
                 .filter(named -> named.key().equals(partition.key()))
                 .map(QuarantinedPartition::quarantine)

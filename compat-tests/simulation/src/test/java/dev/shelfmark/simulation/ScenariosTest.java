@@ -3,7 +3,7 @@ package dev.shelfmark.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.Quarantine;
@@ -211,7 +211,7 @@ class ScenariosTest {
     void aFullNotice() {
         BrokerStatus full = BrokerStatus.of("first").withQuarantine(new QuarantineNotice(List.of(), 333, 0));
         database.primary().write(loop.nanoTime(), store -> {
-            store.putProgress(Database.CLUSTER, new BrokerProgress(4, 0, full));
+            store.putBrokerRecord(Database.CLUSTER, new BrokerRecord(4, 0, full));
             return true;
         });
 
@@ -490,7 +490,7 @@ class ScenariosTest {
     void aBrokerIsLongGone() {
         cluster.kill(cluster.process(3));
         loop.runFor(Duration.ofMinutes(7));
-        assertThat(database.progress().brokers())
+        assertThat(database.coordination().brokers())
                 .extracting(broker -> broker.registration().isRunning())
                 .containsExactly(true, true, false);
         database.address = "another-name";
@@ -563,7 +563,7 @@ class ScenariosTest {
         BrokerProcess misled = new BrokerProcess(1, stranger.disk, database, loop);
         assertAllTiering();
         assertThat(misled.plugin.isReady(ledBy(1).id)).isFalse();
-        BrokerRegistration registration = database.progress().broker(1).registration();
+        BrokerRegistration registration = database.coordination().broker(1).registration();
         assertThat(Objects.requireNonNull(registration.refusal()).refusal().kind())
                 .isEqualTo(Refusal.Kind.STRANGER);
     }

@@ -3,7 +3,7 @@ package dev.shelfmark.simulation;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreListener;
-import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.time.Instant;
@@ -40,10 +40,10 @@ final class Server {
         return change.apply(store);
     }
 
-    Optional<CatalogueProgress> progress(String clusterId) {
-        return store.progress(clusterId)
-                .map(found -> new CatalogueProgress(
-                        found.catalogueId(), found.replaces(), found.brokers(), found.fence(), identity));
+    Optional<CoordinationState> coordination(String clusterId) {
+        return store.coordination(clusterId)
+                .map(found -> new CoordinationState(
+                        found.catalogueId(), found.replaces(), found.brokers(), found.repairLock(), identity));
     }
 
     /** Returns a server that has this one's writes up to a time. */

@@ -11,10 +11,10 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.CoordinationState;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -135,10 +135,10 @@ final class SimulatedStore implements CatalogueStore {
     }
 
     @Override
-    public Optional<CatalogueProgress> progress(String clusterId) {
+    public Optional<CoordinationState> coordination(String clusterId) {
         Server server = connect();
         requireSameAsLast(server);
-        return server.progress(clusterId);
+        return server.coordination(clusterId);
     }
 
     @Override
@@ -147,9 +147,9 @@ final class SimulatedStore implements CatalogueStore {
     }
 
     @Override
-    public void putProgress(String clusterId, BrokerProgress progress) {
+    public void putBrokerRecord(String clusterId, BrokerRecord coordination) {
 
-        update(store -> store.putProgress(clusterId, progress));
+        update(store -> store.putBrokerRecord(clusterId, coordination));
     }
 
     @Override

@@ -22,8 +22,8 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * shelfmark                            schema                   the version of this layout
  * clusters                             <cluster id>             ClusterRecord
  * brokers#<cluster id>                 <broker id>, ten digits  BrokerHeartbeat
- * progress#<cluster id>                CATALOGUE                the catalogue's id, and the RepairFence
- * progress#<cluster id>                <broker id>, ten digits  BrokerProgress
+ * progress#<cluster id>                CATALOGUE                the catalogue's id, and the RepairLock
+ * progress#<cluster id>                <broker id>, ten digits  BrokerRecord
  * progress#<cluster id>                PRESENCE#<broker id>     BrokerRegistration
  * registry#<cluster id>                <topic id>-0000000007    that a partition exists, so listings need no scan
  * import#<cluster id>                  CLAIM                    who imports, and until when
@@ -96,7 +96,7 @@ public final class ItemKeys {
     public static final List<String> WRITTEN_BY_BROKERS =
             List.of("brokers#*", "history#*", "partition#*", PROBE, "progress#*", "registry#*");
 
-    public static final String FENCE_REVISION = "fenceRevision";
+    public static final String FENCE_REVISION = "lockRevision";
     public static final String FENCE_PARTITIONS = "fencePartitions";
 
     /** Sorts after the {@code #} that follows the start offset in a position. */

@@ -96,11 +96,11 @@ final class BulkStep {
         deleteSegments(loads);
         copySegments(loads);
         raiseHighestOffsets(loads);
-        putProgress(loads.stream().filter(checkpointed.negate()).toList());
+        putBrokerRecord(loads.stream().filter(checkpointed.negate()).toList());
         return LoadResult.LOADED;
     }
 
-    private void putProgress(List<PartitionLoad> loads) {
+    private void putBrokerRecord(List<PartitionLoad> loads) {
         if (loads.isEmpty()) {
             return;
         }

@@ -15,7 +15,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -78,9 +78,9 @@ final class ReplicationTest {
                 owner.putCluster(new ClusterRecord(cluster, ClusterState.IMPORTING, 1, Instant.EPOCH, "test", ""));
                 standby(database, "ghost");
 
-                BrokerProgress progress = new BrokerProgress(1, 1, BrokerStatus.NONE);
+                BrokerRecord coordination = new BrokerRecord(1, 1, BrokerStatus.NONE);
                 List<Throwable> ends = Arrays.asList(
-                        cancelled(database, () -> counting.putProgress(cluster, progress)),
+                        cancelled(database, () -> counting.putBrokerRecord(cluster, coordination)),
                         cancelled(database, () -> loader.checkpoint(0, new BulkLoader.Checkpoint("topic", 1))),
                         ended(database, "pg_terminate_backend", () -> Fixtures.commit(committing, key, 0)));
                 Throwable readBack = cancelled(database, () -> head(committing));

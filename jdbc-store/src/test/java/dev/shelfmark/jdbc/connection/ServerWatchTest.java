@@ -31,7 +31,7 @@ final class ServerWatchTest {
 
     private static DatabaseServer serverOf(CatalogueStore store) {
         store.initCatalogueId(CLUSTER, "id");
-        return store.progress(CLUSTER).orElseThrow().server();
+        return store.coordination(CLUSTER).orElseThrow().server();
     }
 
     private static DatabaseServer serverOf(TestDatabase database, String... settings) {
@@ -122,6 +122,6 @@ final class ServerWatchTest {
     private static DatabaseServer awaitServer(CatalogueStore store) {
         return await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptionsInstanceOf(StoreException.Unavailable.class)
-                .until(() -> store.progress(CLUSTER).orElseThrow().server(), server -> true);
+                .until(() -> store.coordination(CLUSTER).orElseThrow().server(), server -> true);
     }
 }

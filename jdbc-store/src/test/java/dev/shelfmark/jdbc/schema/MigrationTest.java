@@ -13,7 +13,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.CatalogueCondition;
@@ -119,15 +119,14 @@ final class MigrationTest {
             store.initCatalogueId("c", "first");
 
             assertThat(store.cluster("c").orElseThrow().condition()).isEqualTo(CatalogueCondition.REPLACED);
-            BrokerProgress broker = store.progress("c").orElseThrow().broker(1);
+            BrokerRecord broker = store.coordination("c").orElseThrow().broker(1);
             assertThat(broker.status().closedBecause()).isPresent();
             assertThat(broker.registration()).isEqualTo(BrokerRegistration.stopped(""));
 
-            BrokerProgress next =
-                    new BrokerProgress(1, 6, BrokerStatus.of("first"), BrokerRegistration.running("p", "d"));
-            store.putProgress("c", next);
+            BrokerRecord next = new BrokerRecord(1, 6, BrokerStatus.of("first"), BrokerRegistration.running("p", "d"));
+            store.putBrokerRecord("c", next);
             store.putRegistration("c", 1, next.registration());
-            assertThat(store.progress("c").orElseThrow().broker(1)).isEqualTo(next);
+            assertThat(store.coordination("c").orElseThrow().broker(1)).isEqualTo(next);
         }
     }
 

@@ -2,6 +2,8 @@ package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PacedListing;
+import dev.shelfmark.tool.audit.Statement.Subject;
+import dev.shelfmark.tool.audit.TopicExplanation.Preview;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.SelectionOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
@@ -10,8 +12,6 @@ import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.OutputOption;
-import dev.shelfmark.tool.audit.Statement.Subject;
-import dev.shelfmark.tool.audit.TopicExplanation.Preview;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
 import java.time.Instant;

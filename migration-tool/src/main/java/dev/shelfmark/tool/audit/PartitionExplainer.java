@@ -2,15 +2,15 @@ package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.audit.Statement.Situation;
+import dev.shelfmark.tool.repair.FindingType;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.cluster.UploadProgress.Stall;
 import dev.shelfmark.tool.support.console.Formats;
-import dev.shelfmark.tool.audit.Statement.Situation;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
-import dev.shelfmark.tool.repair.FindingType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.audit;
 
-import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.audit.Statement.Situation;
+import dev.shelfmark.tool.support.console.Formats;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.audit.Statement.Situation;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.time.Instant;
 

@@ -40,11 +40,12 @@ final class Cutover implements Switchover.Work {
     }
 
     private boolean skips(MetadataRecord unreadable) {
-        if (!Fence.is(unreadable)) {
+        if (!CutoverMarker.is(unreadable)) {
             return garbage.contains(unreadable.partition() + ":" + unreadable.offset());
         }
         if (run.record().state() != ClusterState.DRAINING_TO_READY) {
-            throw CommandException.refused(Fence.outdatedTopic(run.clusterId).text());
+            throw CommandException.refused(
+                    CutoverMarker.outdatedTopic(run.clusterId).text());
         }
         fenced = true;
         return true;
@@ -93,13 +94,13 @@ final class Cutover implements Switchover.Work {
         boolean before = fenced;
         fenced = true;
         try {
-            Fence.put(run);
+            CutoverMarker.put(run);
         } catch (CommandException e) {
             // After any other failure, some partitions may have the record.
             fenced = before || !(e.getCause() instanceof AuthorizationException);
             throw e;
         }
-        run.progress.line(Fence.IN_PLACE);
+        run.progress.line(CutoverMarker.IN_PLACE);
         // Kafka's manager acknowledges only what it has read back. So this finds all that anybody has acknowledged,
         // even a broker that the controller did not list.
         MetadataTopic imported;
@@ -126,7 +127,7 @@ final class Cutover implements Switchover.Work {
 
     @Override
     public boolean reversible() {
-        return !fenced && !(resumed && Fence.count(run) > 0);
+        return !fenced && !(resumed && CutoverMarker.count(run) > 0);
     }
 
     @Override

@@ -1,12 +1,12 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.tool.migrate.Obstacle.Kind;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.ClusterLayout.Partition;
 import dev.shelfmark.tool.support.kafka.ClusterLayout.Topic;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
-import dev.shelfmark.tool.migrate.Obstacle.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

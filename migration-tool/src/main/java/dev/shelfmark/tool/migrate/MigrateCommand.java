@@ -155,10 +155,10 @@ public final class MigrateCommand extends ToolCommand {
 
     private void checkFence(Migration run) {
         run.createTopicIfAsked();
-        if (Fence.count(run) < run.topic().partitions().size()) {
+        if (CutoverMarker.count(run) < run.topic().partitions().size()) {
             run.move(ClusterState.READY, "shelfmark migrate: fencing the topic");
-            Fence.put(run);
+            CutoverMarker.put(run);
         }
-        progress().line(Fence.IN_PLACE);
+        progress().line(CutoverMarker.IN_PLACE);
     }
 }

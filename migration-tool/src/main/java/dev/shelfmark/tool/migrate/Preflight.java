@@ -6,10 +6,10 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
+import dev.shelfmark.tool.migrate.Obstacle.Kind;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
-import dev.shelfmark.tool.migrate.Obstacle.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -148,8 +148,8 @@ final class Preflight {
             found.add(wrongState.get());
         } else if (goal == Goal.ROLLBACK) {
             run.missingOffsets(() -> {}).ifPresent(found::add);
-        } else if (goal != Goal.FENCE && !isCuttingOver(record) && Fence.count(run) > 0) {
-            found.add(Fence.outdatedTopic(run.clusterId));
+        } else if (goal != Goal.FENCE && !isCuttingOver(record) && CutoverMarker.count(run) > 0) {
+            found.add(CutoverMarker.outdatedTopic(run.clusterId));
         }
     }
 

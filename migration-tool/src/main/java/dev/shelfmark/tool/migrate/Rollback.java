@@ -51,7 +51,7 @@ final class Rollback implements Switchover.Work {
 
     /** Writes the catalogue to the topic while brokers change it. Takes as long as it needs. */
     static Rollback prepare(Migration run) {
-        Rollback work = new Rollback(run, Fence.put(run));
+        Rollback work = new Rollback(run, CutoverMarker.put(run));
         run.progress.line("writing the catalogue to the topic");
         work.exportAndCompare(work.verification());
         // The second pass writes what came during the first, and shows differences early.
@@ -69,7 +69,7 @@ final class Rollback implements Switchover.Work {
     /** Commands look for the fence at the end of each partition, where the export now is. */
     @Override
     public void postpone() {
-        Fence.put(run);
+        CutoverMarker.put(run);
     }
 
     @Override

@@ -61,7 +61,7 @@ public final class RollbackCommand extends ToolCommand {
         run.move(ClusterState.READY, "shelfmark rollback: preparing");
         if (run.topic().records() == 0) {
             // Brokers are restarted next. One that got Kafka's manager too early would find nothing tiered.
-            Fence.put(run);
+            CutoverMarker.put(run);
         }
         if (options.createTopic != null) {
             Preflight.requireAclsOnNewTopic(run);
@@ -79,13 +79,13 @@ public final class RollbackCommand extends ToolCommand {
     private void undo(Migration run) {
         progress().line(Migration.describe(run.record()) + ": undoing that rollback, and starting again");
         run.move(ClusterState.DRAINING_TO_BRIDGED, "shelfmark rollback: undoing an interrupted run");
-        Fence.put(run);
+        CutoverMarker.put(run);
         run.move(ClusterState.READY, "shelfmark rollback: an interrupted run was undone");
     }
 
     private void confirmTopic(Migration run) {
         String state = Migration.describe(run.record());
-        if (Fence.count(run) > 0) {
+        if (CutoverMarker.count(run) > 0) {
             throw CommandException.refused(
                     state + ", but its topic is marked as out of date: this database is an older copy. "
                             + Migration.RECOVERY);

@@ -48,7 +48,7 @@ public final class TrialImport {
     }
 
     private boolean skip(MetadataRecord record) {
-        if (Fence.is(record)) {
+        if (CutoverMarker.is(record)) {
             throw alreadyMigrated();
         }
         if (unreadable.size() < NAMED_RECORDS) {
@@ -81,7 +81,7 @@ public final class TrialImport {
         if (!fatal.isEmpty()) {
             throw fatal.get(0).toFailure(fatal.stream().map(Obstacle::text).collect(Collectors.joining(". Also, ")));
         }
-        if (Fence.count(run) > 0) {
+        if (CutoverMarker.count(run) > 0) {
             throw alreadyMigrated();
         }
         return found;

@@ -1,12 +1,12 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.check.data.DataCheck;
+import dev.shelfmark.tool.check.data.ReadDataOptions;
+import dev.shelfmark.tool.storage.reader.PluginOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.ExitCode;
-import dev.shelfmark.tool.storage.reader.PluginOptions;
-import dev.shelfmark.tool.check.data.DataCheck;
-import dev.shelfmark.tool.check.data.ReadDataOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;

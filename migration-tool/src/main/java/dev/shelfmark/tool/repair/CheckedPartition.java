@@ -17,7 +17,7 @@ record CheckedPartition(
         Finding.Place place, List<Finding> findings, Set<CheckSummary.Omission> omissions, long newestVersion) {
 
     /** Returns the entry that keeps brokers away from the partition. A recounted head does not end it. */
-    QuarantinedPartition toFenceEntry() {
+    QuarantinedPartition toLockEntry() {
         return new QuarantinedPartition(
                 place.key(), place.topic(), Quarantine.underRepair(Generations.firstVersionAfter(newestVersion)));
     }

@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.repair;
 
+import dev.shelfmark.tool.repair.FindingType.Remedy;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.repair.FindingType.Remedy;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;

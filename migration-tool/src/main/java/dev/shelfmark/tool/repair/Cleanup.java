@@ -1,13 +1,13 @@
 package dev.shelfmark.tool.repair;
 
+import dev.shelfmark.tool.repair.CheckSummary.Unexamined;
+import dev.shelfmark.tool.repair.FindingType.Remedy;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
-import dev.shelfmark.tool.repair.CheckSummary.Unexamined;
-import dev.shelfmark.tool.repair.FindingType.Remedy;
 import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;

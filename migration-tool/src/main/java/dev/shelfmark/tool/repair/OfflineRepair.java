@@ -5,6 +5,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
+import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.Coverage;
@@ -13,7 +14,6 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +75,7 @@ record OfflineRepair(
             recovery.open(
                     checker.refusals(),
                     unproved,
-                    new PartitionFence(checker.sources().administration(), brokers, brokerWait));
+                    new PartitionLocker(checker.sources().administration(), brokers, brokerWait));
         }
         session.print("cluster " + clusterId() + " is ready: brokers use the catalogue within seconds");
         if (brokers.hasMetadataTopic()) {
@@ -133,7 +133,7 @@ record OfflineRepair(
     private List<QuarantinedPartition> quarantinesOf(Set<PartitionKey> leaderless) {
         List<QuarantinedPartition> entries = new ArrayList<>();
         if (!leaderless.isEmpty()) {
-            checker.checkEach(CheckScope.fenced(leaderless), partition -> entries.add(partition.toFenceEntry()));
+            checker.checkEach(CheckScope.fenced(leaderless), partition -> entries.add(partition.toLockEntry()));
         }
         return entries;
     }

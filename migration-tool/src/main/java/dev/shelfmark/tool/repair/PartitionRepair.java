@@ -35,7 +35,7 @@ final class PartitionRepair implements Repair {
     private final ConsistencyChecker checker;
     private final RepairPolicy policy;
     private final BrokerWait brokerWait;
-    private final PartitionFence fence;
+    private final PartitionLocker fence;
     private final QuarantineStatus atStart;
     private final Set<PartitionKey> damaged;
 
@@ -60,7 +60,7 @@ final class PartitionRepair implements Repair {
         this.brokerWait = brokerWait;
         this.damaged = damaged;
         this.atStart = checker.topics().quarantineStatus();
-        this.fence = new PartitionFence(
+        this.fence = new PartitionLocker(
                 checker.sources().administration(),
                 Objects.requireNonNull(checker.sources().brokers()),
                 brokerWait);
@@ -207,7 +207,7 @@ final class PartitionRepair implements Repair {
 
     private void putIntoFence(List<CheckedPartition> partitions) {
         List<QuarantinedPartition> entries =
-                partitions.stream().map(CheckedPartition::toFenceEntry).toList();
+                partitions.stream().map(CheckedPartition::toLockEntry).toList();
         long revision = fence.add(entries);
         session.print("brokers keep away from " + Formats.count(entries.size(), "partition")
                 + " until they are repaired, and continue with all others");

@@ -5,9 +5,9 @@ import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.CatalogueCondition;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
@@ -58,7 +58,7 @@ final class Recovery implements AutoCloseable {
             cluster = records.move(
                     cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
             // Not before: only this recovery's proof can stand in for the closures and quarantines that go.
-            administration.discardUnreadableProgress(clusterId);
+            administration.discardUnreadableCoordination(clusterId);
             server = readServer();
         } catch (RuntimeException e) {
             close();
@@ -99,7 +99,7 @@ final class Recovery implements AutoCloseable {
     }
 
     private Optional<DatabaseServer> readServer() {
-        return administration.progress(cluster.clusterId()).map(CatalogueProgress::server);
+        return administration.coordination(cluster.clusterId()).map(CoordinationState::server);
     }
 
     /** Records that the catalogue agrees with the bucket, and leaves it closed. */
@@ -114,12 +114,12 @@ final class Recovery implements AutoCloseable {
      *
      * @param unproved the partitions that stay quarantined. From here on only the fence keeps brokers away from them
      */
-    void open(Refusals refusals, List<QuarantinedPartition> unproved, PartitionFence fence) {
+    void open(Refusals refusals, List<QuarantinedPartition> unproved, PartitionLocker fence) {
         writeBarrier();
-        Optional<CatalogueProgress> progress = administration.progress(cluster.clusterId());
+        Optional<CoordinationState> coordination = administration.coordination(cluster.clusterId());
         // A catalogue that no broker has used needs an id only for a fence.
-        if (progress.isPresent() || !unproved.isEmpty()) {
-            replaceId(progress, refusals);
+        if (coordination.isPresent() || !unproved.isEmpty()) {
+            replaceId(coordination, refusals);
         }
         if (!unproved.isEmpty()) {
             fence.add(unproved);
@@ -128,11 +128,11 @@ final class Recovery implements AutoCloseable {
         cluster = records.move(cluster, ClusterState.READY, CatalogueCondition.RECONCILED, RECONCILED_NOTE);
     }
 
-    private void replaceId(Optional<CatalogueProgress> progress, Refusals refusals) {
-        Optional<String> current = progress.map(CatalogueProgress::catalogueId);
+    private void replaceId(Optional<CoordinationState> coordination, Refusals refusals) {
+        Optional<String> current = coordination.map(CoordinationState::catalogueId);
         Set<String> replaced = new TreeSet<>(refusals.seenIds());
         current.ifPresent(replaced::add);
-        progress.map(CatalogueProgress::replaces).ifPresent(replaced::addAll);
+        coordination.map(CoordinationState::replaces).ifPresent(replaced::addAll);
         if (!administration.replaceCatalogueId(
                 cluster.clusterId(), current, TextualId.of(UUID.randomUUID()), replaced)) {
             throw claim.takenOver();

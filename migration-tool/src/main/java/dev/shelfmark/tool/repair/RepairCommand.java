@@ -1,10 +1,10 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
-import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -105,9 +105,9 @@ public final class RepairCommand extends ToolCommand {
     /** A process from elsewhere may refuse the catalogue under a broker's id. The real broker says so with its next poll. */
     private static void awaitIdentityOfRefusingProcess(
             CheckSession session, ConsistencyChecker checker, BrokerWait brokerWait) {
-        if (checker.state() == ClusterState.READY && checker.refusals().mayBeFromStranger()) {
+        if (checker.state() == ClusterState.READY && checker.refusals().mayBeFromUnregisteredProcess()) {
             session.print("waiting to see whether the process that refuses the catalogue is one of the brokers");
-            boolean unused = brokerWait.until(() -> !checker.refusals().mayBeFromStranger());
+            boolean unused = brokerWait.until(() -> !checker.refusals().mayBeFromUnregisteredProcess());
         }
     }
 

@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.cluster.Quarantine;
+import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.console.Formats;
-import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

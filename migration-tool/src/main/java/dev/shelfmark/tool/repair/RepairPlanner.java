@@ -2,9 +2,9 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;

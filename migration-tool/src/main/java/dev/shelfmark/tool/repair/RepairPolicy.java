@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.repair.FindingType.Remedy;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

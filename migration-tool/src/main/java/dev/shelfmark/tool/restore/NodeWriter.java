@@ -1,11 +1,11 @@
 package dev.shelfmark.tool.restore;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.shelfmark.tool.storage.reader.StoragePlugin;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.failure.FileErrors;
-import dev.shelfmark.tool.storage.reader.StoragePlugin;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.restore;
 
-import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.restore.topic.RestoreTopicCommand;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 

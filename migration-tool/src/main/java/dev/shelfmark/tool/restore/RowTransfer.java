@@ -16,11 +16,12 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.storage.reader.Lineage;
 import dev.shelfmark.tool.support.cli.StoreHandle;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.Workers;
@@ -32,7 +33,6 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
-import dev.shelfmark.tool.storage.reader.Lineage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -121,7 +121,7 @@ final class RowTransfer {
 
     /** Asks each broker that did not shut down whether it is running, and fails if one answers within this time. */
     void requireSilence(String clusterId, Duration silence) {
-        List<BrokerProgress> asked = present(clusterId);
+        List<BrokerRecord> asked = present(clusterId);
         if (asked.isEmpty()) {
             return;
         }
@@ -133,7 +133,7 @@ final class RowTransfer {
         do {
             LockSupport.parkNanos(ASK_EVERY.toNanos());
             context.requireRunning();
-            for (BrokerProgress broker : present(clusterId)) {
+            for (BrokerRecord broker : present(clusterId)) {
                 if (!broker.registration().isAsked()) {
                     throw CommandException.refused(
                             "cluster " + clusterId + " is still running: broker " + broker.brokerId()
@@ -144,8 +144,8 @@ final class RowTransfer {
         } while (!deadline.passed());
     }
 
-    private List<BrokerProgress> present(String clusterId) {
-        return store.progress(clusterId).stream()
+    private List<BrokerRecord> present(String clusterId) {
+        return store.coordination(clusterId).stream()
                 .flatMap(found -> found.brokers().stream())
                 .filter(broker -> broker.registration().state() != BrokerRegistration.State.NONE)
                 .toList();

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Refusal;
@@ -247,7 +247,7 @@ class RollbackCommandTest extends MigratingCluster {
         var notice = BrokerStatus.of("older")
                 .withClosure(
                         new Refusal(Refusal.Kind.OLDER_CATALOGUE, "older", Set.of(), "the database was rolled back"));
-        shell.store().putProgress(Shell.CLUSTER, new BrokerProgress(3, 0, notice));
+        shell.store().putBrokerRecord(Shell.CLUSTER, new BrokerRecord(3, 0, notice));
 
         assertThat(rollback().exits(1).err()).contains("was rolled back", "shelfmark repair --bucket");
         assertThat(migrate().exits(1).err()).contains("was rolled back", "shelfmark repair --bucket");

@@ -8,18 +8,18 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.Refusal;
-import dev.shelfmark.store.cluster.RepairFence;
+import dev.shelfmark.store.cluster.RepairLock;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
@@ -70,8 +70,8 @@ final class PartitionRepairTest extends TieredCluster {
         return super.offline(command + " --rows-per-second 1e9");
     }
 
-    private CatalogueProgress progress() {
-        return shell.store().progress(Shell.CLUSTER).orElseThrow();
+    private CoordinationState coordination() {
+        return shell.store().coordination(Shell.CLUSTER).orElseThrow();
     }
 
     private long version(PartitionKey key) {
@@ -80,15 +80,15 @@ final class PartitionRepairTest extends TieredCluster {
 
     /** Broker 1 reads the fence, and writes its notice. */
     private void poll() {
-        RepairFence fence = progress().fence();
-        assertThat(fence.partitions()).hasSizeLessThanOrEqualTo(QuarantineNotice.MAX_NAMED);
-        fence.partitions().forEach(partition -> everFenced.add(partition.key()));
+        RepairLock repairLock = coordination().repairLock();
+        assertThat(repairLock.partitions()).hasSizeLessThanOrEqualTo(QuarantineNotice.MAX_NAMED);
+        repairLock.partitions().forEach(partition -> everFenced.add(partition.key()));
         refused.removeIf(partition -> partition.quarantine().endsAt(version(partition.key())));
         int named = Math.min(refused.size(), QuarantineNotice.MAX_NAMED);
         QuarantineNotice notice =
-                new QuarantineNotice(refused.subList(0, named), refused.size() - named, fence.revision());
+                new QuarantineNotice(refused.subList(0, named), refused.size() - named, repairLock.revision());
         BrokerStatus status = BrokerStatus.of(ID).withQuarantine(notice);
-        shell.store().putProgress(Shell.CLUSTER, new BrokerProgress(1, 0, status));
+        shell.store().putBrokerRecord(Shell.CLUSTER, new BrokerRecord(1, 0, status));
     }
 
     private void quarantine(AuditFixture partition, Quarantine why) {
@@ -126,7 +126,7 @@ final class PartitionRepairTest extends TieredCluster {
                     .contains("its leader cannot replay", "shelfmark repair");
         }
         assertThat(repair("").exits(0).err()).contains("would repair 3", "keep away from 1 partition");
-        assertThat(progress().fence()).isEqualTo(RepairFence.NONE);
+        assertThat(coordination().repairLock()).isEqualTo(RepairLock.NONE);
 
         assertThat(repair(" --yes --output json").exits(0).out()).containsOnlyOnce("QUARANTINED");
 
@@ -134,7 +134,7 @@ final class PartitionRepairTest extends TieredCluster {
         assertThat(Stream.of(revived, lost).map(this::state))
                 .containsExactly(DELETE_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
         assertThat(everFenced).containsExactly(orders.key());
-        assertThat(progress().fence().partitions()).isEmpty();
+        assertThat(coordination().repairLock().partitions()).isEmpty();
         assertThat(shell.store().cluster(Shell.CLUSTER).orElseThrow().revision())
                 .isEqualTo(1);
         check("").exits(0);
@@ -166,7 +166,7 @@ final class PartitionRepairTest extends TieredCluster {
         localStart(300);
 
         assertThat(repair(" --yes").exits(1).err()).contains("orders-7 is left as it is", LOSE);
-        assertThat(progress().fence()).isEqualTo(RepairFence.NONE);
+        assertThat(coordination().repairLock()).isEqualTo(RepairLock.NONE);
 
         upload(segment(200, 299));
         repair(" --yes").exits(0);
@@ -178,7 +178,7 @@ final class PartitionRepairTest extends TieredCluster {
     void aRunThatWasStoppedLeavesThePartitionToTheNext() {
         upload(segment(100, 199));
         shell.brokers.onRegistered =
-                () -> shell.stopped = !progress().fence().partitions().isEmpty();
+                () -> shell.stopped = !coordination().repairLock().partitions().isEmpty();
         repair(" --yes").exits(1);
         shell.stopped = false;
         shell.brokers.onRegistered = this::poll;
@@ -302,7 +302,7 @@ final class PartitionRepairTest extends TieredCluster {
                 .putRegistration(
                         Shell.CLUSTER,
                         broker,
-                        progress().broker(broker).registration().withRefusal(notice));
+                        coordination().broker(broker).registration().withRefusal(notice));
     }
 
     @Test
@@ -313,12 +313,12 @@ final class PartitionRepairTest extends TieredCluster {
         assertThat(kinds()).containsExactly("CLOSED_BROKER", "CLOSED_BROKER");
         assertThat(check("").out()).contains("7@staging", "7@laptop");
         repair(" --yes").exits(0);
-        assertThat(progress().catalogueId()).isEqualTo(ID);
+        assertThat(coordination().catalogueId()).isEqualTo(ID);
 
         shell.brokers.registered.put(2, true);
         refuseAlone(2, Refusal.Kind.OTHER_CATALOGUE, "production");
         repair(" --yes").exits(0);
-        assertThat(progress().replaces()).containsExactlyInAnyOrder(ID, "production");
+        assertThat(coordination().replaces()).containsExactlyInAnyOrder(ID, "production");
     }
 
     @Test
@@ -333,7 +333,7 @@ final class PartitionRepairTest extends TieredCluster {
 
         offline("repair --yes" + BROKERS).exits(0);
 
-        assertThat(progress().catalogueId()).isEqualTo(ID);
+        assertThat(coordination().catalogueId()).isEqualTo(ID);
     }
 
     @Test

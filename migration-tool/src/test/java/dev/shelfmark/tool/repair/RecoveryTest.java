@@ -88,7 +88,7 @@ final class RecoveryTest extends TieredCluster {
         follow("## The database is older, or lost");
 
         assertThat(state()).isEqualTo(ClusterState.READY);
-        assertThat(shell.store().progress(Shell.CLUSTER).orElseThrow().replaces())
+        assertThat(shell.store().coordination(Shell.CLUSTER).orElseThrow().replaces())
                 .containsExactlyInAnyOrder("found", "seen");
         assertThat(Stream.of(expired, halfDeleted, begun, newer).map(this::state))
                 .containsExactly(
@@ -389,7 +389,7 @@ final class RecoveryTest extends TieredCluster {
                         .exits(1)
                         .err())
                 .contains("NOT_COVERED");
-        assertThat(shell.store().progress(Shell.CLUSTER).orElseThrow().catalogueId())
+        assertThat(shell.store().coordination(Shell.CLUSTER).orElseThrow().catalogueId())
                 .isEqualTo("found");
 
         row(segment(0, 99));
@@ -494,7 +494,11 @@ final class RecoveryTest extends TieredCluster {
         upload(segment(0, 99));
         leaderless("scratch");
         shell.provider.onProgress = () -> {
-            if (!shell.store().progress(Shell.CLUSTER).orElseThrow().replaces().isEmpty()) {
+            if (!shell.store()
+                    .coordination(Shell.CLUSTER)
+                    .orElseThrow()
+                    .replaces()
+                    .isEmpty()) {
                 throw new StoreException.AccessDenied("the right is gone", null);
             }
         };

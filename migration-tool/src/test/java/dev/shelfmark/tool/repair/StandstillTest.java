@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.guard.Verdict;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -162,7 +162,7 @@ final class StandstillTest extends TieredCluster {
                         "a broker's row cannot be read",
                         FindingType.REFUSED_BY_BROKER,
                         "cannot be read",
-                        test -> test.shell.provider.hasUnreadableProgress = true));
+                        test -> test.shell.provider.hasUnreadableCoordination = true));
     }
 
     @ParameterizedTest
@@ -247,7 +247,7 @@ final class StandstillTest extends TieredCluster {
     }
 
     private void report(int broker, BrokerStatus status) {
-        shell.store().putProgress(Shell.CLUSTER, new BrokerProgress(broker, 0, status));
+        shell.store().putBrokerRecord(Shell.CLUSTER, new BrokerRecord(broker, 0, status));
     }
 
     private void bridgeHeartbeat(@Nullable ClusterState acknowledged, String waitingFor) {

@@ -7,7 +7,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -189,7 +189,7 @@ abstract class TieredCluster {
         BrokerStatus regression = BrokerStatus.of("found")
                 .withClosure(new Refusal(
                         Refusal.Kind.OLDER_CATALOGUE, "found", Set.of("seen"), "the database was rolled back"));
-        shell.store().putProgress(Shell.CLUSTER, new BrokerProgress(1, 0, regression));
+        shell.store().putBrokerRecord(Shell.CLUSTER, new BrokerRecord(1, 0, regression));
     }
 
     void heartbeat(int broker, long revision) {

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.storage.reader.DirectoryPlugin;
 import dev.shelfmark.tool.storage.reader.StoragePlugin;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;

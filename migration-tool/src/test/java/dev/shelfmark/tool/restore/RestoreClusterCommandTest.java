@@ -13,7 +13,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -270,9 +270,9 @@ class RestoreClusterCommandTest {
     void aCatalogueThatABrokerRefuses() {
         shell.store().initCatalogueId(Shell.CLUSTER, "older");
         shell.store()
-                .putProgress(
+                .putBrokerRecord(
                         Shell.CLUSTER,
-                        new BrokerProgress(
+                        new BrokerRecord(
                                 3,
                                 0,
                                 BrokerStatus.of("older")

@@ -6,10 +6,10 @@ import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.RepairFence;
+import dev.shelfmark.store.cluster.CoordinationState;
+import dev.shelfmark.store.cluster.RepairLock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -95,8 +95,8 @@ public class InMemoryAdministration implements StoreAdministration {
     }
 
     @Override
-    public Optional<CatalogueProgress> progress(String clusterId) {
-        return of(clusterId).progress();
+    public Optional<CoordinationState> coordination(String clusterId) {
+        return of(clusterId).coordination();
     }
 
     @Override
@@ -105,8 +105,8 @@ public class InMemoryAdministration implements StoreAdministration {
     }
 
     @Override
-    public boolean putFence(String clusterId, RepairFence next) {
-        return of(clusterId).putFence(next);
+    public boolean putRepairLock(String clusterId, RepairLock next) {
+        return of(clusterId).putRepairLock(next);
     }
 
     @Override

@@ -17,10 +17,10 @@ import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.memory.InMemoryCluster.Partition;
 import java.time.Clock;
 import java.time.Instant;
@@ -241,8 +241,8 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
     }
 
     @Override
-    public Optional<CatalogueProgress> progress(String clusterId) {
-        return request("progress", 1).of(clusterId).progress();
+    public Optional<CoordinationState> coordination(String clusterId) {
+        return request("progress", 1).of(clusterId).coordination();
     }
 
     @Override
@@ -251,8 +251,8 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
     }
 
     @Override
-    public void putProgress(String clusterId, BrokerProgress progress) {
-        request("progress.put", 1).of(clusterId).putProgress(progress);
+    public void putBrokerRecord(String clusterId, BrokerRecord coordination) {
+        request("progress.put", 1).of(clusterId).putBrokerRecord(coordination);
     }
 
     @Override

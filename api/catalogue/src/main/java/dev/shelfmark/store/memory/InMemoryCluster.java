@@ -10,13 +10,13 @@ import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.DatabaseServer;
-import dev.shelfmark.store.cluster.RepairFence;
+import dev.shelfmark.store.cluster.RepairLock;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -37,7 +37,7 @@ final class InMemoryCluster {
 
     final Map<PartitionKey, Partition> partitions = new HashMap<>();
     final Map<Integer, BrokerHeartbeat> heartbeats = new ConcurrentSkipListMap<>();
-    final Map<Integer, BrokerProgress> brokers = new ConcurrentSkipListMap<>();
+    final Map<Integer, BrokerRecord> brokers = new ConcurrentSkipListMap<>();
     final Map<Integer, Checkpoint> checkpoints = new ConcurrentHashMap<>();
 
     /** By source, how far each partition is loaded beyond the checkpoint. */
@@ -47,7 +47,7 @@ final class InMemoryCluster {
     volatile Optional<ClusterRecord> record = Optional.empty();
     private Optional<String> catalogueId = Optional.empty();
     private Set<String> replaces = Set.of();
-    private RepairFence fence = RepairFence.NONE;
+    private RepairLock repairLock = RepairLock.NONE;
 
     /** The keys of all partitions, by their position in a listing. */
     private final NavigableMap<String, PartitionKey> listingOrder = new TreeMap<>();
@@ -112,9 +112,9 @@ final class InMemoryCluster {
         return follows;
     }
 
-    synchronized Optional<CatalogueProgress> progress() {
+    synchronized Optional<CoordinationState> coordination() {
         return catalogueId.map(id ->
-                new CatalogueProgress(id, replaces, List.copyOf(brokers.values()), fence, DatabaseServer.UNKNOWN));
+                new CoordinationState(id, replaces, List.copyOf(brokers.values()), repairLock, DatabaseServer.UNKNOWN));
     }
 
     synchronized boolean replaceCatalogueId(Optional<String> current, String next, Set<String> accepted) {
@@ -123,20 +123,20 @@ final class InMemoryCluster {
         }
         catalogueId = Optional.of(next);
         replaces = Set.copyOf(accepted);
-        fence = new RepairFence(fence.revision(), List.of());
+        repairLock = new RepairLock(repairLock.revision(), List.of());
         return true;
     }
 
-    synchronized boolean putFence(RepairFence next) {
-        boolean follows = catalogueId.isPresent() && fence.revision() == next.revision() - 1;
+    synchronized boolean putRepairLock(RepairLock next) {
+        boolean follows = catalogueId.isPresent() && repairLock.revision() == next.revision() - 1;
         if (follows) {
-            fence = next;
+            repairLock = next;
         }
         return follows;
     }
 
-    synchronized void putProgress(BrokerProgress next) {
-        BrokerProgress last = broker(next.brokerId());
+    synchronized void putBrokerRecord(BrokerRecord next) {
+        BrokerRecord last = broker(next.brokerId());
         if (next.counter() >= last.counter()) {
             brokers.put(next.brokerId(), next.withRegistration(last.registration()));
         }
@@ -146,7 +146,7 @@ final class InMemoryCluster {
         brokers.put(id, broker(id).withRegistration(registration));
     }
 
-    private BrokerProgress broker(int id) {
-        return brokers.getOrDefault(id, new BrokerProgress(id, 0, BrokerStatus.NONE));
+    private BrokerRecord broker(int id) {
+        return brokers.getOrDefault(id, new BrokerRecord(id, 0, BrokerStatus.NONE));
     }
 }

@@ -253,7 +253,7 @@ public final class ClusterWatch implements AutoCloseable {
             }
             snapshot = next;
             if (examination.verdict() instanceof Verdict.Open open) {
-                publishProgress(open);
+                publishRecord(open);
             }
             return next;
         } catch (StoreException.Unavailable | StoreException.OutcomeUnknown e) {
@@ -303,9 +303,9 @@ public final class ClusterWatch implements AutoCloseable {
         return new Examination(new ClusterSnapshot(null, reason, 0, began), verdict);
     }
 
-    private void publishProgress(Verdict.Open open) {
+    private void publishRecord(Verdict.Open open) {
         try {
-            guard.publishProgress(open);
+            guard.publishRecord(open);
         } catch (StoreException e) {
             // The next poll tries again. Callers that wait for this one already have a result.
             LOG.debug("Cluster {}: this broker's progress cannot be recorded yet", clusterId, e);
@@ -336,7 +336,7 @@ public final class ClusterWatch implements AutoCloseable {
             thread.submit(() -> {
                         // Since the last poll, another process may have taken the place.
                         if (examine(ticker.nanoTime()).verdict() instanceof Verdict.Open open) {
-                            guard.publishProgress(open);
+                            guard.publishRecord(open);
                             guard.leave();
                         }
                     })

@@ -15,7 +15,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
-import dev.shelfmark.store.cluster.RepairFence;
+import dev.shelfmark.store.cluster.RepairLock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -127,10 +127,10 @@ public final class Failover {
     }
 
     /** Takes in a poll that has left the broker open, before the database is used. Only the polling thread calls it. */
-    public void onPoll(ClusterState state, RepairFence fence) {
+    public void onPoll(ClusterState state, RepairLock repairLock) {
         boolean beginsRollback = state == ClusterState.DRAINING_TO_BRIDGED && state != clusterState;
         clusterState = state;
-        locks.adopt(fence);
+        locks.adopt(repairLock);
         if (beginsRollback) {
             replayer.examineSoon(journal.partitionsWith(Kind.UPLOADS));
         }

@@ -3,7 +3,7 @@ package dev.shelfmark.plugin.failover;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.Quarantine;
-import dev.shelfmark.store.cluster.RepairFence;
+import dev.shelfmark.store.cluster.RepairLock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,9 +17,9 @@ final class RepairLocks {
     private final Map<PartitionKey, Quarantine> ended = new ConcurrentHashMap<>();
 
     /** Takes the locks that a poll has read. */
-    void adopt(RepairFence fence) {
+    void adopt(RepairLock repairLock) {
         Map<PartitionKey, Quarantine> next = new HashMap<>();
-        fence.partitions().forEach(partition -> next.put(partition.key(), partition.quarantine()));
+        repairLock.partitions().forEach(partition -> next.put(partition.key(), partition.quarantine()));
         locks = next;
         ended.keySet().retainAll(next.keySet());
     }

@@ -1,10 +1,10 @@
 package dev.shelfmark.plugin.guard;
 
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.cluster.Refusal.Kind;
@@ -42,16 +42,17 @@ final class AdmissionRules {
      * @param seen the broker's checkpoint, or null if it has none
      */
     static Admission admit(@Nullable CatalogueCheckpoint seen, Observation now) {
-        CatalogueProgress progress = now.progress();
+        CoordinationState coordination = now.coordination();
         Optional<Refusal> contradiction = seen == null ? Optional.empty() : contradiction(seen, now);
         if (seen != null && contradiction.isPresent()) {
-            boolean mayBeStranger = contradiction.get().kind() == Kind.OTHER_CATALOGUE || hasOtherAddress(seen, now);
-            return mayBeStranger
+            boolean mayBeUnregistered =
+                    contradiction.get().kind() == Kind.OTHER_CATALOGUE || hasOtherAddress(seen, now);
+            return mayBeUnregistered
                     ? new Admission.RefuseAlone(contradiction.get())
                     : new Admission.CloseCluster(contradiction.get());
         }
-        for (BrokerProgress broker : progress.brokers()) {
-            Optional<Refusal> closure = progress.statusOf(broker.brokerId()).closedBecause();
+        for (BrokerRecord broker : coordination.brokers()) {
+            Optional<Refusal> closure = coordination.statusOf(broker.brokerId()).closedBecause();
             if (closure.isPresent()) {
                 return follow(broker, closure.get());
             }
@@ -67,8 +68,8 @@ final class AdmissionRules {
      */
     static Admission admitNewcomer(@Nullable CatalogueCheckpoint seen, Observation now) {
         Admission admission = admit(seen, now);
-        List<BrokerProgress> brokers = now.progress().brokers();
-        List<BrokerProgress> disputing = brokers.stream()
+        List<BrokerRecord> brokers = now.coordination().brokers();
+        List<BrokerRecord> disputing = brokers.stream()
                 .filter(broker -> dispute(broker, now).isPresent())
                 .filter(broker -> seen == null || hasNeverRegistered(broker))
                 .toList();
@@ -81,35 +82,37 @@ final class AdmissionRules {
         return admission;
     }
 
-    private static boolean hasNeverRegistered(BrokerProgress broker) {
+    private static boolean hasNeverRegistered(BrokerRecord broker) {
         return broker.registration().state() == BrokerRegistration.State.NONE;
     }
 
-    private static Admission follow(BrokerProgress broker, Refusal refusal) {
+    private static Admission follow(BrokerRecord broker, Refusal refusal) {
         return new Admission.FollowOthers("broker " + broker.brokerId() + " reports: " + refusal.reason());
     }
 
-    private static Optional<Refusal> dispute(BrokerProgress broker, Observation now) {
+    private static Optional<Refusal> dispute(BrokerRecord broker, Observation now) {
         return broker.registration()
                 .refusedBecause()
                 .filter(notice -> notice.isCurrent(now.at()))
                 .map(ProcessRefusal::refusal)
                 .filter(refusal -> refusal.kind().blamesCatalogue())
-                .filter(refusal -> refusal.catalogueId().equals(now.progress().catalogueId()));
+                .filter(refusal ->
+                        refusal.catalogueId().equals(now.coordination().catalogueId()));
     }
 
     private static Optional<Refusal> contradiction(CatalogueCheckpoint seen, Observation now) {
-        CatalogueProgress progress = now.progress();
-        boolean isSame = progress.catalogueId().equals(seen.catalogueId());
-        boolean isAccepted = progress.replaces().contains(seen.catalogueId());
+        CoordinationState coordination = now.coordination();
+        boolean isSame = coordination.catalogueId().equals(seen.catalogueId());
+        boolean isAccepted = coordination.replaces().contains(seen.catalogueId());
         if (seen.authoritative() && !isSame && !isAccepted) {
-            Kind kind = seen.replaced().contains(progress.catalogueId()) ? Kind.OLDER_CATALOGUE : Kind.OTHER_CATALOGUE;
+            Kind kind =
+                    seen.replaced().contains(coordination.catalogueId()) ? Kind.OLDER_CATALOGUE : Kind.OTHER_CATALOGUE;
             return refusal(
                     kind,
                     seen,
                     now,
-                    "the database holds the catalogue " + progress.catalogueId() + ", but this broker has worked with "
-                            + seen.catalogueId());
+                    "the database holds the catalogue " + coordination.catalogueId()
+                            + ", but this broker has worked with " + seen.catalogueId());
         }
         // Revisions begin again in an accepted catalogue, and in one that is imported again.
         boolean beginsAgain = !isSame && (isAccepted || now.cluster().state() == ClusterState.IMPORTING);
@@ -131,7 +134,7 @@ final class AdmissionRules {
     }
 
     private static Optional<Refusal> refusal(Kind kind, CatalogueCheckpoint seen, Observation now, String what) {
-        return Optional.of(new Refusal(kind, now.progress().catalogueId(), seen.ids(), what + NEXT_STEP));
+        return Optional.of(new Refusal(kind, now.coordination().catalogueId(), seen.ids(), what + NEXT_STEP));
     }
 
     /** Whether the broker's settings name another address than before. It may be another name of the same server. */
@@ -144,9 +147,9 @@ final class AdmissionRules {
      * stopped ones, which may have started on the original since it was copied. A server that looks the same is most
      * likely the same, but a snapshot of its disks looks so too.
      */
-    static List<BrokerProgress> brokersToAsk(int brokerId, CatalogueCheckpoint seen, CatalogueProgress progress) {
-        boolean looksTheSame = progress.server().hasId(seen.serverId());
-        return progress.brokers().stream()
+    static List<BrokerRecord> brokersToAsk(int brokerId, CatalogueCheckpoint seen, CoordinationState coordination) {
+        boolean looksTheSame = coordination.server().hasId(seen.serverId());
+        return coordination.brokers().stream()
                 .filter(other -> other.brokerId() != brokerId && !hasNeverRegistered(other))
                 .filter(other -> other.registration().isRunning() || !looksTheSame)
                 .toList();
@@ -169,12 +172,12 @@ final class AdmissionRules {
      * counter, so the store has no higher one than the checkpoint, except for one more after a kill of release 0.2.
      * If the last process had another directory, the broker has only worked without this one for a while.
      */
-    static boolean hasOlderDisks(int brokerId, CatalogueCheckpoint seen, CatalogueProgress progress) {
-        BrokerProgress stored = progress.broker(brokerId);
+    static boolean hasOlderDisks(int brokerId, CatalogueCheckpoint seen, CoordinationState coordination) {
+        BrokerRecord stored = coordination.broker(brokerId);
         String lastDirectory = stored.registration().directoryId();
         boolean ranFromOtherDirectory =
                 !lastDirectory.isEmpty() && !seen.directoryId().isEmpty() && !lastDirectory.equals(seen.directoryId());
-        return seen.isAbout(progress) && stored.counter() > seen.counter() + 1 && !ranFromOtherDirectory;
+        return seen.isAbout(coordination) && stored.counter() > seen.counter() + 1 && !ranFromOtherDirectory;
     }
 
     /** Returns why a broker that knows a catalogue refuses a database that does not know its cluster. */

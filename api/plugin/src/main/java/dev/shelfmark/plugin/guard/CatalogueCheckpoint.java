@@ -1,7 +1,7 @@
 package dev.shelfmark.plugin.guard;
 
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
+import dev.shelfmark.store.cluster.CoordinationState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -134,8 +134,8 @@ record CatalogueCheckpoint(
     }
 
     /** Whether this catalogue was the source of truth, and is the one that the store has. */
-    boolean isAbout(CatalogueProgress progress) {
-        return authoritative() && catalogueId.equals(progress.catalogueId());
+    boolean isAbout(CoordinationState coordination) {
+        return authoritative() && catalogueId.equals(coordination.catalogueId());
     }
 
     /** Returns the ids of all catalogues that were seen. */

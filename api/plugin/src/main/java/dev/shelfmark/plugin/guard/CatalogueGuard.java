@@ -9,10 +9,10 @@ import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.Refusal;
 import java.io.IOException;
@@ -49,7 +49,7 @@ public final class CatalogueGuard {
     private final Clock clock;
     private final Checkpoints checkpoints;
     private final DuplicateBrokerGuard duplicates;
-    private final ProgressWriter writer;
+    private final BrokerRecordWriter writer;
 
     private final SilentBrokers silentBrokers;
     private boolean hasCheckedDisks;
@@ -83,7 +83,7 @@ public final class CatalogueGuard {
         this.clock = environment.clock();
         this.checkpoints = new Checkpoints(broker, environment.stateDirectory(stateDirectory));
         this.duplicates = new DuplicateBrokerGuard(store, broker, failover::hasAssignments, ticker);
-        this.writer = new ProgressWriter(store, broker, checkpoints, ticker);
+        this.writer = new BrokerRecordWriter(store, broker, checkpoints, ticker);
         this.silentBrokers = new SilentBrokers(ticker);
     }
 
@@ -122,7 +122,7 @@ public final class CatalogueGuard {
     private Verdict check(@Nullable CatalogueCheckpoint seen, ClusterRecord cluster, long serverChanges)
             throws UnusableFileException {
         Observation now = observe(cluster, serverChanges);
-        duplicates.observe(now.progress());
+        duplicates.observe(now.coordination());
         Admission admission =
                 checkpoints.isNewcomer() ? AdmissionRules.admitNewcomer(seen, now) : AdmissionRules.admit(seen, now);
         if (!(admission instanceof Admission.Admit)) {
@@ -132,24 +132,25 @@ public final class CatalogueGuard {
         if (notThisBroker.isPresent()) {
             return refuseAlone(notThisBroker.get(), now);
         }
-        useCatalogue(AdmissionRules.isAuthoritative(seen, now) ? now.progress().catalogueId() : Failover.NO_CATALOGUE);
+        useCatalogue(
+                AdmissionRules.isAuthoritative(seen, now) ? now.coordination().catalogueId() : Failover.NO_CATALOGUE);
         return open(now);
     }
 
     private Observation observe(ClusterRecord cluster, long serverChanges) {
         String clusterId = broker.clusterId();
-        Optional<CatalogueProgress> progress = store.progress(clusterId);
-        if (progress.isEmpty()) {
+        Optional<CoordinationState> coordination = store.coordination(clusterId);
+        if (coordination.isEmpty()) {
             store.initCatalogueId(clusterId, TextualId.of(UUID.randomUUID()));
-            progress = store.progress(clusterId);
+            coordination = store.coordination(clusterId);
         }
-        if (progress.isEmpty() || store.serverChanges() != serverChanges) {
+        if (coordination.isEmpty() || store.serverChanges() != serverChanges) {
             throw new StoreException.Unavailable(
                     "the database has changed while cluster " + clusterId + " was read", null);
         }
         return new Observation(
                 cluster,
-                progress.get(),
+                coordination.get(),
                 store.address(),
                 serverChanges,
                 clock.instant().plus(store.clockOffset()));
@@ -173,7 +174,7 @@ public final class CatalogueGuard {
     }
 
     private Verdict closeCluster(Refusal refusal, Observation now) {
-        if (now.progress().statusOf(broker.brokerId()).closedBecause().isEmpty()) {
+        if (now.coordination().statusOf(broker.brokerId()).closedBecause().isEmpty()) {
             tellOthers(() -> writeClosure(refusal, now));
         }
         return new Verdict.Closed(refusal.reason());
@@ -181,11 +182,11 @@ public final class CatalogueGuard {
 
     /** Only the process that is registered as this broker may close the cluster. */
     private void writeClosure(Refusal refusal, Observation now) {
-        CatalogueProgress progress = now.progress();
+        CoordinationState coordination = now.coordination();
         if (duplicates.register(checkpoints.directoryId()).isPresent()) {
-            duplicates.publishRefusal(refusal(Refusal.Kind.STRANGER, progress, refusal.reason()), now);
+            duplicates.publishRefusal(refusal(Refusal.Kind.STRANGER, coordination, refusal.reason()), now);
         } else if (duplicates.isRegistered()) {
-            writer.writeClosure(progress, refusal);
+            writer.writeClosure(coordination, refusal);
         }
     }
 
@@ -203,26 +204,26 @@ public final class CatalogueGuard {
         if (!AdmissionRules.isAuthoritative(seen, now)) {
             return Optional.empty();
         }
-        CatalogueProgress progress = now.progress();
-        Optional<String> olderDisks = hasCheckedDisks ? Optional.empty() : checkDisks(seen, progress);
+        CoordinationState coordination = now.coordination();
+        Optional<String> olderDisks = hasCheckedDisks ? Optional.empty() : checkDisks(seen, coordination);
         if (olderDisks.isPresent()) {
-            return Optional.of(refusal(Refusal.Kind.OLDER_DISKS, progress, olderDisks.get()));
+            return Optional.of(refusal(Refusal.Kind.OLDER_DISKS, coordination, olderDisks.get()));
         }
         Optional<String> rival = duplicates.register(checkpoints.directoryId());
         if (rival.isPresent()) {
-            return Optional.of(refusal(Refusal.Kind.DUPLICATE_BROKER, progress, rival.get()));
+            return Optional.of(refusal(Refusal.Kind.DUPLICATE_BROKER, coordination, rival.get()));
         }
-        if (seen == null || !seen.isAbout(progress) || !AdmissionRules.hasOtherAddress(seen, now)) {
+        if (seen == null || !seen.isAbout(coordination) || !AdmissionRules.hasOtherAddress(seen, now)) {
             return Optional.empty();
         }
-        List<Integer> missing = duplicates.ask(AdmissionRules.brokersToAsk(broker.brokerId(), seen, progress));
+        List<Integer> missing = duplicates.ask(AdmissionRules.brokersToAsk(broker.brokerId(), seen, coordination));
         if (missing.isEmpty()) {
             return Optional.empty();
         }
         return Optional.of(
                 refusal(
                         Refusal.Kind.MOVED_ALONE,
-                        progress,
+                        coordination,
                         "this broker was given another database, " + now.address() + " instead of "
                                 + seen.address()
                                 + ", and the brokers " + missing
@@ -231,10 +232,10 @@ public final class CatalogueGuard {
                                 + " permanently, run 'shelfmark state forget-broker'. See docs/lifecycle.md#move-the-catalogue"));
     }
 
-    private Optional<String> checkDisks(@Nullable CatalogueCheckpoint seen, CatalogueProgress progress) {
+    private Optional<String> checkDisks(@Nullable CatalogueCheckpoint seen, CoordinationState coordination) {
         int id = broker.brokerId();
-        long stored = progress.broker(id).counter();
-        if (seen != null && (seen.equals(olderCheckpoint) || AdmissionRules.hasOlderDisks(id, seen, progress))) {
+        long stored = coordination.broker(id).counter();
+        if (seen != null && (seen.equals(olderCheckpoint) || AdmissionRules.hasOlderDisks(id, seen, coordination))) {
             olderCheckpoint = seen;
             checkpoints.unload();
             return Optional.of(
@@ -257,8 +258,8 @@ public final class CatalogueGuard {
         return Optional.empty();
     }
 
-    private static Refusal refusal(Refusal.Kind kind, CatalogueProgress progress, String reason) {
-        return new Refusal(kind, progress.catalogueId(), Set.of(), reason);
+    private static Refusal refusal(Refusal.Kind kind, CoordinationState coordination, String reason) {
+        return new Refusal(kind, coordination.catalogueId(), Set.of(), reason);
     }
 
     private void useCatalogue(String catalogueId) throws UnusableFileException {
@@ -276,14 +277,14 @@ public final class CatalogueGuard {
 
     private Verdict open(Observation now) {
         checkpoints.saveTrusted(now);
-        failover.onPoll(now.cluster().state(), now.progress().fence());
+        failover.onPoll(now.cluster().state(), now.coordination().repairLock());
         if (!trust.isGranted()) {
             failover.onServerChanged();
             trust.grant(now.serverChanges());
         }
         failover.afterPoll();
         tellOthers(duplicates::onAdmitted);
-        return new Verdict.Open(now.progress());
+        return new Verdict.Open(now.coordination());
     }
 
     /**
@@ -293,18 +294,19 @@ public final class CatalogueGuard {
      * @param open the verdict that {@link #check} has just returned
      * @throws StoreException if they could not be written; the next poll tries again
      */
-    public void publishProgress(Verdict.Open open) {
+    public void publishRecord(Verdict.Open open) {
         if (mayWrite()) {
-            CatalogueProgress progress = open.progress();
-            writer.writeProgress(
-                    progress,
+            CoordinationState coordination = open.coordination();
+            writer.writeRecord(
+                    coordination,
                     QuarantineNotice.of(
-                            failover.quarantinedPartitions(), progress.fence().revision()));
-            silentBrokers.observe(progress).forEach(this::markStopped);
+                            failover.quarantinedPartitions(),
+                            coordination.repairLock().revision()));
+            silentBrokers.observe(coordination).forEach(this::markStopped);
         }
     }
 
-    private void markStopped(BrokerProgress silent) {
+    private void markStopped(BrokerRecord silent) {
         BrokerRegistration last = silent.registration();
         store.putRegistration(
                 broker.clusterId(),

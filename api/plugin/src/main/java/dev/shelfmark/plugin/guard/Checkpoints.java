@@ -2,7 +2,7 @@ package dev.shelfmark.plugin.guard;
 
 import dev.shelfmark.plugin.config.StateDirectory;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.CoordinationState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -102,31 +102,31 @@ final class Checkpoints {
 
     /** Saves what a poll has found in a database that is in order. */
     void saveTrusted(Observation now) {
-        CatalogueProgress progress = now.progress();
-        Set<String> replaced = new TreeSet<>(progress.replaces());
-        long counter = progress.broker(brokerId).counter();
+        CoordinationState coordination = now.coordination();
+        Set<String> replaced = new TreeSet<>(coordination.replaces());
+        long counter = coordination.broker(brokerId).counter();
         if (seen != null) {
             replaced.addAll(seen.ids());
             // A failover lowers the stored counter. Following it would make a later copy of these disks look current.
-            counter = seen.isAbout(progress) ? Math.max(counter, seen.counter()) : counter;
-            if (!seen.catalogueId().equals(progress.catalogueId())) {
+            counter = seen.isAbout(coordination) ? Math.max(counter, seen.counter()) : counter;
+            if (!seen.catalogueId().equals(coordination.catalogueId())) {
                 LOG.info(
                         "Cluster {}: the catalogue {} was accepted in the place of {}",
                         clusterId,
-                        progress.catalogueId(),
+                        coordination.catalogueId(),
                         seen.catalogueId());
             }
         }
-        replaced.remove(progress.catalogueId());
+        replaced.remove(coordination.catalogueId());
         seen = new CatalogueCheckpoint(
-                progress.catalogueId(),
+                coordination.catalogueId(),
                 replaced,
                 AdmissionRules.sourceOfTruth(seen, now),
                 now.cluster().revision(),
                 now.address(),
                 counter,
                 directoryId,
-                progress.server().id());
+                coordination.server().id());
         write(seen);
     }
 

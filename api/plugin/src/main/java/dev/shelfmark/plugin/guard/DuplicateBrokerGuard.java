@@ -3,9 +3,9 @@ package dev.shelfmark.plugin.guard;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Refusal;
 import java.time.Duration;
@@ -90,9 +90,9 @@ final class DuplicateBrokerGuard {
     }
 
     /** Takes in a poll. Called before any other method that uses the store. */
-    void observe(CatalogueProgress progress) {
-        registration = progress.broker(broker.brokerId()).registration();
-        serverId = progress.server().id();
+    void observe(CoordinationState coordination) {
+        registration = coordination.broker(broker.brokerId()).registration();
+        serverId = coordination.server().id();
     }
 
     /**
@@ -174,7 +174,7 @@ final class DuplicateBrokerGuard {
         if (last != null
                 && last.process().equals(broker.process())
                 && last.refusal().kind() == Refusal.Kind.STRANGER) {
-            notice = notice.asOfStranger();
+            notice = notice.asOfUnregisteredProcess();
         }
         if (last == null || isDue(last, notice, now.at())) {
             write(registration.withRefusal(notice));
@@ -202,14 +202,14 @@ final class DuplicateBrokerGuard {
             write(registration.withRefusal(null));
             hasPublishedRefusal = false;
         } else if (notice.refusal().kind().blamesCatalogue()) {
-            write(registration.withRefusal(notice.asOfStranger()));
+            write(registration.withRefusal(notice.asOfUnregisteredProcess()));
         }
     }
 
     /** Asks other brokers whether they use this database. Returns those that have not answered. */
-    List<Integer> ask(List<BrokerProgress> others) {
+    List<Integer> ask(List<BrokerRecord> others) {
         List<Integer> missing = new ArrayList<>();
-        for (BrokerProgress other : others) {
+        for (BrokerRecord other : others) {
             BrokerRegistration found = other.registration();
             int id = other.brokerId();
             if (!askedBrokers.contains(id) && !found.isAsked()) {

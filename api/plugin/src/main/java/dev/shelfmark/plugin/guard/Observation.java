@@ -1,7 +1,7 @@
 package dev.shelfmark.plugin.guard;
 
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.CoordinationState;
 import java.time.Instant;
 
 /**
@@ -11,4 +11,5 @@ import java.time.Instant;
  * @param serverChanges the store's count of server changes during the read
  * @param at when, by the store's clock
  */
-record Observation(ClusterRecord cluster, CatalogueProgress progress, String address, long serverChanges, Instant at) {}
+record Observation(
+        ClusterRecord cluster, CoordinationState coordination, String address, long serverChanges, Instant at) {}

@@ -2,8 +2,8 @@ package dev.shelfmark.plugin.guard;
 
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
-import dev.shelfmark.store.cluster.BrokerProgress;
-import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
+import dev.shelfmark.store.cluster.CoordinationState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,9 +30,9 @@ final class SilentBrokers {
     }
 
     /** Takes in a poll, and returns the brokers that are registered as running but have been silent for too long. */
-    List<BrokerProgress> observe(CatalogueProgress progress) {
-        List<BrokerProgress> silent = new ArrayList<>();
-        for (BrokerProgress broker : progress.brokers()) {
+    List<BrokerRecord> observe(CoordinationState coordination) {
+        List<BrokerRecord> silent = new ArrayList<>();
+        for (BrokerRecord broker : coordination.brokers()) {
             String process = broker.registration().process();
             long beat = broker.status().beat();
             Silence known = silences.get(broker.brokerId());

@@ -307,14 +307,14 @@ class BackgroundWorkTest {
                 .until(() -> !administration.heartbeats(cluster).isEmpty());
         assertThat(administration.heartbeats(cluster).get(0).at()).isAfter(storeTime);
 
-        String known = administration.progress(cluster).orElseThrow().catalogueId();
+        String known = administration.coordination(cluster).orElseThrow().catalogueId();
         administration.replaceCatalogueId(cluster, Optional.of(known), "another", Set.of());
 
         Optional<ProcessRefusal> notice = Awaitility.await()
                 .atMost(SOON)
                 .until(
                         () -> administration
-                                .progress(cluster)
+                                .coordination(cluster)
                                 .orElseThrow()
                                 .broker(1)
                                 .registration()

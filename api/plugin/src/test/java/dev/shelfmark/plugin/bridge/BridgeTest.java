@@ -591,7 +591,7 @@ final class BridgeTest {
 
         server.restored = old;
         InMemoryAdministration owner = new InMemoryAdministration(server.database);
-        String refused = owner.progress(cluster).orElseThrow().catalogueId();
+        String refused = owner.coordination(cluster).orElseThrow().catalogueId();
         owner.replaceCatalogueId(cluster, Optional.of(refused), "accepted", Set.of(refused));
         soon(() -> assertThat(broker.isReady(partition)).isTrue());
         broker.close();

@@ -14,10 +14,10 @@ import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
 import java.time.Clock;
@@ -152,9 +152,9 @@ public final class SwitchableProvider implements StoreProvider {
         }
 
         @Override
-        public Optional<CatalogueProgress> progress(String clusterId) {
+        public Optional<CoordinationState> coordination(String clusterId) {
             ensureUp();
-            return store.progress(clusterId);
+            return store.coordination(clusterId);
         }
 
         @Override
@@ -164,9 +164,9 @@ public final class SwitchableProvider implements StoreProvider {
         }
 
         @Override
-        public void putProgress(String clusterId, BrokerProgress progress) {
+        public void putBrokerRecord(String clusterId, BrokerRecord coordination) {
             ensureUp();
-            store.putProgress(clusterId, progress);
+            store.putBrokerRecord(clusterId, coordination);
         }
 
         @Override

@@ -14,12 +14,12 @@ import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreListener;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
@@ -46,8 +46,8 @@ class ReturningBrokerTest {
         store.initCatalogueId("c", "catalogue");
     }
 
-    private CatalogueProgress progress() {
-        return store.progress("c").orElseThrow();
+    private CoordinationState coordination() {
+        return store.coordination("c").orElseThrow();
     }
 
     private static BrokerIdentity broker(int id) {
@@ -88,17 +88,17 @@ class ReturningBrokerTest {
         DuplicateBrokerGuard first = new DuplicateBrokerGuard(store, broker(1), () -> true, Ticker.SYSTEM);
         DuplicateBrokerGuard second = new DuplicateBrokerGuard(store, broker(2), () -> true, Ticker.SYSTEM);
 
-        first.observe(progress());
+        first.observe(coordination());
         assertThat(first.register("")).isEmpty();
-        assertThat(second.ask(progress().brokers())).containsExactly(1);
-        first.observe(progress());
+        assertThat(second.ask(coordination().brokers())).containsExactly(1);
+        first.observe(coordination());
         assertThat(first.register("")).isEmpty();
-        assertThat(progress().broker(1).registration().askedBy()).isEqualTo("new-1");
+        assertThat(coordination().broker(1).registration().askedBy()).isEqualTo("new-1");
     }
 
     @Test
     void aCheckpointThatIsMissingIsNoticed(@TempDir Path anotherDirectory) {
-        store.putProgress("c", new BrokerProgress(1, 1, BrokerStatus.NONE));
+        store.putBrokerRecord("c", new BrokerRecord(1, 1, BrokerStatus.NONE));
         PrintStream before = System.err;
         ByteArrayOutputStream log = new ByteArrayOutputStream();
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));

@@ -3,13 +3,15 @@ package dev.shelfmark.plugin.writes;
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
-import dev.shelfmark.catalogue.Segments;
+import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.plugin.bridge.SwitchableProvider;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.retry.Ticker;
+import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.time.Clock;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -60,11 +63,11 @@ public class WriteQueuesLincheckTest {
     /** Reports a segment that is not there yet, and waits until it is durable. */
     @Operation
     public void add() throws Exception {
-        int number = NUMBERS.incrementAndGet();
-        QUEUES.submit(
-                        key,
-                        WriteQueuesTest.report(Segments.add(number, number * 10L, number * 10L + 9)),
-                        Duration.ofSeconds(20))
+        long start = NUMBERS.incrementAndGet() * 10L;
+        SegmentRecord segment = SegmentRecord.builder(
+                        new UUID(0, start), start, start + 9, LeaderEpochs.of(new TreeMap<>(Map.of(0, start))))
+                .build();
+        QUEUES.submit(key, WriteQueuesTest.report(new MetadataEvent.AddSegment(segment)), Duration.ofSeconds(20))
                 .get(20, TimeUnit.SECONDS);
     }
 

@@ -4,10 +4,10 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.RepairFence;
+import dev.shelfmark.store.cluster.CoordinationState;
+import dev.shelfmark.store.cluster.RepairLock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +91,7 @@ public interface StoreAdministration extends AutoCloseable {
      * a state in which no broker answers, and ends it only with a new id for a catalogue that is proved complete. The
      * default is for a store that can read all that it holds.
      */
-    default void discardUnreadableProgress(String clusterId) {}
+    default void discardUnreadableCoordination(String clusterId) {}
 
     /** Same as {@link CatalogueStore#clockOffset}. */
     default Duration clockOffset() {
@@ -99,7 +99,7 @@ public interface StoreAdministration extends AutoCloseable {
     }
 
     /** Same as {@link CatalogueStore#progress}. */
-    Optional<CatalogueProgress> progress(String clusterId);
+    Optional<CoordinationState> coordination(String clusterId);
 
     /**
      * Gives a cluster's catalogue a new id, so that brokers accept it as a replacement for the catalogues that they
@@ -118,7 +118,7 @@ public interface StoreAdministration extends AutoCloseable {
      *
      * @return false if the current revision is another, or the catalogue has no id; nothing is changed then
      */
-    boolean putFence(String clusterId, RepairFence next);
+    boolean putRepairLock(String clusterId, RepairLock next);
 
     /**
      * Claims the right to load a cluster's metadata, which one holder has at a time.

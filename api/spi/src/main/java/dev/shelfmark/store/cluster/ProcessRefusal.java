@@ -24,7 +24,7 @@ public record ProcessRefusal(String process, Instant at, Refusal refusal) {
     }
 
     /** Returns the notice of a process that has turned out not to be the broker. */
-    public ProcessRefusal asOfStranger() {
+    public ProcessRefusal asOfUnregisteredProcess() {
         return new ProcessRefusal(
                 process,
                 at,

@@ -7,9 +7,9 @@ import java.util.List;
  *
  * @param partitions at most {@link #MAX_NAMED} entries
  * @param omitted how many further entries there are. The broker names them as the first ones end
- * @param acknowledgedFence the {@link RepairFence#revision} whose partitions the broker refuses too
+ * @param acknowledgedLock the {@link RepairLock#revision} whose partitions the broker refuses too
  */
-public record QuarantineNotice(List<QuarantinedPartition> partitions, int omitted, long acknowledgedFence) {
+public record QuarantineNotice(List<QuarantinedPartition> partitions, int omitted, long acknowledgedLock) {
 
     /** Every poll reads the notices of all brokers, so they must be short. */
     public static final int MAX_NAMED = 1_000;
@@ -22,8 +22,8 @@ public record QuarantineNotice(List<QuarantinedPartition> partitions, int omitte
     }
 
     /** Returns the notice that names the first of these partitions, as far as it has room. */
-    public static QuarantineNotice of(List<QuarantinedPartition> all, long acknowledgedFence) {
+    public static QuarantineNotice of(List<QuarantinedPartition> all, long acknowledgedLock) {
         int named = Math.min(all.size(), MAX_NAMED);
-        return new QuarantineNotice(all.subList(0, named), all.size() - named, acknowledgedFence);
+        return new QuarantineNotice(all.subList(0, named), all.size() - named, acknowledgedLock);
     }
 }

@@ -163,15 +163,15 @@ public final class PostgresBackEnd implements StoreBackEnd {
 
         @Override
         public void corruptStatus(String clusterId, int brokerId) {
-            changeProgress(clusterId, brokerId, "quarantine_causes = '{levitating}'");
+            changeRecord(clusterId, brokerId, "quarantine_causes = '{levitating}'");
         }
 
         @Override
         public void corruptRegistration(String clusterId, int brokerId) {
-            changeProgress(clusterId, brokerId, "registration_state = 'levitating'");
+            changeRecord(clusterId, brokerId, "registration_state = 'levitating'");
         }
 
-        private void changeProgress(String clusterId, int brokerId, String assignment) {
+        private void changeRecord(String clusterId, int brokerId, String assignment) {
             database.execute("update shelfmark.broker_progress set " + assignment + " where cluster_id = '" + clusterId
                     + "' and broker_id = " + brokerId);
         }

@@ -14,7 +14,8 @@ final class InMemoryFaults extends Faults {
 
     private static final Set<String> LOCAL = Set.of(
             "maxSegmentsPerCommit", "address", "listing", "close", "serverChanges", "toString", "hashCode", "equals");
-    private static final Set<String> WRITES = Set.of("commit", "heartbeat", "begin", "putProgress", "putRegistration");
+    private static final Set<String> WRITES =
+            Set.of("commit", "heartbeat", "begin", "putBrokerRecord", "putRegistration");
 
     private final CatalogueStore store;
     private final Duration callLimit;

@@ -10,7 +10,7 @@ import dev.shelfmark.compat.harness.DegradableStore;
 import dev.shelfmark.compat.harness.WriteFault;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.util.ArrayList;
@@ -202,9 +202,9 @@ public abstract class DegradedStoreContract extends PluginContract {
     void unreadableStatus() throws Exception {
         CatalogueRemoteLogMetadataManager leader = broker(1);
         copy(leader, started(orders, 0, 9));
-        String id = store().progress(cluster).orElseThrow().catalogueId();
+        String id = store().coordination(cluster).orElseThrow().catalogueId();
         long revision = store().cluster(cluster).orElseThrow().revision();
-        store().putProgress(cluster, new BrokerProgress(2, 0, BrokerStatus.of(id)));
+        store().putBrokerRecord(cluster, new BrokerRecord(2, 0, BrokerStatus.of(id)));
 
         ((CorruptibleHarness) harness()).corruptStatus(cluster, 2);
         Awaitility.await().atMost(SLACK).until(() -> !leader.isReady(orders));
@@ -212,7 +212,7 @@ public abstract class DegradedStoreContract extends PluginContract {
 
         StoreAdministration administration = administration();
         setState(harness(), cluster, ClusterState.RESTORING, revision + 1);
-        administration.discardUnreadableProgress(cluster);
+        administration.discardUnreadableCoordination(cluster);
         Awaitility.await().atMost(SLACK).untilAsserted(() -> assertReadsRetriable(leader, orders, "being restored"));
 
         administration.replaceCatalogueId(cluster, Optional.of(id), "recovered", Set.of(id));

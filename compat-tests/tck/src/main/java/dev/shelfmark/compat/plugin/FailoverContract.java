@@ -234,7 +234,7 @@ public abstract class FailoverContract extends PluginContract {
                 .atMost(SOON)
                 .until(
                         () -> administration
-                                .progress(cluster)
+                                .coordination(cluster)
                                 .orElseThrow()
                                 .statusOf(1)
                                 .quarantine()

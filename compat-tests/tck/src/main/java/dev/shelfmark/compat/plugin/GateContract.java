@@ -9,7 +9,7 @@ import dev.shelfmark.compat.harness.FaultyStore;
 import dev.shelfmark.compat.harness.StoreHarness;
 import dev.shelfmark.compat.store.CountingListener;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -88,16 +88,16 @@ public abstract class GateContract extends PluginContract {
     }
 
     /** What the store knows about broker 1. */
-    private BrokerProgress progress() {
-        List<BrokerProgress> brokers = store().progress(cluster).orElseThrow().brokers();
-        return brokers.isEmpty() ? new BrokerProgress(1, 0, BrokerStatus.NONE) : brokers.get(0);
+    private BrokerRecord coordination() {
+        List<BrokerRecord> brokers = store().coordination(cluster).orElseThrow().brokers();
+        return brokers.isEmpty() ? new BrokerRecord(1, 0, BrokerStatus.NONE) : brokers.get(0);
     }
 
     /** Uploads a segment, and waits until broker 1 has counted the change in the store and on its disk. */
     private void uploadAndCount(CatalogueRemoteLogMetadataManager manager) throws Exception {
-        long before = progress().counter();
+        long before = coordination().counter();
         copy(manager, started(anotherPartition(), 0, 9));
-        Awaitility.await().atMost(SOON).until(() -> progress().counter() > before);
+        Awaitility.await().atMost(SOON).until(() -> coordination().counter() > before);
         awaitFile(PROGRESS, "counter 1 ");
     }
 
@@ -106,7 +106,7 @@ public abstract class GateContract extends PluginContract {
         Awaitility.await()
                 .atMost(SOON)
                 .until(
-                        () -> progress()
+                        () -> coordination()
                                 .registration()
                                 .refusedBecause()
                                 .map(notice -> notice.refusal().reason())
@@ -123,7 +123,7 @@ public abstract class GateContract extends PluginContract {
     }
 
     private void accept(Set<String> alsoInPlaceOf) {
-        String id = store().progress(cluster).orElseThrow().catalogueId();
+        String id = store().coordination(cluster).orElseThrow().catalogueId();
         Set<String> replaced = new HashSet<>(alsoInPlaceOf);
         replaced.add(id);
         assertThat(administration().replaceCatalogueId(cluster, Optional.of(id), newClusterId(), replaced))
@@ -133,10 +133,10 @@ public abstract class GateContract extends PluginContract {
     /** Restores a backup from before a recovery while broker 1 is down. Returns the id of the recovered catalogue. */
     private String restoreEarlierCatalogueId() {
         broker(1, onDisk).close();
-        String earlier = store().progress(cluster).orElseThrow().catalogueId();
+        String earlier = store().coordination(cluster).orElseThrow().catalogueId();
         accept(Set.of());
         broker(1, onDisk).close();
-        String recovered = store().progress(cluster).orElseThrow().catalogueId();
+        String recovered = store().coordination(cluster).orElseThrow().catalogueId();
         administration().replaceCatalogueId(cluster, Optional.of(recovered), earlier, Set.of());
         return recovered;
     }
@@ -254,7 +254,7 @@ public abstract class GateContract extends PluginContract {
         CatalogueRemoteLogMetadataManager manager = start(1, onDisk);
         awaitClosed(manager, "but this broker has worked with " + recovered);
         // A late write of the counter replaces the notice, which is then written again.
-        open().putProgress(cluster, new BrokerProgress(1, 0, BrokerStatus.NONE));
+        open().putBrokerRecord(cluster, new BrokerRecord(1, 0, BrokerStatus.NONE));
         CatalogueRemoteLogMetadataManager other = start(2, Map.of("log.dir", second.toString()));
         awaitClosed(other, "broker 1 reports");
         accept(Set.of(recovered));
@@ -289,13 +289,13 @@ public abstract class GateContract extends PluginContract {
 
         Awaitility.await("the real broker calls it a stranger")
                 .atMost(SOON)
-                .until(() -> progress()
+                .until(() -> coordination()
                         .registration()
                         .refusedBecause()
                         .filter(notice -> notice.refusal().kind() == Refusal.Kind.STRANGER)
                         .filter(notice -> notice.process().contains("@"))
                         .isPresent());
-        assertThat(progress().status().closedBecause()).isEmpty();
+        assertThat(coordination().status().closedBecause()).isEmpty();
         copy(real, started(orders, 0, 9));
         copy(broker(2), started(orders, 10, 19));
     }
@@ -332,9 +332,9 @@ public abstract class GateContract extends PluginContract {
         StoreAdministration administration = closeLater(recovered.administration());
         administration.replaceCatalogueId(
                 cluster,
-                Optional.of(administration.progress(cluster).orElseThrow().catalogueId()),
+                Optional.of(administration.coordination(cluster).orElseThrow().catalogueId()),
                 newClusterId(),
-                Set.of(store().progress(cluster).orElseThrow().catalogueId()));
+                Set.of(store().coordination(cluster).orElseThrow().catalogueId()));
 
         standby.promote();
 

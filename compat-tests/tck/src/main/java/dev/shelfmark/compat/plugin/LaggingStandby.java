@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class LaggingStandby {
 
     private static final Set<String> WRITES =
-            Set.of("commit", "heartbeat", "initCatalogueId", "putProgress", "putRegistration");
+            Set.of("commit", "heartbeat", "initCatalogueId", "putBrokerRecord", "putRegistration");
 
     private final StoreHarness primary;
     private final StoreHarness standby;

@@ -7,19 +7,19 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.CatalogueCondition;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.Refusal;
-import dev.shelfmark.store.cluster.RepairFence;
+import dev.shelfmark.store.cluster.RepairLock;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -155,12 +155,12 @@ public abstract class ClustersContract extends StoreContract {
         assertThat(administration.heartbeats(other)).containsExactly(beat(other, 7, 1, null));
     }
 
-    private static BrokerProgress progress(int broker, long counter) {
-        return new BrokerProgress(broker, counter, BrokerStatus.NONE);
+    private static BrokerRecord coordination(int broker, long counter) {
+        return new BrokerRecord(broker, counter, BrokerStatus.NONE);
     }
 
-    private void assertProgress(CatalogueStore store, BrokerProgress... brokers) {
-        CatalogueProgress found = store.progress(clusterId).orElseThrow();
+    private void assertProgress(CatalogueStore store, BrokerRecord... brokers) {
+        CoordinationState found = store.coordination(clusterId).orElseThrow();
         assertThat(found.catalogueId()).isEqualTo("first");
         assertThat(found.brokers()).containsExactly(brokers);
     }
@@ -169,22 +169,22 @@ public abstract class ClustersContract extends StoreContract {
     @DisplayName("A catalogue gets its id once, and a broker's progress is visible at once in every field")
     void keepsProgress() {
         CatalogueStore other = open();
-        assertThat(store().progress(clusterId)).isEmpty();
-        store().putProgress(clusterId, progress(10, 4));
-        assertThat(store().progress(clusterId)).isEmpty();
+        assertThat(store().coordination(clusterId)).isEmpty();
+        store().putBrokerRecord(clusterId, coordination(10, 4));
+        assertThat(store().coordination(clusterId)).isEmpty();
         store().initCatalogueId(clusterId, "first");
         other.initCatalogueId(clusterId, "second");
-        assertProgress(other, progress(10, 4));
-        BrokerProgress noticed = new BrokerProgress(
+        assertProgress(other, coordination(10, 4));
+        BrokerRecord noticed = new BrokerRecord(
                 9,
                 3,
                 BrokerStatus.of("first")
                         .withClosure(new Refusal(
                                 Refusal.Kind.OLDER_CATALOGUE, "first", Set.of("a", "b"), "it \"was rolled back\" ✓")));
-        other.putProgress(clusterId, noticed);
-        other.putProgress(clusterId, progress(10, Long.MAX_VALUE));
-        assertProgress(store(), noticed, progress(10, Long.MAX_VALUE));
-        assertThat(store().progress(newClusterId())).isEmpty();
+        other.putBrokerRecord(clusterId, noticed);
+        other.putBrokerRecord(clusterId, coordination(10, Long.MAX_VALUE));
+        assertProgress(store(), noticed, coordination(10, Long.MAX_VALUE));
+        assertThat(store().coordination(newClusterId())).isEmpty();
     }
 
     @Test
@@ -194,10 +194,10 @@ public abstract class ClustersContract extends StoreContract {
         BrokerRegistration asked = BrokerRegistration.running("4711@host/1", "").withQuestion("12@other/2");
         store().putRegistration(clusterId, 10, asked);
         store().putRegistration(clusterId, 9, BrokerRegistration.running("1@a", ""));
-        store().putProgress(clusterId, progress(10, 5));
+        store().putBrokerRecord(clusterId, coordination(10, 5));
         CatalogueStore other = open();
         other.putRegistration(clusterId, 9, BrokerRegistration.NONE);
-        assertProgress(other, progress(9, 0), new BrokerProgress(10, 5, BrokerStatus.NONE, asked));
+        assertProgress(other, coordination(9, 0), new BrokerRecord(10, 5, BrokerStatus.NONE, asked));
         assertThat(other.address()).isNotEmpty().isEqualTo(store().address());
     }
 
@@ -233,49 +233,49 @@ public abstract class ClustersContract extends StoreContract {
                     "refused at 1: asker",
                     new ProcessRefusal("12@other/2", WHEN, new Refusal(kind, "other", Set.of("c"), "why")));
             store().putRegistration(clusterId, 1, registration);
-            store().putProgress(clusterId, new BrokerProgress(1, 2, fullStatus(clusterId)));
-            assertProgress(store(), new BrokerProgress(1, 2, fullStatus(clusterId), registration));
+            store().putBrokerRecord(clusterId, new BrokerRecord(1, 2, fullStatus(clusterId)));
+            assertProgress(store(), new BrokerRecord(1, 2, fullStatus(clusterId), registration));
         }
 
-        store().putProgress(clusterId, progress(1, 2));
+        store().putBrokerRecord(clusterId, coordination(1, 2));
         administration.forgetBroker(clusterId, 1);
-        assertProgress(store(), progress(1, 2));
+        assertProgress(store(), coordination(1, 2));
     }
 
     @Test
     @DisplayName("A fence is written only after the preceding revision, and ends with the catalogue's id")
     void keepsFence() {
-        RepairFence first = new RepairFence(1, quarantined(clusterId));
-        assertThat(administration.putFence(clusterId, first))
+        RepairLock first = new RepairLock(1, quarantined(clusterId));
+        assertThat(administration.putRepairLock(clusterId, first))
                 .as("without an id")
                 .isFalse();
-        assertThat(store().progress(clusterId)).isEmpty();
+        assertThat(store().coordination(clusterId)).isEmpty();
         store().initCatalogueId(clusterId, "first");
-        assertThat(fence()).isEqualTo(RepairFence.NONE);
-        assertThat(administration.putFence(clusterId, new RepairFence(2, List.of())))
+        assertThat(repairLock()).isEqualTo(RepairLock.NONE);
+        assertThat(administration.putRepairLock(clusterId, new RepairLock(2, List.of())))
                 .isFalse();
-        assertThat(administration.putFence(clusterId, first)).isTrue();
-        assertThat(fence()).isEqualTo(first);
+        assertThat(administration.putRepairLock(clusterId, first)).isTrue();
+        assertThat(repairLock()).isEqualTo(first);
 
-        store().putProgress(clusterId, progress(7, 1));
-        store().putProgress(clusterId, progress(3, 1));
+        store().putBrokerRecord(clusterId, coordination(7, 1));
+        store().putBrokerRecord(clusterId, coordination(3, 1));
         store().initCatalogueId(clusterId, "late");
-        assertThat(administration.putFence(clusterId, new RepairFence(1, List.of())))
+        assertThat(administration.putRepairLock(clusterId, new RepairLock(1, List.of())))
                 .isFalse();
         assertThat(administration.replaceCatalogueId(clusterId, Optional.of("other"), "second", Set.of()))
                 .isFalse();
-        assertThat(fence()).isEqualTo(first);
+        assertThat(repairLock()).isEqualTo(first);
 
         assertThat(administration.replaceCatalogueId(clusterId, Optional.of("first"), "second", Set.of()))
                 .isTrue();
-        assertThat(fence()).isEqualTo(new RepairFence(1, List.of()));
-        RepairFence second = new RepairFence(2, first.partitions().subList(0, 1));
-        assertThat(administration.putFence(clusterId, second)).isTrue();
-        assertThat(fence()).isEqualTo(second);
+        assertThat(repairLock()).isEqualTo(new RepairLock(1, List.of()));
+        RepairLock second = new RepairLock(2, first.partitions().subList(0, 1));
+        assertThat(administration.putRepairLock(clusterId, second)).isTrue();
+        assertThat(repairLock()).isEqualTo(second);
     }
 
-    private RepairFence fence() {
-        return store().progress(clusterId).orElseThrow().fence();
+    private RepairLock repairLock() {
+        return store().coordination(clusterId).orElseThrow().repairLock();
     }
 
     @Test
@@ -289,61 +289,62 @@ public abstract class ClustersContract extends StoreContract {
                         new Quarantine(Quarantine.Cause.UNDER_REPAIR, version)))
                 .toList();
         store().initCatalogueId(clusterId, "first");
-        BrokerProgress progress =
-                new BrokerProgress(1, 1, fullStatus(clusterId).withQuarantine(new QuarantineNotice(most, 1, 1)));
+        BrokerRecord coordination =
+                new BrokerRecord(1, 1, fullStatus(clusterId).withQuarantine(new QuarantineNotice(most, 1, 1)));
 
-        store().putProgress(clusterId, progress);
-        assertThat(administration.putFence(clusterId, new RepairFence(1, most))).isTrue();
+        store().putBrokerRecord(clusterId, coordination);
+        assertThat(administration.putRepairLock(clusterId, new RepairLock(1, most)))
+                .isTrue();
 
-        assertProgress(store(), progress);
-        assertThat(fence().partitions()).isEqualTo(most);
+        assertProgress(store(), coordination);
+        assertThat(repairLock().partitions()).isEqualTo(most);
     }
 
     @Test
     @DisplayName("A late write never lowers a broker's counter; a write with the same counter replaces the record")
     void counterNeverFalls() {
         store().initCatalogueId(clusterId, "first");
-        store().putProgress(clusterId, progress(10, 5));
-        store().putProgress(clusterId, progress(10, 4));
-        assertProgress(store(), progress(10, 5));
-        BrokerProgress noticed = new BrokerProgress(
+        store().putBrokerRecord(clusterId, coordination(10, 5));
+        store().putBrokerRecord(clusterId, coordination(10, 4));
+        assertProgress(store(), coordination(10, 5));
+        BrokerRecord noticed = new BrokerRecord(
                 10,
                 5,
                 BrokerStatus.of("first")
                         .withClosure(
                                 new Refusal(Refusal.Kind.OLDER_CATALOGUE, "first", Set.of("a"), "it was rolled back")));
-        store().putProgress(clusterId, noticed);
-        store().putProgress(clusterId, progress(10, 4));
+        store().putBrokerRecord(clusterId, noticed);
+        store().putBrokerRecord(clusterId, coordination(10, 4));
         assertProgress(store(), noticed);
-        store().putProgress(clusterId, progress(10, 6));
-        assertProgress(store(), progress(10, 6));
+        store().putBrokerRecord(clusterId, coordination(10, 6));
+        assertProgress(store(), coordination(10, 6));
     }
 
     @Test
     @DisplayName("The catalogue's id is replaced only if it is the expected one, and the progress stays")
     void acceptsProgress() {
-        assertThat(administration.progress(clusterId)).isEmpty();
+        assertThat(administration.coordination(clusterId)).isEmpty();
         assertThat(administration.replaceCatalogueId(clusterId, Optional.of("none"), "first", Set.of()))
                 .isFalse();
-        assertThat(store().progress(clusterId)).isEmpty();
+        assertThat(store().coordination(clusterId)).isEmpty();
         assertThat(administration.replaceCatalogueId(clusterId, Optional.empty(), "first", Set.of("lost")))
                 .isTrue();
-        store().putProgress(clusterId, progress(1, 7));
+        store().putBrokerRecord(clusterId, coordination(1, 7));
         assertThat(administration.replaceCatalogueId(clusterId, Optional.empty(), "second", Set.of()))
                 .isFalse();
         assertThat(administration.replaceCatalogueId(clusterId, Optional.of("other"), "second", Set.of()))
                 .isFalse();
-        assertProgress(store(), progress(1, 7));
-        CatalogueProgress first = store().progress(clusterId).orElseThrow();
+        assertProgress(store(), coordination(1, 7));
+        CoordinationState first = store().coordination(clusterId).orElseThrow();
         assertThat(first.replaces()).containsExactly("lost");
-        assertThat(administration.progress(clusterId)).contains(first);
+        assertThat(administration.coordination(clusterId)).contains(first);
         assertThat(administration.replaceCatalogueId(
                         clusterId, Optional.of("first"), "second", Set.of("first", "lost")))
                 .isTrue();
-        CatalogueProgress second = store().progress(clusterId).orElseThrow();
+        CoordinationState second = store().coordination(clusterId).orElseThrow();
         assertThat(second.catalogueId()).isEqualTo("second");
         assertThat(second.replaces()).containsExactlyInAnyOrder("first", "lost");
-        assertThat(second.brokers()).containsExactly(progress(1, 7));
+        assertThat(second.brokers()).containsExactly(coordination(1, 7));
     }
 
     @Test

@@ -11,7 +11,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.Refusal;
@@ -113,25 +113,25 @@ public abstract class RefusalsContract extends StoreContract {
         BrokerRegistration running = BrokerRegistration.running("process", "directory");
         store().initCatalogueId(cluster, "id");
         for (int broker = 1; broker <= 3; broker++) {
-            store().putProgress(cluster, new BrokerProgress(broker, 7, closed));
+            store().putBrokerRecord(cluster, new BrokerRecord(broker, 7, closed));
             store().putRegistration(cluster, broker, running);
         }
 
         corruptible().corruptRegistration(cluster, 3);
-        assertThatThrownBy(() -> store().progress(cluster))
+        assertThatThrownBy(() -> store().coordination(cluster))
                 .isInstanceOf(StoreException.Corrupt.class)
                 .hasMessageContainingAll("broker 3", cluster, "shelfmark repair");
         corruptible().corruptStatus(cluster, 2);
-        assertThatThrownBy(() -> store().progress(cluster))
+        assertThatThrownBy(() -> store().coordination(cluster))
                 .isInstanceOf(StoreException.Corrupt.class)
                 .hasMessageContainingAll("broker 2", cluster, "shelfmark repair");
 
-        administration().discardUnreadableProgress(cluster);
+        administration().discardUnreadableCoordination(cluster);
 
-        assertThat(store().progress(cluster).orElseThrow().brokers())
+        assertThat(store().coordination(cluster).orElseThrow().brokers())
                 .containsExactly(
-                        new BrokerProgress(1, 7, closed, running),
-                        new BrokerProgress(2, 7, BrokerStatus.NONE, running),
-                        new BrokerProgress(3, 7, closed, BrokerRegistration.NONE));
+                        new BrokerRecord(1, 7, closed, running),
+                        new BrokerRecord(2, 7, BrokerStatus.NONE, running),
+                        new BrokerRecord(3, 7, closed, BrokerRegistration.NONE));
     }
 }

@@ -9,7 +9,7 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -29,7 +29,7 @@ public abstract class RemovalContract extends StoreContract {
     private void broker(String clusterId, int id) {
         store().initCatalogueId(clusterId, "first");
         store().heartbeat(ClustersContract.beat(clusterId, id, 1, null));
-        store().putProgress(clusterId, new BrokerProgress(id, 5, BrokerStatus.NONE));
+        store().putBrokerRecord(clusterId, new BrokerRecord(id, 5, BrokerStatus.NONE));
         store().putRegistration(clusterId, id, PRESENT);
     }
 
@@ -49,13 +49,12 @@ public abstract class RemovalContract extends StoreContract {
         assertThat(administration.heartbeats(clusterId))
                 .extracting(BrokerHeartbeat::brokerId)
                 .containsExactly(2);
-        assertThat(store().progress(clusterId).orElseThrow().brokers())
+        assertThat(store().coordination(clusterId).orElseThrow().brokers())
                 .containsExactly(
-                        new BrokerProgress(1, 5, BrokerStatus.NONE),
-                        new BrokerProgress(2, 5, BrokerStatus.NONE, PRESENT));
+                        new BrokerRecord(1, 5, BrokerStatus.NONE), new BrokerRecord(2, 5, BrokerStatus.NONE, PRESENT));
         assertThat(administration.heartbeats(other)).hasSize(1);
-        assertThat(store().progress(other).orElseThrow().brokers())
-                .extracting(BrokerProgress::registration)
+        assertThat(store().coordination(other).orElseThrow().brokers())
+                .extracting(BrokerRecord::registration)
                 .containsExactly(PRESENT);
     }
 
@@ -101,7 +100,7 @@ public abstract class RemovalContract extends StoreContract {
             return List.of(
                     administration.cluster(clusterId),
                     administration.heartbeats(clusterId),
-                    administration.progress(clusterId),
+                    administration.coordination(clusterId),
                     administration.checkpoints(clusterId),
                     partition.head(),
                     listing.partitions(clusterId, null, 10).items(),

@@ -2,13 +2,13 @@ package dev.shelfmark.tool.audit.report;
 
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.tool.audit.CatalogueReader;
+import dev.shelfmark.tool.audit.TopicPresence;
+import dev.shelfmark.tool.repair.Finding;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.console.Formats;
-import dev.shelfmark.tool.audit.CatalogueReader;
-import dev.shelfmark.tool.audit.TopicPresence;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.repair.Finding;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -1,17 +1,17 @@
 package dev.shelfmark.tool.audit.report;
 
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.tool.audit.CatalogueReader;
+import dev.shelfmark.tool.audit.InspectCommand;
+import dev.shelfmark.tool.repair.CheckOptions;
+import dev.shelfmark.tool.repair.CheckSummary;
+import dev.shelfmark.tool.repair.ConsistencyChecker;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.ExitCode;
-import dev.shelfmark.tool.audit.CatalogueReader;
-import dev.shelfmark.tool.audit.InspectCommand;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.repair.CheckOptions;
-import dev.shelfmark.tool.repair.CheckSummary;
-import dev.shelfmark.tool.repair.ConsistencyChecker;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.check.data;
 
+import dev.shelfmark.tool.storage.reader.PluginOptions;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.storage.reader.PluginOptions;
 import java.time.Instant;
 import java.util.UUID;
 import java.util.function.Function;

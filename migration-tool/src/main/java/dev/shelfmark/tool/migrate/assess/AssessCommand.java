@@ -1,5 +1,8 @@
 package dev.shelfmark.tool.migrate.assess;
 
+import dev.shelfmark.tool.migrate.Obstacle;
+import dev.shelfmark.tool.repair.BucketComparison;
+import dev.shelfmark.tool.repair.CheckOptions;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;
@@ -10,9 +13,6 @@ import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
-import dev.shelfmark.tool.migrate.Obstacle;
-import dev.shelfmark.tool.repair.BucketComparison;
-import dev.shelfmark.tool.repair.CheckOptions;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.shelfmark.tool.migrate.assess;
 
-import dev.shelfmark.tool.support.console.Formats;
-import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import dev.shelfmark.tool.audit.report.Report;
 import dev.shelfmark.tool.migrate.Obstacle;
 import dev.shelfmark.tool.repair.RecentLeftovers;
-import dev.shelfmark.tool.audit.report.Report;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;

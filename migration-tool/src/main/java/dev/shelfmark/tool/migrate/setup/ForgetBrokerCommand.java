@@ -74,7 +74,7 @@ public final class ForgetBrokerCommand extends ToolCommand {
 
     /** A broker may have been killed before its first heartbeat. */
     private boolean hasProgress(StoreAdministration administration) {
-        return administration.progress(clusterId).stream()
+        return administration.coordination(clusterId).stream()
                 .flatMap(progress -> progress.brokers().stream())
                 .anyMatch(progress -> progress.brokerId() == brokerId);
     }

@@ -1,13 +1,13 @@
 package dev.shelfmark.tool.restore.topic;
 
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.storage.reader.OffsetRange;
+import dev.shelfmark.tool.storage.reader.PartitionReader;
+import dev.shelfmark.tool.storage.reader.RemoteStorage;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
 import dev.shelfmark.tool.support.kafka.LogRange;
-import dev.shelfmark.tool.storage.reader.OffsetRange;
-import dev.shelfmark.tool.storage.reader.PartitionReader;
-import dev.shelfmark.tool.storage.reader.RemoteStorage;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;

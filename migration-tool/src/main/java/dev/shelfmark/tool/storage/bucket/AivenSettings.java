@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.storage.bucket;
 
 import com.google.common.base.Splitter;
+import dev.shelfmark.tool.storage.reader.StoragePlugin;
 import dev.shelfmark.tool.support.cli.ConfigFile;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.storage.reader.StoragePlugin;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;

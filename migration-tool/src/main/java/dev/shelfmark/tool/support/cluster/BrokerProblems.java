@@ -2,7 +2,7 @@ package dev.shelfmark.tool.support.cluster;
 
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.tool.support.console.Formats;
@@ -47,8 +47,8 @@ public final class BrokerProblems {
     private BrokerProblems(StoreAdministration administration, ClusterRecord cluster, Instant now) {
         this.cluster = cluster;
         administration.heartbeats(cluster.clusterId()).forEach(beat -> heartbeats.put(beat.brokerId(), beat));
-        Refusals.readableProgress(administration, cluster.clusterId()).ifPresent(progress -> {
-            for (BrokerProgress broker : progress.brokers()) {
+        Refusals.readableCoordination(administration, cluster.clusterId()).ifPresent(coordination -> {
+            for (BrokerRecord broker : coordination.brokers()) {
                 registrations.put(broker.brokerId(), broker.registration().state());
             }
         });

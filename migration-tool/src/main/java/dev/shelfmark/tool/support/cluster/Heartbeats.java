@@ -2,7 +2,7 @@ package dev.shelfmark.tool.support.cluster;
 
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -38,10 +38,10 @@ public final class Heartbeats {
      */
     public static List<Integer> foreignBrokers(StoreAdministration administration, Brokers brokers, Instant now) {
         Set<Integer> registered = brokers.registeredBrokers().keySet();
-        Set<Integer> stopped = Refusals.readableProgress(administration, brokers.clusterId()).stream()
-                .flatMap(progress -> progress.brokers().stream())
+        Set<Integer> stopped = Refusals.readableCoordination(administration, brokers.clusterId()).stream()
+                .flatMap(coordination -> coordination.brokers().stream())
                 .filter(broker -> broker.registration().state() == BrokerRegistration.State.STOPPED)
-                .map(BrokerProgress::brokerId)
+                .map(BrokerRecord::brokerId)
                 .collect(Collectors.toSet());
         Instant since = storeTime(administration, now).minus(RECENT);
         return administration.heartbeats(brokers.clusterId()).stream()

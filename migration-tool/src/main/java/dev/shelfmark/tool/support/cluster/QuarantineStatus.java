@@ -6,7 +6,7 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
@@ -32,25 +32,26 @@ public final class QuarantineStatus {
 
     private static final int EXAMPLES = 5;
 
-    private final @Nullable CatalogueProgress progress;
+    private final @Nullable CoordinationState coordination;
     private final Map<PartitionKey, Set<Quarantine>> named = new LinkedHashMap<>();
     private final Map<PartitionKey, String> topicNames = new HashMap<>();
     private int omitted;
 
-    private QuarantineStatus(@Nullable CatalogueProgress progress) {
-        this.progress = progress;
-        if (progress != null) {
-            progress.fence().partitions().forEach(this::add);
-            progress.statuses()
+    private QuarantineStatus(@Nullable CoordinationState coordination) {
+        this.coordination = coordination;
+        if (coordination != null) {
+            coordination.repairLock().partitions().forEach(this::add);
+            coordination
+                    .statuses()
                     .forEach((id, status) ->
-                            add(status.quarantine(), progress.broker(id).registration()));
+                            add(status.quarantine(), coordination.broker(id).registration()));
         }
     }
 
     /** Reads the status of a cluster. It says nothing while brokers refuse the catalogue: ask {@link Refusals} too. */
     public static QuarantineStatus read(StoreAdministration administration, String clusterId) {
         return new QuarantineStatus(
-                Refusals.readableProgress(administration, clusterId).orElse(null));
+                Refusals.readableCoordination(administration, clusterId).orElse(null));
     }
 
     private void add(QuarantineNotice notice, BrokerRegistration registration) {
@@ -74,15 +75,15 @@ public final class QuarantineStatus {
 
     /** Whether the catalogue has an id, which a fence needs. It gets one when the first broker uses it. */
     public boolean hasCatalogueId() {
-        return progress != null;
+        return coordination != null;
     }
 
     /** Whether both are about the same catalogue on the same server. */
     public boolean hasSameHistoryAs(QuarantineStatus other) {
-        return progress != null
-                && other.progress != null
-                && progress.catalogueId().equals(other.progress.catalogueId())
-                && !progress.server().differsFrom(other.progress.server());
+        return coordination != null
+                && other.coordination != null
+                && coordination.catalogueId().equals(other.coordination.catalogueId())
+                && !coordination.server().differsFrom(other.coordination.server());
     }
 
     /** Returns the partitions that brokers or the fence name, those of the fence first. Some may be open again. */

@@ -2,10 +2,10 @@ package dev.shelfmark.tool.support.cluster;
 
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -34,7 +34,7 @@ public final class Refusals {
     private final List<String> ofCatalogue = new ArrayList<>();
     private final Map<Integer, String> ofProcesses = new TreeMap<>();
     private final Set<String> seenIds = new TreeSet<>();
-    private boolean mayBeFromStranger;
+    private boolean mayBeFromUnregisteredProcess;
 
     private Refusals() {}
 
@@ -53,9 +53,9 @@ public final class Refusals {
         Refusals refusals = new Refusals();
         try {
             administration
-                    .progress(clusterId)
-                    .ifPresent(
-                            progress -> refusals.addAll(progress, Heartbeats.storeTime(administration, now), brokers));
+                    .coordination(clusterId)
+                    .ifPresent(coordination ->
+                            refusals.addAll(coordination, Heartbeats.storeTime(administration, now), brokers));
         } catch (StoreException.Corrupt e) {
             // Brokers close for it, and it may have held a closure or a quarantine.
             refusals.ofCatalogue.add("no broker uses the catalogue, because " + e.getMessage());
@@ -64,43 +64,44 @@ public final class Refusals {
     }
 
     /** Reads a cluster's progress; empty also if it cannot be understood, which {@link #read} takes for a refusal. */
-    static Optional<CatalogueProgress> readableProgress(StoreAdministration administration, String clusterId) {
+    static Optional<CoordinationState> readableCoordination(StoreAdministration administration, String clusterId) {
         try {
-            return administration.progress(clusterId);
+            return administration.coordination(clusterId);
         } catch (StoreException.Corrupt e) {
             return Optional.empty();
         }
     }
 
-    private void addAll(CatalogueProgress progress, Instant now, @Nullable Brokers brokers) {
-        for (BrokerProgress broker : progress.brokers()) {
-            addClosure(progress, broker);
+    private void addAll(CoordinationState coordination, Instant now, @Nullable Brokers brokers) {
+        for (BrokerRecord broker : coordination.brokers()) {
+            addClosure(coordination, broker);
             broker.registration()
                     .refusedBecause()
                     .filter(notice -> notice.isCurrent(now))
-                    .ifPresent(notice -> addNotice(progress, broker, notice, now, brokers));
+                    .ifPresent(notice -> addNotice(coordination, broker, notice, now, brokers));
         }
     }
 
-    private void addClosure(CatalogueProgress progress, BrokerProgress broker) {
+    private void addClosure(CoordinationState coordination, BrokerRecord broker) {
         // A recovery that was stopped may have changed the id since, and the broker still expects what it has seen.
         broker.status().closedBecause().ifPresent(closure -> seenIds.addAll(closure.seenIds()));
-        progress.statusOf(broker.brokerId())
+        coordination
+                .statusOf(broker.brokerId())
                 .closedBecause()
                 .ifPresent(closure -> ofCatalogue.add("no broker uses the catalogue, because broker "
                         + broker.brokerId() + " reports: " + closure.reason()));
     }
 
     private void addNotice(
-            CatalogueProgress progress,
-            BrokerProgress broker,
+            CoordinationState coordination,
+            BrokerRecord broker,
             ProcessRefusal notice,
             Instant now,
             @Nullable Brokers brokers) {
         Refusal refusal = notice.refusal();
         int id = broker.brokerId();
         boolean blamesCatalogue = refusal.kind().blamesCatalogue();
-        if (blamesCatalogue && !refusal.catalogueId().equals(progress.catalogueId())) {
+        if (blamesCatalogue && !refusal.catalogueId().equals(coordination.catalogueId())) {
             // A recovery has answered it.
             return;
         }
@@ -112,7 +113,7 @@ public final class Refusals {
         } else if (blamesCatalogue) {
             ofCatalogue.add("broker " + id + " (" + notice.process() + ") refuses the catalogue: " + refusal.reason());
             seenIds.addAll(refusal.seenIds());
-            mayBeFromStranger |= awaitsOtherProcess(broker.registration(), notice, now);
+            mayBeFromUnregisteredProcess |= awaitsOtherProcess(broker.registration(), notice, now);
         } else {
             ofProcesses.put(id, "a process of broker " + id + " stays closed: " + refusal.reason());
         }
@@ -150,8 +151,8 @@ public final class Refusals {
     }
 
     /** Whether a refusal is so new that the registered process of that broker may not have disowned it yet. */
-    public boolean mayBeFromStranger() {
-        return mayBeFromStranger;
+    public boolean mayBeFromUnregisteredProcess() {
+        return mayBeFromUnregisteredProcess;
     }
 
     /** Prints a warning for each refusal of a whole catalogue. */

@@ -4,8 +4,8 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,10 +38,11 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
         List<BrokerHeartbeat> running = new ArrayList<>();
         List<BrokerHeartbeat> stopped = new ArrayList<>();
         for (ClusterRecord cluster : clusters) {
-            Optional<CatalogueProgress> progress = Refusals.readableProgress(administration, cluster.clusterId());
+            Optional<CoordinationState> coordination =
+                    Refusals.readableCoordination(administration, cluster.clusterId());
             for (BrokerHeartbeat beat : administration.heartbeats(cluster.clusterId())) {
                 if (beat.version().startsWith(PREVIOUS_RELEASE + ".")) {
-                    (hasStopped(beat, progress, Heartbeats.storeTime(administration, now)) ? stopped : running)
+                    (hasStopped(beat, coordination, Heartbeats.storeTime(administration, now)) ? stopped : running)
                             .add(beat);
                 }
             }
@@ -49,10 +50,11 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
         return new SchemaUpgrade(running, stopped);
     }
 
-    private static boolean hasStopped(BrokerHeartbeat beat, Optional<CatalogueProgress> progress, Instant now) {
+    private static boolean hasStopped(BrokerHeartbeat beat, Optional<CoordinationState> coordination, Instant now) {
         // A broker in bridge mode runs without registering while Kafka's topic is the source of truth.
         boolean hasShutDown = beat.mode() == BrokerHeartbeat.Mode.CATALOGUE
-                && progress.map(found ->
+                && coordination
+                        .map(found ->
                                 found.broker(beat.brokerId()).registration().state())
                         .equals(Optional.of(BrokerRegistration.State.STOPPED));
         return hasShutDown || beat.at().plus(Heartbeats.SILENT).isBefore(now);

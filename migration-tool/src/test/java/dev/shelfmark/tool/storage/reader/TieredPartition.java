@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
@@ -241,8 +241,8 @@ final class TieredPartition {
                 List.of(new QuarantinedPartition(key, "orders", Quarantine.rolledBack(1_000_000_000))), 0, 0);
         shell.store().initCatalogueId(Shell.CLUSTER, "id");
         shell.store()
-                .putProgress(
+                .putBrokerRecord(
                         Shell.CLUSTER,
-                        new BrokerProgress(1, 0, BrokerStatus.of("id").withQuarantine(notice)));
+                        new BrokerRecord(1, 0, BrokerStatus.of("id").withQuarantine(notice)));
     }
 }

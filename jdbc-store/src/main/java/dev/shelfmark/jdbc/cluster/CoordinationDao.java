@@ -8,12 +8,12 @@ import dev.shelfmark.jdbc.connection.ServerWatch;
 import dev.shelfmark.jdbc.connection.Session;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
-import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.DatabaseServer;
-import dev.shelfmark.store.cluster.RepairFence;
+import dev.shelfmark.store.cluster.RepairLock;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -27,15 +27,15 @@ import java.util.function.Function;
 import org.jdbi.v3.core.statement.Update;
 import org.jspecify.annotations.Nullable;
 
-/** The ids and fences of catalogues, and brokers' progress. {@link ProgressColumns} names the columns. */
-public final class ProgressDao {
+/** The ids and fences of catalogues, and brokers' progress. {@link CoordinationColumns} names the columns. */
+public final class CoordinationDao {
 
     private static final Set<String> STATUS =
-            ProgressColumns.of(BrokerStatus.NONE).keySet();
+            CoordinationColumns.of(BrokerStatus.NONE).keySet();
     private static final Set<String> REGISTRATION =
-            ProgressColumns.of(BrokerRegistration.NONE).keySet();
+            CoordinationColumns.of(BrokerRegistration.NONE).keySet();
     private static final Set<String> FENCED =
-            ProgressColumns.ofFenced(List.of()).keySet();
+            CoordinationColumns.ofFenced(List.of()).keySet();
 
     /** A row for each broker. Only the first has the fence, which may be long. */
     private static final String FIND = """
@@ -89,7 +89,7 @@ public final class ProgressDao {
 
     private final Database database;
 
-    public ProgressDao(Database database) {
+    public CoordinationDao(Database database) {
         this.database = database;
     }
 
@@ -109,29 +109,29 @@ public final class ProgressDao {
     }
 
     /** Returns a cluster's progress, or empty if its catalogue has no id. */
-    public Optional<CatalogueProgress> find(String clusterId) {
+    public Optional<CoordinationState> find(String clusterId) {
         long serverChanges = database.servers().changes();
         return database.run(Request.read("progress", clusterId), session -> find(session, clusterId, serverChanges));
     }
 
-    private Optional<CatalogueProgress> find(Session session, String clusterId, long serverChanges) {
+    private Optional<CoordinationState> find(Session session, String clusterId, long serverChanges) {
         ServerWatch servers = database.servers();
-        Optional<CatalogueProgress> found = session.query(
+        Optional<CoordinationState> found = session.query(
                         servers.isIdentifiable() ? FIND_WITH_SERVER : FIND_WITHOUT_SERVER)
                 .bind("clusterId", clusterId)
-                .map(session.counting(row -> readProgress(clusterId, row)))
+                .map(session.counting(row -> readCoordination(clusterId, row)))
                 .findFirst();
-        found.ifPresent(progress -> servers.confirm(progress.server(), serverChanges));
+        found.ifPresent(coordination -> servers.confirm(coordination.server(), serverChanges));
         return found;
     }
 
     /** Reads the current row and all that follow, one for each broker. */
-    private CatalogueProgress readProgress(String clusterId, ResultSet row) throws SQLException {
+    private CoordinationState readCoordination(String clusterId, ResultSet row) throws SQLException {
         String id = row.getString("id");
         Set<String> replaces = TextualId.split(row.getString("replaces"));
-        RepairFence fence = readFence(clusterId, row);
+        RepairLock repairLock = readRepairLock(clusterId, row);
         DatabaseServer server = database.servers().read(row);
-        List<BrokerProgress> brokers = new ArrayList<>();
+        List<BrokerRecord> brokers = new ArrayList<>();
         do {
             int broker = row.getInt("broker_id");
             if (!row.wasNull()) {
@@ -139,20 +139,20 @@ public final class ProgressDao {
                         readStatus(clusterId, broker, row).withRegistration(readRegistration(clusterId, broker, row)));
             }
         } while (row.next());
-        return new CatalogueProgress(id, replaces, brokers, fence, server);
+        return new CoordinationState(id, replaces, brokers, repairLock, server);
     }
 
-    private static RepairFence readFence(String clusterId, ResultSet row) throws SQLException {
+    private static RepairLock readRepairLock(String clusterId, ResultSet row) throws SQLException {
         try {
-            return ProgressColumns.readFence(clusterId, row);
+            return CoordinationColumns.readRepairLock(clusterId, row);
         } catch (RuntimeException e) {
-            throw CatalogueProgress.unreadable("the row of cluster " + clusterId + " in table catalogue_id", e);
+            throw CoordinationState.unreadable("the row of cluster " + clusterId + " in table catalogue_id", e);
         }
     }
 
-    private static BrokerProgress readStatus(String clusterId, int broker, ResultSet row) throws SQLException {
+    private static BrokerRecord readStatus(String clusterId, int broker, ResultSet row) throws SQLException {
         try {
-            return new BrokerProgress(broker, row.getLong("counter"), ProgressColumns.readStatus(clusterId, row));
+            return new BrokerRecord(broker, row.getLong("counter"), CoordinationColumns.readStatus(clusterId, row));
         } catch (RuntimeException e) {
             throw unreadable(clusterId, broker, e);
         }
@@ -161,14 +161,14 @@ public final class ProgressDao {
     private static BrokerRegistration readRegistration(String clusterId, int broker, ResultSet row)
             throws SQLException {
         try {
-            return ProgressColumns.readRegistration(row);
+            return CoordinationColumns.readRegistration(row);
         } catch (RuntimeException e) {
             throw unreadable(clusterId, broker, e);
         }
     }
 
     private static StoreException unreadable(String clusterId, int broker, RuntimeException cause) {
-        return CatalogueProgress.unreadable(
+        return CoordinationState.unreadable(
                 "the row of broker " + broker + " of cluster " + clusterId + " in table broker_progress", cause);
     }
 
@@ -187,7 +187,7 @@ public final class ProgressDao {
     private List<Runnable> resetsOf(String clusterId, ResultSet row) throws SQLException {
         Request request = Request.ownersChange("progress.discard", clusterId);
         List<Runnable> resets = new ArrayList<>();
-        if (!isReadable(row, each -> readFence(clusterId, each))) {
+        if (!isReadable(row, each -> readRepairLock(clusterId, each))) {
             String id = row.getString("id");
             Set<String> replaces = TextualId.split(row.getString("replaces"));
             resets.add(() -> putId(request, clusterId, id, id, replaces));
@@ -195,7 +195,7 @@ public final class ProgressDao {
         Integer broker = row.getObject("broker_id", Integer.class);
         if (broker != null && !isReadable(row, each -> readStatus(clusterId, broker, each))) {
             long counter = Math.max(0, row.getLong("counter"));
-            resets.add(() -> put(clusterId, new BrokerProgress(broker, counter, BrokerStatus.NONE)));
+            resets.add(() -> put(clusterId, new BrokerRecord(broker, counter, BrokerStatus.NONE)));
         }
         if (broker != null && !isReadable(row, each -> readRegistration(clusterId, broker, each))) {
             resets.add(() -> put(request, clusterId, broker, BrokerRegistration.NONE));
@@ -231,30 +231,30 @@ public final class ProgressDao {
     }
 
     /** Replaces a catalogue's fence if it has the preceding revision, and returns whether it did. */
-    public boolean putFence(String clusterId, RepairFence next) {
+    public boolean putRepairLock(String clusterId, RepairLock next) {
         int written = database.update(
                 Request.ownersChange("progress.fence", clusterId),
-                session -> bind(session.update(PUT_FENCE), ProgressColumns.ofFenced(next.partitions()))
+                session -> bind(session.update(PUT_FENCE), CoordinationColumns.ofFenced(next.partitions()))
                         .bind("clusterId", clusterId)
                         .bind("revision", next.revision()));
         return written == 1;
     }
 
     /** Replaces a broker's progress, unless its counter is higher. */
-    public void put(String clusterId, BrokerProgress progress) {
+    public void put(String clusterId, BrokerRecord coordination) {
         write(
-                Request.change("progress.put", "broker " + progress.brokerId() + " of cluster " + clusterId),
-                session -> bind(session.update(PUT_STATUS), ProgressColumns.of(progress.status()))
+                Request.change("progress.put", "broker " + coordination.brokerId() + " of cluster " + clusterId),
+                session -> bind(session.update(PUT_STATUS), CoordinationColumns.of(coordination.status()))
                         .bind("clusterId", clusterId)
-                        .bind("brokerId", progress.brokerId())
-                        .bind("counter", progress.counter()));
+                        .bind("brokerId", coordination.brokerId())
+                        .bind("counter", coordination.counter()));
     }
 
     /** Replaces a broker's registration. */
     public void put(Request request, String clusterId, int brokerId, BrokerRegistration registration) {
         write(
                 request,
-                session -> bind(session.update(PUT_REGISTRATION), ProgressColumns.of(registration))
+                session -> bind(session.update(PUT_REGISTRATION), CoordinationColumns.of(registration))
                         .bind("clusterId", clusterId)
                         .bind("brokerId", brokerId));
     }

@@ -9,12 +9,12 @@ import dev.shelfmark.dynamodb.items.Query;
 import dev.shelfmark.dynamodb.items.Write;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
-import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.DatabaseServer;
-import dev.shelfmark.store.cluster.RepairFence;
+import dev.shelfmark.store.cluster.RepairLock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,18 +23,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ids and fences of catalogues, and brokers' progress. {@link ProgressItems} has the other attributes.
+ * The ids and fences of catalogues, and brokers' progress. {@link CoordinationItems} has the other attributes.
  *
  * <pre>
  * pk               "progress#lkc-1"               the same                 the same
  * sk               "CATALOGUE"                    "0000000003"             "PRESENCE#0000000003"
  * id               "xtzWWN4bTjitpL3kfd9s5g"       counter  500             the broker's registration
  * replaces         "", ids with spaces between    the broker's status
- * fenceRevision    2, missing for 0
+ * lockRevision    2, missing for 0
  * fencePartitions  [], may be missing
  * </pre>
  */
-public final class ProgressTable {
+public final class CoordinationTable {
 
     private static final String CATALOGUE = "CATALOGUE";
     private static final String ID = "id";
@@ -44,45 +44,44 @@ public final class ProgressTable {
 
     private final DynamoDbTable table;
 
-    public ProgressTable(DynamoDbTable table) {
+    public CoordinationTable(DynamoDbTable table) {
         this.table = table;
     }
 
     /** Reads the catalogue's id and all brokers' progress with one strongly consistent query. */
-    public Optional<CatalogueProgress> find(String clusterId) {
+    public Optional<CoordinationState> find(String clusterId) {
         Call call = table.reading("progress", "progress of cluster " + clusterId);
         Item catalogue = null;
-        Map<Integer, BrokerProgress> brokers = new TreeMap<>();
+        Map<Integer, BrokerRecord> brokers = new TreeMap<>();
         for (Item item : call.list(new Query(ItemKeys.progress(clusterId)))) {
             if (item.sortKey().equals(CATALOGUE)) {
                 catalogue = item;
             } else {
-                BrokerProgress broker = broker(clusterId, item, brokers);
+                BrokerRecord broker = broker(clusterId, item, brokers);
                 brokers.put(broker.brokerId(), broker);
             }
         }
         return Optional.ofNullable(catalogue)
-                .map(item -> new CatalogueProgress(
+                .map(item -> new CoordinationState(
                         item.text(ID),
                         TextualId.split(item.text(REPLACES)),
                         List.copyOf(brokers.values()),
-                        fence(clusterId, item),
+                        repairLock(clusterId, item),
                         DatabaseServer.UNKNOWN));
     }
 
     /** A registration completes a progress that was read before it, because it sorts after them all. */
-    private static BrokerProgress broker(String clusterId, Item item, Map<Integer, BrokerProgress> before) {
+    private static BrokerRecord broker(String clusterId, Item item, Map<Integer, BrokerRecord> before) {
         int brokerId = brokerId(item);
         try {
             if (item.sortKey().startsWith(PRESENCE_PREFIX)) {
-                BrokerProgress known =
-                        before.getOrDefault(brokerId, new BrokerProgress(brokerId, 0, BrokerStatus.NONE));
-                return known.withRegistration(item.parse(() -> ProgressItems.readRegistration(item)));
+                BrokerRecord known = before.getOrDefault(brokerId, new BrokerRecord(brokerId, 0, BrokerStatus.NONE));
+                return known.withRegistration(item.parse(() -> CoordinationItems.readRegistration(item)));
             }
             return item.parse(() ->
-                    new BrokerProgress(brokerId, item.number(COUNTER), ProgressItems.readStatus(clusterId, item)));
+                    new BrokerRecord(brokerId, item.number(COUNTER), CoordinationItems.readStatus(clusterId, item)));
         } catch (StoreException.Corrupt e) {
-            throw CatalogueProgress.unreadable("an item of broker " + brokerId + " of cluster " + clusterId, e);
+            throw CoordinationState.unreadable("an item of broker " + brokerId + " of cluster " + clusterId, e);
         }
     }
 
@@ -90,16 +89,16 @@ public final class ProgressTable {
         return item.parse(() -> Integer.parseInt(item.sortKey().replace(PRESENCE_PREFIX, "")));
     }
 
-    private static RepairFence fence(String clusterId, Item item) {
+    private static RepairLock repairLock(String clusterId, Item item) {
         if (!item.has(ItemKeys.FENCE_REVISION)) {
-            return RepairFence.NONE;
+            return RepairLock.NONE;
         }
         long revision = item.number(ItemKeys.FENCE_REVISION);
         try {
-            return item.parse(() -> new RepairFence(
-                    revision, ProgressItems.readPartitions(clusterId, item.items(ItemKeys.FENCE_PARTITIONS))));
+            return item.parse(() -> new RepairLock(
+                    revision, CoordinationItems.readPartitions(clusterId, item.items(ItemKeys.FENCE_PARTITIONS))));
         } catch (StoreException.Corrupt e) {
-            throw CatalogueProgress.unreadable("the fence of cluster " + clusterId, e);
+            throw CoordinationState.unreadable("the fence of cluster " + clusterId, e);
         }
     }
 
@@ -111,7 +110,7 @@ public final class ProgressTable {
                 if (!isReadable(() -> broker(clusterId, item, Map.of()))) {
                     resetBroker(clusterId, item);
                 }
-            } else if (!isReadable(() -> fence(clusterId, item))) {
+            } else if (!isReadable(() -> repairLock(clusterId, item))) {
                 putId(clusterId, item.text(ID), item.text(ID), TextualId.split(item.text(REPLACES)));
             }
         }
@@ -127,7 +126,7 @@ public final class ProgressTable {
         Item counted = Item.of(ItemKeys.progress(clusterId), item.sortKey()).with(COUNTER, counter);
         // Without a condition on the counter, which may be what cannot be read.
         table.changing("progress.discard", "progress of broker " + brokerId + " of cluster " + clusterId)
-                .transaction(Write.put(ProgressItems.withStatus(counted, BrokerStatus.NONE)));
+                .transaction(Write.put(CoordinationItems.withStatus(counted, BrokerStatus.NONE)));
     }
 
     private static boolean isReadable(Runnable read) {
@@ -156,35 +155,35 @@ public final class ProgressTable {
     }
 
     /** Replaces a catalogue's fence if it has the preceding revision, and returns whether it did. */
-    public boolean putFence(String clusterId, RepairFence next) {
+    public boolean putRepairLock(String clusterId, RepairLock next) {
         Write update = Write.update(Item.of(ItemKeys.progress(clusterId), CATALOGUE)
                 .with(ItemKeys.FENCE_REVISION, next.revision())
-                .with(ItemKeys.FENCE_PARTITIONS, ProgressItems.encode(next.partitions())));
+                .with(ItemKeys.FENCE_PARTITIONS, CoordinationItems.encode(next.partitions())));
         Write conditional = next.revision() == 1
-                ? update.onlyIf("attribute_exists(#id) and attribute_not_exists(#fenceRevision)")
-                : update.onlyIf("#fenceRevision = ?", next.revision() - 1);
+                ? update.onlyIf("attribute_exists(#id) and attribute_not_exists(#lockRevision)")
+                : update.onlyIf("#lockRevision = ?", next.revision() - 1);
         ConditionFailedException refusal = table.changing("progress.fence", "fence of cluster " + clusterId)
                 .transaction(conditional)
                 .orElse(null);
         return refusal == null
                 || (refusal.mayBeApplied()
-                        && find(clusterId).map(CatalogueProgress::fence).equals(Optional.of(next)));
+                        && find(clusterId).map(CoordinationState::repairLock).equals(Optional.of(next)));
     }
 
     /** Replaces a broker's progress, unless its counter is higher. */
-    public void put(String clusterId, BrokerProgress progress) {
-        Item counted = Item.of(ItemKeys.progress(clusterId), ItemKeys.broker(progress.brokerId()))
-                .with(COUNTER, progress.counter());
-        Item item = ProgressItems.withStatus(counted, progress.status());
-        Write put = Write.put(item).onlyIf("attribute_not_exists(#counter) or #counter <= ?", progress.counter());
-        String about = "progress of broker " + progress.brokerId() + " of cluster " + clusterId;
+    public void put(String clusterId, BrokerRecord coordination) {
+        Item counted = Item.of(ItemKeys.progress(clusterId), ItemKeys.broker(coordination.brokerId()))
+                .with(COUNTER, coordination.counter());
+        Item item = CoordinationItems.withStatus(counted, coordination.status());
+        Write put = Write.put(item).onlyIf("attribute_not_exists(#counter) or #counter <= ?", coordination.counter());
+        String about = "progress of broker " + coordination.brokerId() + " of cluster " + clusterId;
         table.changing("progress.put", about).transaction(put);
     }
 
     /** Replaces a broker's registration. */
     public void put(String clusterId, int brokerId, BrokerRegistration registration) {
         Item key = Item.of(ItemKeys.progress(clusterId), PRESENCE_PREFIX + ItemKeys.broker(brokerId));
-        Item item = ProgressItems.withRegistration(key, registration);
+        Item item = CoordinationItems.withRegistration(key, registration);
         String about = "registration of broker " + brokerId + " of cluster " + clusterId;
         table.changing("progress.presence", about).transaction(Write.put(item));
     }

@@ -4,11 +4,11 @@ import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
-import dev.shelfmark.store.cluster.RepairFence;
+import dev.shelfmark.store.cluster.RepairLock;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
@@ -19,15 +19,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Changes a catalogue's {@link RepairFence}, and waits for the brokers to acknowledge it. */
-record PartitionFence(StoreAdministration administration, Brokers brokers, BrokerWait brokerWait) {
+/** Changes a catalogue's {@link RepairLock}, and waits for the brokers to acknowledge it. */
+record PartitionLocker(StoreAdministration administration, Brokers brokers, BrokerWait brokerWait) {
 
     private static final int ATTEMPTS = 10;
     private static final Backoff PAUSES = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1));
 
     /** Returns the fenced partitions. */
     List<QuarantinedPartition> partitions() {
-        return progress().fence().partitions();
+        return coordination().repairLock().partitions();
     }
 
     /** Adds partitions, each in the place of its earlier entry, and returns the fence's revision. */
@@ -46,12 +46,12 @@ record PartitionFence(StoreAdministration administration, Brokers brokers, Broke
     private long replace(Set<PartitionKey> removed, List<QuarantinedPartition> added) {
         for (int attempt = 1; ; attempt++) {
             try {
-                RepairFence current = progress().fence();
+                RepairLock current = coordination().repairLock();
                 List<QuarantinedPartition> partitions = new ArrayList<>(current.partitions());
                 partitions.removeIf(partition -> removed.contains(partition.key()));
                 partitions.addAll(added);
-                RepairFence next = new RepairFence(current.revision() + 1, partitions);
-                if (!administration.putFence(brokers.clusterId(), next)) {
+                RepairLock next = new RepairLock(current.revision() + 1, partitions);
+                if (!administration.putRepairLock(brokers.clusterId(), next)) {
                     throw new StoreException.Unavailable(
                             "the list of partitions under repair keeps changing; run the same command again", null);
                 }
@@ -72,22 +72,22 @@ record PartitionFence(StoreAdministration administration, Brokers brokers, Broke
     /** Kafka is asked each time: it fences a broker only some seconds after that has died. */
     private Set<Integer> lacking(long revision) {
         Map<Integer, Boolean> registered = brokers.registeredBrokers();
-        CatalogueProgress progress = progress();
+        CoordinationState coordination = coordination();
         Set<Integer> lacking = new TreeSet<>();
-        for (BrokerProgress broker : progress.brokers()) {
+        for (BrokerRecord broker : coordination.brokers()) {
             int id = broker.brokerId();
             if (registered.getOrDefault(id, false)
                     && broker.registration().state() != BrokerRegistration.State.NONE
-                    && progress.statusOf(id).quarantine().acknowledgedFence() < revision) {
+                    && coordination.statusOf(id).quarantine().acknowledgedLock() < revision) {
                 lacking.add(id);
             }
         }
         return lacking;
     }
 
-    private CatalogueProgress progress() {
+    private CoordinationState coordination() {
         return administration
-                .progress(brokers.clusterId())
+                .coordination(brokers.clusterId())
                 .orElseThrow(() -> CommandException.refused("the catalogue of cluster " + brokers.clusterId()
                         + " has lost its id during the repair; run this again"));
     }

@@ -4,9 +4,9 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.cluster.BrokerProgress;
+import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
-import dev.shelfmark.store.cluster.CatalogueProgress;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.Refusal;
 import java.time.Duration;
@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Writes this broker's counter and status. Each method compares with what the poll has read, so a write that was lost or
  * overtaken is repeated. Each throws {@link StoreException} if the write fails. Not thread-safe, except for {@link #onCommit}.
  */
-final class ProgressWriter {
+final class BrokerRecordWriter {
 
     private static final Duration BEAT_INTERVAL = Duration.ofMinutes(1);
 
@@ -27,7 +27,7 @@ final class ProgressWriter {
     private final AtomicBoolean hasUncountedCommits = new AtomicBoolean();
     private Deadline nextBeat;
 
-    ProgressWriter(CatalogueStore store, BrokerIdentity broker, Checkpoints checkpoints, Ticker ticker) {
+    BrokerRecordWriter(CatalogueStore store, BrokerIdentity broker, Checkpoints checkpoints, Ticker ticker) {
         this.store = store;
         this.broker = broker;
         this.checkpoints = checkpoints;
@@ -41,29 +41,32 @@ final class ProgressWriter {
     }
 
     /** Closes the whole cluster. */
-    void writeClosure(CatalogueProgress progress, Refusal refusal) {
+    void writeClosure(CoordinationState coordination, Refusal refusal) {
         int id = broker.brokerId();
-        write(progress, progress.broker(id).counter(), progress.statusOf(id).withClosure(refusal));
+        write(
+                coordination,
+                coordination.broker(id).counter(),
+                coordination.statusOf(id).withClosure(refusal));
     }
 
     /** Writes the status of a working broker, and raises its counter after commits. */
-    void writeProgress(CatalogueProgress progress, QuarantineNotice notice) {
+    void writeRecord(CoordinationState coordination, QuarantineNotice notice) {
         if (hasUncountedCommits.getAndSet(false)) {
             checkpoints.raiseCounter();
         }
-        BrokerStatus status = progress.statusOf(broker.brokerId()).withQuarantine(notice);
+        BrokerStatus status = coordination.statusOf(broker.brokerId()).withQuarantine(notice);
         if (nextBeat.passed()) {
             nextBeat = Deadline.in(BEAT_INTERVAL, ticker);
             status = status.withNextBeat();
         }
-        write(progress, checkpoints.counter(), status);
+        write(coordination, checkpoints.counter(), status);
     }
 
-    private void write(CatalogueProgress progress, long counter, BrokerStatus status) {
-        BrokerProgress stored = progress.broker(broker.brokerId());
+    private void write(CoordinationState coordination, long counter, BrokerStatus status) {
+        BrokerRecord stored = coordination.broker(broker.brokerId());
         if (!stored.status().equals(status) || stored.counter() != counter) {
-            store.putProgress(
-                    broker.clusterId(), new BrokerProgress(broker.brokerId(), counter, status, stored.registration()));
+            store.putBrokerRecord(
+                    broker.clusterId(), new BrokerRecord(broker.brokerId(), counter, status, stored.registration()));
         }
     }
 }

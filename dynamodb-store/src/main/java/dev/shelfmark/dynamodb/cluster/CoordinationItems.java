@@ -25,7 +25,7 @@ import java.util.Set;
  * closure      {kind, catalogueId, seenIds, reason}, if any  directoryId  "..."
  * report       constant, for release 0.2                 asking       "", or the process that asks
  * doubt        likewise                                      refusal      as closure, with process and at, if any
- * quarantine   {partitions, omitted, acknowledgedFence}
+ * quarantine   {partitions, omitted, acknowledgedLock}
  *
  * instead, in the items that {@link UpgradedRows} reads:
  * regressedId, seenIds, reason                               process, askedBy
@@ -33,12 +33,12 @@ import java.util.Set;
  *
  * <p>A quarantined partition takes at most 370 bytes, so {@link QuarantineNotice#MAX_NAMED} fit into an item of 400 KB.
  */
-final class ProgressItems {
+final class CoordinationItems {
 
     private static final String REGRESSED_ID = "regressedId";
     private static final String ASKED_BY = "askedBy";
 
-    private ProgressItems() {}
+    private CoordinationItems() {}
 
     /** Adds a status to an item. */
     static Item withStatus(Item item, BrokerStatus status) {
@@ -55,13 +55,13 @@ final class ProgressItems {
                                 .with("serverSynchronous", true))
                 .with(
                         "closure",
-                        status.closedBecause().map(ProgressItems::encode).orElse(null))
+                        status.closedBecause().map(CoordinationItems::encode).orElse(null))
                 .with(
                         "quarantine",
                         Item.nested()
                                 .with("partitions", encode(notice.partitions()))
                                 .with("omitted", notice.omitted())
-                                .with("acknowledgedFence", notice.acknowledgedFence()));
+                                .with("acknowledgedLock", notice.acknowledgedLock()));
     }
 
     /** Brokers of release 0.2 share the table during an upgrade. They require these attributes, and all of {@code mark}. */
@@ -86,7 +86,10 @@ final class ProgressItems {
                 .with("asking", registration.askedBy())
                 .with(
                         "refusal",
-                        registration.refusedBecause().map(ProgressItems::encode).orElse(null));
+                        registration
+                                .refusedBecause()
+                                .map(CoordinationItems::encode)
+                                .orElse(null));
     }
 
     private static Item encode(ProcessRefusal notice) {
@@ -133,7 +136,7 @@ final class ProgressItems {
                 new QuarantineNotice(
                         readPartitions(clusterId, notice.items("partitions")),
                         notice.integer("omitted"),
-                        notice.number("acknowledgedFence")));
+                        notice.number("acknowledgedLock")));
     }
 
     /** Reads a registration. */

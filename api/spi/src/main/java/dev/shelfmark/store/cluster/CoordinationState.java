@@ -14,17 +14,17 @@ import java.util.TreeMap;
  * @param catalogueId a random id in Kafka's textual form. A restored backup has the id of the original
  * @param replaces the ids of the catalogues that an operator has accepted this one as a replacement for
  * @param brokers each broker's progress, by broker id
- * @param fence the partitions that are under repair
+ * @param repairLock the partitions that are under repair
  * @param server the server that this was read from
  */
-public record CatalogueProgress(
+public record CoordinationState(
         String catalogueId,
         Set<String> replaces,
-        List<BrokerProgress> brokers,
-        RepairFence fence,
+        List<BrokerRecord> brokers,
+        RepairLock repairLock,
         DatabaseServer server) {
 
-    public CatalogueProgress {
+    public CoordinationState {
         if (catalogueId.isEmpty()) {
             throw new IllegalArgumentException("catalogueId is empty");
         }
@@ -45,13 +45,13 @@ public record CatalogueProgress(
     }
 
     /** Returns a broker's progress. If it has no record, its counter is 0, and it has no status or registration. */
-    public BrokerProgress broker(int brokerId) {
-        for (BrokerProgress broker : brokers) {
+    public BrokerRecord broker(int brokerId) {
+        for (BrokerRecord broker : brokers) {
             if (broker.brokerId() == brokerId) {
                 return broker;
             }
         }
-        return new BrokerProgress(brokerId, 0, BrokerStatus.NONE);
+        return new BrokerRecord(brokerId, 0, BrokerStatus.NONE);
     }
 
     /** Returns what a broker says about this catalogue. What it has said about an earlier one is left out. */
@@ -62,18 +62,18 @@ public record CatalogueProgress(
     /** Returns what each broker says about this catalogue, by broker id. */
     public Map<Integer, BrokerStatus> statuses() {
         Map<Integer, BrokerStatus> statuses = new TreeMap<>();
-        for (BrokerProgress broker : brokers) {
+        for (BrokerRecord broker : brokers) {
             statuses.put(broker.brokerId(), broker.status().about(catalogueId));
         }
         return statuses;
     }
 
     /** Returns this progress after a broker's record was replaced. */
-    public CatalogueProgress with(BrokerProgress next) {
-        List<BrokerProgress> all = new ArrayList<>(brokers);
+    public CoordinationState with(BrokerRecord next) {
+        List<BrokerRecord> all = new ArrayList<>(brokers);
         all.removeIf(broker -> broker.brokerId() == next.brokerId());
         all.add(next);
-        all.sort(Comparator.comparingInt(BrokerProgress::brokerId));
-        return new CatalogueProgress(catalogueId, replaces, all, fence, server);
+        all.sort(Comparator.comparingInt(BrokerRecord::brokerId));
+        return new CoordinationState(catalogueId, replaces, all, repairLock, server);
     }
 }

@@ -9,21 +9,21 @@ package dev.shelfmark.store.cluster;
  * @param status what the broker tells the others. It is written together with the counter, and only by that broker
  * @param registration the process that works as this broker. It is written separately, also by other processes
  */
-public record BrokerProgress(int brokerId, long counter, BrokerStatus status, BrokerRegistration registration) {
+public record BrokerRecord(int brokerId, long counter, BrokerStatus status, BrokerRegistration registration) {
 
-    public BrokerProgress {
+    public BrokerRecord {
         if (counter < 0) {
             throw new IllegalArgumentException("counter " + counter + " is below 0");
         }
     }
 
     /** Creates the progress of a broker whose registration does not matter. */
-    public BrokerProgress(int brokerId, long counter, BrokerStatus status) {
+    public BrokerRecord(int brokerId, long counter, BrokerStatus status) {
         this(brokerId, counter, status, BrokerRegistration.NONE);
     }
 
     /** Returns this progress with another registration. */
-    public BrokerProgress withRegistration(BrokerRegistration next) {
-        return new BrokerProgress(brokerId, counter, status, next);
+    public BrokerRecord withRegistration(BrokerRegistration next) {
+        return new BrokerRecord(brokerId, counter, status, next);
     }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
  * record of plain text in each partition. Kafka's manager stops reading there and never becomes ready, so a broker that
  * starts with its old settings neither answers from outdated metadata nor deletes by it.
  */
-final class Fence {
+final class CutoverMarker {
     /** Kafka takes the first letter for a version, and logs "unknown frame version 83". The pages quote that. */
     private static final String MARK = "Shelfmark fence: ";
 
@@ -28,7 +28,7 @@ final class Fence {
     static final String IN_PLACE =
             MetadataTopic.NAME + " is marked as out of date: Kafka's own manager cannot use it any more";
 
-    private Fence() {}
+    private CutoverMarker() {}
 
     /** Whether a record is a fence. */
     static boolean is(MetadataRecord record) {
@@ -55,7 +55,7 @@ final class Fence {
                 reader.read(offsets.partition(), from, offsets.end(), (records, position) -> last.addAll(records));
             }
         }
-        return (int) last.stream().filter(Fence::is).count();
+        return (int) last.stream().filter(CutoverMarker::is).count();
     }
 
     /** Appends a fence to each partition, and returns the offset after it by partition. */

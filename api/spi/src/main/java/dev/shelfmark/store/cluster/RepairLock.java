@@ -8,12 +8,12 @@ import java.util.List;
  * @param revision rises by one with each change; brokers acknowledge it in their {@link QuarantineNotice}
  * @param partitions at most {@link QuarantineNotice#MAX_NAMED} partitions
  */
-public record RepairFence(long revision, List<QuarantinedPartition> partitions) {
+public record RepairLock(long revision, List<QuarantinedPartition> partitions) {
 
     /** No partition has ever been fenced. */
-    public static final RepairFence NONE = new RepairFence(0, List.of());
+    public static final RepairLock NONE = new RepairLock(0, List.of());
 
-    public RepairFence {
+    public RepairLock {
         partitions = List.copyOf(partitions);
     }
 }

@@ -12,15 +12,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker's row that cannot be read may have held a closure or a quarantine, so it counts as a closure. */
-final class UnreadableProgressTest extends TieredCluster {
+final class UnreadableCoordinationTest extends TieredCluster {
 
-    UnreadableProgressTest(@TempDir Path directory) throws IOException {
+    UnreadableCoordinationTest(@TempDir Path directory) throws IOException {
         super(directory);
         shell.registered();
         shell.store().initCatalogueId(Shell.CLUSTER, "id");
         whole(segment(0, 99));
         localStart(200);
-        shell.provider.hasUnreadableProgress = true;
+        shell.provider.hasUnreadableCoordination = true;
     }
 
     @Test
@@ -36,7 +36,7 @@ final class UnreadableProgressTest extends TieredCluster {
 
         assertThat(shell.provider.discardedIn).containsExactly(ClusterState.RESTORING);
         assertThat(state(lost)).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
-        assertThat(shell.store().progress(Shell.CLUSTER).orElseThrow().replaces())
+        assertThat(shell.store().coordination(Shell.CLUSTER).orElseThrow().replaces())
                 .containsExactly("id");
         check("").exits(0);
     }

@@ -11,7 +11,7 @@ import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.Refusal;
-import dev.shelfmark.store.cluster.RepairFence;
+import dev.shelfmark.store.cluster.RepairLock;
 import dev.shelfmark.store.cluster.UpgradedRows;
 import java.sql.Array;
 import java.sql.ResultSet;
@@ -33,14 +33,14 @@ import org.jspecify.annotations.Nullable;
  * Converts statuses, registrations and fences to columns, and back. An empty array is stored as
  * null, which spares the driver its classes for arrays in an ordinary poll.
  */
-final class ProgressColumns {
+final class CoordinationColumns {
 
     private static final String CLOSURE = "closure_";
     private static final String REFUSAL = "refusal_";
     private static final String QUARANTINE = "quarantine_";
     private static final String FENCE = "fence_";
 
-    private ProgressColumns() {}
+    private CoordinationColumns() {}
 
     /** Returns the values of a status by column. They replace the texts that {@link UpgradedRows} reads. */
     static Map<String, @Nullable Object> of(BrokerStatus status) {
@@ -56,7 +56,7 @@ final class ProgressColumns {
         columns.put("doubt_round", 0L);
         putPartitions(columns, QUARANTINE, status.quarantine().partitions());
         columns.put("quarantine_omitted", status.quarantine().omitted());
-        columns.put("acknowledged_fence", status.quarantine().acknowledgedFence());
+        columns.put("acknowledged_fence", status.quarantine().acknowledgedLock());
         return columns;
     }
 
@@ -147,8 +147,8 @@ final class ProgressColumns {
     }
 
     /** Reads a fence. */
-    static RepairFence readFence(String clusterId, ResultSet row) throws SQLException {
-        return new RepairFence(row.getLong("fence_revision"), readPartitions(clusterId, row, FENCE));
+    static RepairLock readRepairLock(String clusterId, ResultSet row) throws SQLException {
+        return new RepairLock(row.getLong("fence_revision"), readPartitions(clusterId, row, FENCE));
     }
 
     private static @Nullable Refusal readRefusal(ResultSet row, String prefix) throws SQLException {
