@@ -1,26 +1,18 @@
 /**
- * The {@code shelfmark} command, with one package per task and a few that they share.
+ * The {@code shelfmark} command, with one package for each task and a few that the tasks share. A package uses only
+ * those below it in this list.
  *
  * <pre>
- *   setup     prepare a store, register a cluster, change its state
- *   migrate   from Kafka's metadata topic and back
- *   inspect   list and explain what the catalogue holds
- *   repair    check, repair, clean
- *   report    one HTML page from both
- *   restore   back up a cluster's settings, bring a lost cluster back
- *   dump      print tiered records
- *      │
- *      ▼
- *   verify    compare the bytes of segments with their rows
- *   reader    records and indexes, through the storage plugin
- *   bucket    the remote storage, and how its objects are named
- *   kafka     the client of a Kafka cluster
- *   cluster   the record of a cluster's state
- *   cli       the commands' base class, their options, the store, the terminal, exit codes
+ *   migrate   assess, init, state, migrate and rollback
+ *   restore   backup, restore cluster and restore topic
+ *   repair    repair changes rows, clean deletes objects
+ *   audit     explain, topics, segments, history, dump and report; changes nothing
+ *   check     the checker, its rules and its findings; changes nothing
+ *   storage   the bucket and its layouts; tiered records, read through the storage plugin
+ *   support   options, the cluster's record, Kafka's clients, the console, failures
  * </pre>
  *
- * <p>{@link dev.shelfmark.tool.Shelfmark} is the entry point. Each command is a class next to the code that it
- * runs.
+ * <p>{@link dev.shelfmark.tool.Shelfmark} is the entry point. Each command is a class next to the code that it runs.
  */
 @NullMarked
 package dev.shelfmark.tool;

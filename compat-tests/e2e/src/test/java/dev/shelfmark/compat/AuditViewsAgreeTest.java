@@ -18,7 +18,7 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.repair.FindingType;
+import dev.shelfmark.tool.check.FindingType;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;

@@ -2,9 +2,9 @@ package dev.shelfmark.compat;
 
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.tool.repair.CheckOptions;
-import dev.shelfmark.tool.repair.ConsistencyChecker;
-import dev.shelfmark.tool.repair.Finding;
+import dev.shelfmark.tool.check.CheckOptions;
+import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.ProgressDisplay;

@@ -7,7 +7,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.audit.Statement.Situation;
-import dev.shelfmark.tool.repair.FindingType;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.support.cluster.BrokerProblems;
 import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.cluster.Refusals;

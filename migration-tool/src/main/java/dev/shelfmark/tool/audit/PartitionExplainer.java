@@ -3,7 +3,7 @@ package dev.shelfmark.tool.audit;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.audit.Statement.Situation;
-import dev.shelfmark.tool.repair.FindingType;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.cluster.UploadProgress.Stall;

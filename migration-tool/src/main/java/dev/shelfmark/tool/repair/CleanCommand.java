@@ -1,6 +1,11 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.repair.FindingType.Remedy;
+import dev.shelfmark.tool.check.BucketOwnership;
+import dev.shelfmark.tool.check.CheckSession;
+import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.FindingType.Remedy;
+import dev.shelfmark.tool.check.SessionOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.failure.CommandException;

@@ -3,6 +3,8 @@ package dev.shelfmark.tool.repair;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.google.common.hash.Hashing;
+import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.storage.bucket.StoredObject;
 import dev.shelfmark.tool.storage.bucket.StoredSegment;
 import dev.shelfmark.tool.support.console.Json;

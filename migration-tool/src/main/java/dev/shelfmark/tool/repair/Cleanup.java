@@ -1,7 +1,16 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.repair.CheckSummary.Unexamined;
-import dev.shelfmark.tool.repair.FindingType.Remedy;
+import dev.shelfmark.tool.check.CatalogueMode;
+import dev.shelfmark.tool.check.CheckSession;
+import dev.shelfmark.tool.check.CheckSummary;
+import dev.shelfmark.tool.check.CheckSummary.Unexamined;
+import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.FindingType.Remedy;
+import dev.shelfmark.tool.check.FindingsTable;
+import dev.shelfmark.tool.check.OrphanRules;
+import dev.shelfmark.tool.check.Outcome;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.Workers;

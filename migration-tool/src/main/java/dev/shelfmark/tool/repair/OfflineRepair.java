@@ -5,6 +5,13 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
+import dev.shelfmark.tool.check.CatalogueMode;
+import dev.shelfmark.tool.check.CheckPass;
+import dev.shelfmark.tool.check.CheckScope;
+import dev.shelfmark.tool.check.CheckSession;
+import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
@@ -133,7 +140,8 @@ record OfflineRepair(
     private List<QuarantinedPartition> quarantinesOf(Set<PartitionKey> leaderless) {
         List<QuarantinedPartition> entries = new ArrayList<>();
         if (!leaderless.isEmpty()) {
-            checker.checkEach(CheckScope.fenced(leaderless), partition -> entries.add(partition.toLockEntry()));
+            checker.checkEach(
+                    CheckScope.fenced(leaderless), partition -> entries.add(PartitionLocker.entryOf(partition)));
         }
         return entries;
     }

@@ -1,14 +1,18 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CoordinationState;
+import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.RepairLock;
+import dev.shelfmark.tool.check.CheckedPartition;
+import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
@@ -25,7 +29,16 @@ record PartitionLocker(StoreAdministration administration, Brokers brokers, Brok
     private static final int ATTEMPTS = 10;
     private static final Backoff PAUSES = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1));
 
-    /** Returns the fenced partitions. */
+    /** Returns the entry that locks a partition. A recounted head does not end that lock. */
+    static QuarantinedPartition entryOf(CheckedPartition partition) {
+        Finding.Place place = partition.place();
+        return new QuarantinedPartition(
+                place.key(),
+                place.topic(),
+                Quarantine.underRepair(Generations.firstVersionAfter(partition.newestVersion())));
+    }
+
+    /** Returns the locked partitions. */
     List<QuarantinedPartition> partitions() {
         return coordination().repairLock().partitions();
     }

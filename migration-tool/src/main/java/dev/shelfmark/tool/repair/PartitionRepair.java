@@ -9,6 +9,15 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
+import dev.shelfmark.tool.check.CheckScope;
+import dev.shelfmark.tool.check.CheckSession;
+import dev.shelfmark.tool.check.CheckSummary;
+import dev.shelfmark.tool.check.CheckedPartition;
+import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.Outcome;
+import dev.shelfmark.tool.check.Topics;
 import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -189,7 +198,7 @@ final class PartitionRepair implements Repair {
     private List<CheckedPartition> selectProvable(List<PartitionKey> batch, RepairPass pass) {
         List<CheckedPartition> provable = new ArrayList<>();
         checker.checkEach(CheckScope.fenced(batch), partition -> {
-            Optional<String> obstacle = partition.obstacleAfterRepair(policy);
+            Optional<String> obstacle = obstacleAfterRepair(partition);
             if (obstacle.isEmpty()) {
                 provable.add(new CheckedPartition(partition.place(), List.of(), Set.of(), partition.newestVersion()));
                 return;
@@ -207,7 +216,7 @@ final class PartitionRepair implements Repair {
 
     private void putIntoFence(List<CheckedPartition> partitions) {
         List<QuarantinedPartition> entries =
-                partitions.stream().map(CheckedPartition::toLockEntry).toList();
+                partitions.stream().map(PartitionLocker::entryOf).toList();
         long revision = fence.add(entries);
         session.print("brokers keep away from " + Formats.count(entries.size(), "partition")
                 + " until they are repaired, and continue with all others");
@@ -229,8 +238,7 @@ final class PartitionRepair implements Repair {
         List<Finding.Place> complete = new ArrayList<>();
         checker.checkEach(
                 CheckScope.fenced(keys),
-                partition -> partition
-                        .obstacle(policy)
+                partition -> obstacleNow(partition)
                         .ifPresentOrElse(
                                 why -> addFailure(partition.place(), "stays quarantined", why),
                                 () -> complete.add(partition.place())));
@@ -247,6 +255,31 @@ final class PartitionRepair implements Repair {
             }
         }
         return proved;
+    }
+
+    /** Says why a partition could not be opened once its findings are repaired; empty if it could. */
+    private Optional<String> obstacleAfterRepair(CheckedPartition partition) {
+        return obstacle(partition, policy, 0);
+    }
+
+    /** Says why a partition cannot be opened as it is; empty if its findings prove it complete. */
+    private Optional<String> obstacleNow(CheckedPartition partition) {
+        long unrepaired = partition.findings().stream()
+                .filter(finding -> finding.needsRecovery() || policy.retires(finding))
+                .count();
+        return obstacle(partition, policy.without(RepairPolicy.Permission.REWRITE_ROWS), (int) unrepaired);
+    }
+
+    private static Optional<String> obstacle(CheckedPartition partition, RepairPolicy permitted, int notApplied) {
+        if (partition.findings().stream()
+                .anyMatch(finding -> finding.kind() == FindingType.UNREADABLE_ROW && !permitted.rewrites(finding))) {
+            return Optional.of("some of its rows cannot be read; add --rewrite");
+        }
+        RepairPlan.Builder plan = new RepairPlan.Builder(permitted);
+        plan.add(partition.findings());
+        plan.addNotApplied(notApplied);
+        return plan.build(new CheckSummary(1, 0, partition.omissions()))
+                .reasonToStayClosed(partition.place().clusterId());
     }
 
     private Optional<PartitionHead> readHead(PartitionKey key) {

@@ -20,6 +20,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.support.cluster.Actor;
 import java.time.Duration;
 import java.util.ArrayList;

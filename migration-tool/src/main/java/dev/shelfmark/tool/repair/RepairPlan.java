@@ -1,8 +1,11 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.repair.CheckSummary.Unexamined;
-import dev.shelfmark.tool.repair.FindingType.Remedy;
-import dev.shelfmark.tool.repair.FindingType.Severity;
+import dev.shelfmark.tool.check.CheckSummary;
+import dev.shelfmark.tool.check.CheckSummary.Unexamined;
+import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.FindingType.Remedy;
+import dev.shelfmark.tool.check.FindingType.Severity;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import java.util.EnumSet;
 import java.util.List;

@@ -2,6 +2,13 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.check.BucketOwnership;
+import dev.shelfmark.tool.check.CatalogueMode;
+import dev.shelfmark.tool.check.CheckSession;
+import dev.shelfmark.tool.check.CheckSummary;
+import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
 import dev.shelfmark.tool.support.kafka.Brokers;

@@ -1,6 +1,9 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.repair.FindingType.Remedy;
+import dev.shelfmark.tool.check.CatalogueMode;
+import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.FindingType.Remedy;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import java.util.HashSet;
 import java.util.List;

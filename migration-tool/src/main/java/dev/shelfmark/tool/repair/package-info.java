@@ -1,12 +1,9 @@
 /**
- * {@code check} finds what is wrong, {@code repair} changes rows, {@code clean} deletes objects.
+ * {@code repair} changes rows, and {@code clean} deletes objects. Both act on the findings of
+ * {@link dev.shelfmark.tool.check.ConsistencyChecker}.
  *
- * <p>All three run the same {@link dev.shelfmark.tool.repair.ConsistencyChecker}. It reads a {@code PartitionSnapshot}
- * of one partition at a time. The classes named {@code ...Rules} turn that into findings, each with the action that
- * repairs it. Start reading at {@code SegmentRules}.
- *
- * <p>{@code RepairPolicy} decides which rows are changed, and only {@code RepairExecutor} changes them.
- * {@code OrphanRules} decides which objects may be deleted, and only {@code ObjectDeleter} deletes them.
+ * <p>{@code RepairPolicy} decides which rows are changed, and only {@code RepairExecutor} changes them. The checker's
+ * {@code OrphanRules} decide which objects may be deleted, and only {@code ObjectDeleter} deletes them.
  */
 @NullMarked
 package dev.shelfmark.tool.repair;

@@ -12,6 +12,8 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.TieredCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -23,6 +23,7 @@ import dev.shelfmark.store.cluster.RepairLock;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.io.IOException;
@@ -66,7 +67,7 @@ final class PartitionRepairTest extends TieredCluster {
 
     /** The pauses that leave a database's capacity to brokers would take most of these tests' time. */
     @Override
-    Result offline(String command) {
+    protected Result offline(String command) {
         return super.offline(command + " --rows-per-second 1e9");
     }
 

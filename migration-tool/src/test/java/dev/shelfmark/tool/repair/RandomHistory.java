@@ -13,6 +13,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.tool.check.AivenObjects;
 import dev.shelfmark.tool.storage.bucket.ObjectStorage;
 import dev.shelfmark.tool.storage.bucket.StoredObject;
 import java.io.ByteArrayInputStream;

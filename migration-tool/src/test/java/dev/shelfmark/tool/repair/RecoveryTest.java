@@ -19,6 +19,7 @@ import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.audit.CatalogueReader;
 import dev.shelfmark.tool.audit.TopicPresence;
-import dev.shelfmark.tool.repair.Finding;
+import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.console.Formats;

@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.migrate.assess;
 
+import dev.shelfmark.tool.check.BucketComparison;
+import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.migrate.Obstacle;
-import dev.shelfmark.tool.repair.BucketComparison;
-import dev.shelfmark.tool.repair.CheckOptions;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;

@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.migrate.assess;
 
+import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.RecentLeftovers;
 import dev.shelfmark.tool.migrate.Obstacle;
-import dev.shelfmark.tool.repair.FindingType;
-import dev.shelfmark.tool.repair.RecentLeftovers;
 import java.util.List;
 
 /**

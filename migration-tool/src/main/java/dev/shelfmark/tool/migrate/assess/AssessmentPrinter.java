@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.migrate.assess;
 
 import dev.shelfmark.tool.audit.report.Report;
+import dev.shelfmark.tool.check.RecentLeftovers;
 import dev.shelfmark.tool.migrate.Obstacle;
-import dev.shelfmark.tool.repair.RecentLeftovers;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.io.PrintWriter;

@@ -1,10 +1,10 @@
 package dev.shelfmark.tool.migrate.assess;
 
 import dev.shelfmark.tool.audit.report.Report;
-import dev.shelfmark.tool.repair.CheckSummary;
-import dev.shelfmark.tool.repair.ConsistencyChecker;
-import dev.shelfmark.tool.repair.Finding;
-import dev.shelfmark.tool.repair.FindingType;
+import dev.shelfmark.tool.check.CheckSummary;
+import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.FindingType;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;

@@ -1,0 +1,54 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.tool.storage.bucket.Bucket;
+import dev.shelfmark.tool.storage.bucket.BucketOptions;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cli.Workers;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Lets a checker compare its catalogue with a bucket, for commands that have no {@link CheckSession}. */
+public final class BucketComparison implements AutoCloseable {
+
+    private static final int REQUESTS = 32;
+
+    private final Bucket bucket;
+    private final Path workDirectory;
+    private final Workers requests;
+    private @Nullable BucketIndex index;
+
+    /** Opens the bucket that the options name. */
+    public BucketComparison(BucketOptions options, ToolContext context) {
+        this.bucket = options.open();
+        this.workDirectory = options.workDirectory();
+        this.requests = new Workers(REQUESTS, CheckSession.READ_AHEAD, context.stopped());
+    }
+
+    /**
+     * Lists the bucket, with which all later passes of the checker compare the catalogue. Call it once.
+     *
+     * @throws CommandException if the bucket looks like a wrong one
+     */
+    public void listFor(ConsistencyChecker checker) {
+        BucketIndex listed = new BucketIndex(
+                bucket, checker.sources().clusterId(), requests, BucketIndex.Depth.AS_NEEDED, workDirectory);
+        index = listed;
+        checker.listBucket(listed);
+        Optional<String> why = new WrongBucketCheck(checker, listed, CatalogueMode.IN_USE).evaluate();
+        if (why.isPresent()) {
+            throw CommandException.refused(bucket + " " + why.get()
+                    + ": is it another bucket, another prefix or an old copy? In a sample, " + bucket.hint());
+        }
+    }
+
+    @Override
+    public void close() {
+        if (index != null) {
+            index.close();
+        }
+        requests.close();
+        bucket.close();
+    }
+}

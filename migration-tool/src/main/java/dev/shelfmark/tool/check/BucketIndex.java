@@ -1,0 +1,337 @@
+package dev.shelfmark.tool.check;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.storage.bucket.Bucket;
+import dev.shelfmark.tool.storage.bucket.SegmentName;
+import dev.shelfmark.tool.storage.bucket.SpillFile;
+import dev.shelfmark.tool.storage.bucket.StoredSegment;
+import dev.shelfmark.tool.storage.bucket.UnreadableSegmentException;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
+import dev.shelfmark.tool.support.cli.Workers;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One listing of a bucket, grouped by partition in a temporary file. Memory holds one partition.
+ *
+ * <p>The bucket is listed before the catalogue is read. A segment has its row before its upload begins, so the row of
+ * every listed object is found, if it has one.
+ */
+public final class BucketIndex implements AutoCloseable {
+
+    private static final RemoteLogMetadataSerde SERDE = new RemoteLogMetadataSerde();
+
+    /**
+     * The objects of a segment.
+     *
+     * @param complete whether every required object exists
+     * @param described what they say, in Kafka's format; null if they were not read, or cannot be
+     * @param problem why they cannot be read; empty if nothing is known to be wrong
+     */
+    record Segment(
+            StoredSegment stored,
+            boolean complete,
+            @Nullable ByteBuffer described,
+            String problem) {
+
+        UUID id() {
+            return stored.name().segmentId();
+        }
+
+        String firstKey() {
+            return stored.objects().get(0).key();
+        }
+
+        boolean hasProblem() {
+            return !problem.isEmpty();
+        }
+
+        boolean isUnread() {
+            return described == null && !hasProblem();
+        }
+
+        Optional<RemoteLogSegmentMetadata> description() {
+            return Optional.ofNullable(described)
+                    .map(bytes -> (RemoteLogSegmentMetadata) SERDE.deserialize(Utils.toArray(bytes)));
+        }
+
+        /** The finished row that the objects describe, dated no later than now. */
+        Optional<SegmentRecord> row(Instant now) {
+            return description()
+                    .map(description -> KafkaMapping.record(description).toBuilder()
+                            .state(COPY_SEGMENT_FINISHED)
+                            .eventTimestampMs(Math.min(Math.max(0, stored.writtenMs()), now.toEpochMilli()))
+                            .build());
+        }
+    }
+
+    /** Which segments' descriptions are read from the bucket. */
+    public enum Depth {
+        /** Only those of segments that may need a repair, or that decide whether another is a duplicate. */
+        AS_NEEDED,
+        /** Also those of segments whose rows look right. */
+        EVERY_SEGMENT
+    }
+
+    private final Bucket bucket;
+    private final String clusterId;
+    private final Workers requests;
+    private final Depth depth;
+    private final SpillFile<PartitionKey, Segment> file;
+    private final Set<UUID> compressedTopics = new HashSet<>();
+
+    /** Whether a segment was described that has no object of the size of its log. */
+    private volatile boolean sawCompressedSegment;
+
+    public BucketIndex(Bucket bucket, String clusterId, Workers requests, Depth depth, Path workDirectory) {
+        this.bucket = bucket;
+        this.clusterId = clusterId;
+        this.requests = requests;
+        this.depth = depth;
+        this.file = new SpillFile<>(workDirectory, Segment.class);
+    }
+
+    /** The bucket that is listed. */
+    public Bucket bucket() {
+        return bucket;
+    }
+
+    /**
+     * Lists the bucket.
+     *
+     * @param names the names of the selected topics that are known, by id
+     * @param filter if it names topics, only those are listed
+     * @param readNow selects the topics whose segments are read while the listing continues
+     */
+    void list(Map<UUID, String> names, PartitionFilter filter, Predicate<UUID> readNow, Runnable step) {
+        Consumer<StoredSegment> add = stored -> {
+            step.run();
+            String topic = names.get(stored.name().topicId());
+            if (topic != null && !topic.isEmpty() && !bucket.inFolderOf(topic, stored)) {
+                return;
+            }
+            PartitionKey key = new PartitionKey(
+                    clusterId, stored.name().topicId(), stored.name().partition());
+            if (readNow.test(key.topicId())) {
+                requests.start(() -> read(listed(stored)), segment -> file.add(key, segment));
+            } else {
+                file.add(key, listed(stored));
+            }
+        };
+        if (filter.topic() != null) {
+            names.forEach((id, name) -> bucket.list(name, id, add));
+        } else {
+            bucket.list(add);
+        }
+        requests.finish();
+    }
+
+    private Segment listed(StoredSegment stored) {
+        List<String> missing = bucket.missing(stored);
+        return new Segment(
+                stored, missing.isEmpty(), null, missing.isEmpty() ? "" : "it lacks " + String.join(", ", missing));
+    }
+
+    private Segment read(Segment segment) {
+        if (!segment.isUnread()) {
+            return segment;
+        }
+        try {
+            RemoteLogSegmentMetadata description = bucket.describe(segment.stored());
+            if (segment.stored().objects().stream()
+                    .noneMatch(object -> object.size() == description.segmentSizeInBytes())) {
+                sawCompressedSegment = true;
+            }
+            Optional<String> wrong = RowRules.epochError(KafkaMapping.record(description));
+            ByteBuffer described = wrong.isEmpty() ? ByteBuffer.wrap(SERDE.serialize(description)) : null;
+            return new Segment(segment.stored(), true, described, wrong.orElse(""));
+        } catch (UnreadableSegmentException e) {
+            return new Segment(segment.stored(), true, null, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Says why the sizes of segments that were read could not be compared with their descriptions; empty if they were. */
+    Optional<String> whySizesWereNotCompared() {
+        return sawCompressedSegment
+                ? bucket.whyCompressedSizesAreUnknown()
+                        .map(cause -> "the sizes of compressed segments were not compared, because " + cause)
+                : Optional.empty();
+    }
+
+    /** The partitions that have objects. */
+    public Set<PartitionKey> partitions() {
+        return file.keys();
+    }
+
+    /** Reads the segments of a partition, by id. */
+    Map<UUID, Segment> segments(PartitionKey key) {
+        Map<UUID, Segment> segments = new TreeMap<>();
+        file.get(key).forEach(segment -> segments.merge(segment.id(), segment, this::preferReadable));
+        return segments;
+    }
+
+    /** Of objects that have the same ids in different keys, chooses those that are where brokers look for them. */
+    private Segment preferReadable(Segment one, Segment other) {
+        return !other.complete() || read(one).described() != null ? one : other;
+    }
+
+    /** The name of a partition's topic, if its objects have it. */
+    Optional<String> topicName(Map<UUID, Segment> segments) {
+        return segments.values().stream()
+                .flatMap(segment -> read(segment).description().stream())
+                .findFirst()
+                .map(description -> description.topicIdPartition().topic())
+                .filter(name -> !name.isEmpty());
+    }
+
+    /** Adds to a snapshot what the objects say, wherever the rules need that. */
+    void readDescriptions(PartitionSnapshot snapshot) {
+        Map<UUID, Segment> segments = Objects.requireNonNull(snapshot.objects());
+        Predicate<Segment> isRestorable =
+                segment -> MissingRowRules.isRestorable(snapshot.rows().byId().get(segment.id()));
+        readEach(segments.values().stream().filter(isRestorable), segments);
+        List<SegmentRecord> finished = snapshot.rows().in(COPY_SEGMENT_FINISHED);
+        if (finished.isEmpty()) {
+            return;
+        }
+        // A segment is a duplicate only of others that are intact.
+        RecordSet restorableRecords = new RecordSet();
+        segments.values().stream()
+                .filter(isRestorable)
+                .flatMap(segment ->
+                        segment
+                                .row(snapshot.now())
+                                .or(() -> Optional.ofNullable(snapshot.rows().find(segment.id())))
+                                .stream())
+                .forEach(restorableRecords::add);
+        boolean fill = lacksCustomMetadata(snapshot);
+        Stream<SegmentRecord> compared = finished.stream()
+                .filter(row -> !snapshot.isBelowLogStart(row))
+                .filter(row -> depth == Depth.EVERY_SEGMENT
+                        || (fill && row.customMetadata() == null)
+                        || restorableRecords.intersects(row));
+        readEach(compared.flatMap(row -> Stream.ofNullable(snapshot.objectsOf(row))), segments);
+        readSuspectSizes(snapshot, segments);
+    }
+
+    /**
+     * Reads the segments whose sizes in the listing do not fit their rows. A row has the size before compression, so one
+     * intact segment of another size ends the comparison for its topic, unless the rows also have the stored size.
+     */
+    private void readSuspectSizes(PartitionSnapshot snapshot, Map<UUID, Segment> segments) {
+        List<Segment> suspects = new ArrayList<>();
+        List<Segment> maybeCompressed = new ArrayList<>();
+        for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
+            Segment segment = segments.get(row.segmentId());
+            if (segment == null
+                    || !segment.isUnread()
+                    || snapshot.isBelowLogStart(row)
+                    || !bucket.inFolderOf(snapshot.topic().name(), segment.stored())) {
+                continue;
+            }
+            switch (SizeComparison.of(row, segment.stored())) {
+                case DIFFERS -> suspects.add(segment);
+                case DIFFERS_UNLESS_COMPRESSED -> maybeCompressed.add(segment);
+                case FITS -> {}
+            }
+        }
+        UUID topicId = snapshot.key().topicId();
+        if (!maybeCompressed.isEmpty() && !compressedTopics.contains(topicId)) {
+            if (read(maybeCompressed.get(0)).hasProblem()) {
+                suspects.addAll(maybeCompressed);
+            } else {
+                compressedTopics.add(topicId);
+            }
+        }
+        readEach(suspects.stream(), segments);
+    }
+
+    private void readEach(Stream<Segment> wanted, Map<UUID, Segment> into) {
+        for (Segment segment : wanted.filter(Segment::isUnread).toList()) {
+            requests.start(() -> read(segment), described -> into.put(segment.id(), described));
+        }
+        requests.finish();
+    }
+
+    /** When a segment was uploaded, by its description, or -1: a copy's objects have the time of the copying. */
+    long uploadedMs(Segment segment) {
+        return read(segment)
+                .description()
+                .map(RemoteLogSegmentMetadata::eventTimestampMs)
+                .orElse(-1L);
+    }
+
+    /** Reads one segment whose row has no custom metadata, to see whether it should have some. */
+    private boolean lacksCustomMetadata(PartitionSnapshot snapshot) {
+        return bucket.customMetadataWarning().isEmpty()
+                && snapshot.rows().in(COPY_SEGMENT_FINISHED).stream()
+                        .filter(row -> row.customMetadata() == null)
+                        .flatMap(row -> Stream.ofNullable(snapshot.objectsOf(row)))
+                        .flatMap(segment -> read(segment).description().stream())
+                        .limit(1)
+                        .anyMatch(description -> description.customMetadata().isPresent());
+    }
+
+    /** Looks again for the objects of rows that seem lost. They may be newer than the listing, or below a former prefix. */
+    void searchLostObjects(PartitionSnapshot snapshot) {
+        Map<UUID, Segment> segments = Objects.requireNonNull(snapshot.objects());
+        for (SegmentRecord row : snapshot.lostRows()) {
+            requests.start(() -> find(snapshot.key(), snapshot.topic().name(), row), found -> {
+                if (!found.stored().files().isEmpty()) {
+                    segments.put(row.segmentId(), found);
+                }
+            });
+        }
+        requests.finish();
+    }
+
+    /** Marks the segments that the storage plugin cannot read because its prefix has changed since their upload. */
+    void checkFormerPrefixes(PartitionSnapshot snapshot) {
+        Map<UUID, Segment> segments = Objects.requireNonNull(snapshot.objects());
+        for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
+            Segment segment = segments.get(row.segmentId());
+            if (segment != null
+                    && segment.complete()
+                    && bucket.formerPrefix(row).isPresent()) {
+                requests.start(
+                        () -> bucket.prefixProblem(
+                                segment.stored(), snapshot.topic().name(), row),
+                        problem -> problem.ifPresent(
+                                why -> segments.put(segment.id(), new Segment(segment.stored(), true, null, why))));
+            }
+        }
+        requests.finish();
+    }
+
+    /** Reads what it finds, because a damaged segment must not make an intact one pass for its duplicate. */
+    private Segment find(PartitionKey key, String topic, SegmentRecord row) {
+        StoredSegment found = bucket.find(new SegmentName(key.topicId(), key.partition(), row.segmentId()), topic, row);
+        return bucket.inFolderOf(topic, found) ? read(listed(found)) : listed(found);
+    }
+
+    @Override
+    public void close() {
+        file.close();
+    }
+}

@@ -1,0 +1,134 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.check.data.DataCheck;
+import dev.shelfmark.tool.check.data.ReadDataOptions;
+import dev.shelfmark.tool.storage.reader.PluginOptions;
+import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.ExitCode;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code shelfmark check}: finds what is wrong, and changes nothing. */
+@Command(
+        name = "check",
+        description = {
+            "Finds what is wrong with the catalogue: by itself, with --bootstrap-server against the brokers' logs, and"
+                    + " with --bucket against the objects. With --read-data it reads the records too. Prints each cause, how bad it is, and the command that repairs"
+                    + " it. Work in progress is not reported. docs/repair.md explains each kind.",
+            "Changes nothing. Needs an auditor's privileges, and Describe on every topic. Exit code 1 if it finds"
+                    + " something, or cannot examine something."
+        },
+        footer = {
+            "",
+            "Example:",
+            "  shelfmark check --config auditor.properties \\",
+            "      --bootstrap-server broker:9092 --bucket s3://tiered"
+        })
+public final class CheckCommand extends ToolCommand {
+    /** What was not examined may hide a finding of any kind. */
+    private static final Set<FindingType> ALWAYS_SHOWN = Set.of(FindingType.NOT_EXAMINED, FindingType.SEGMENT_NOT_READ);
+
+    @Mixin
+    private final SessionOptions options = new SessionOptions();
+
+    @Mixin
+    private final ReadDataOptions readData = new ReadDataOptions();
+
+    @Mixin
+    private final PluginOptions plugin = new PluginOptions();
+
+    @Option(
+            names = "--only",
+            paramLabel = "KIND",
+            split = ",",
+            description =
+                    "Show only what could not be examined, and findings of these kinds: ${COMPLETION-CANDIDATES}.")
+    private Set<FindingType> only = EnumSet.noneOf(FindingType.class);
+
+    @Option(
+            names = "--metrics",
+            paramLabel = "FILE",
+            description =
+                    "Also write how many findings of each kind there are, and since when, to FILE for node exporter's"
+                            + " textfile collector. The name must end in .prom. FILE is replaced only by a check that ran to its end.")
+    private @Nullable Path metricsFile;
+
+    @Override
+    protected void run() {
+        options.validate();
+        Optional<CheckMetrics> metrics = Optional.ofNullable(metricsFile).map(CheckMetrics::new);
+        try (CheckSession session = new CheckSession(options, target(), context(), out(), progress());
+                DataCheck data = readData.start(plugin, context(), progress())) {
+            List<ConsistencyChecker> checkers = session.openClusters();
+            List<CheckSummary> summaries = new ArrayList<>();
+            FindingsTable table = session.newTable();
+            try (table) {
+                for (ConsistencyChecker checker : checkers) {
+                    summaries.add(check(session, checker, data, findings -> show(findings, table, metrics)));
+                }
+                table.complete(summaries);
+            }
+            metrics.ifPresent(file -> file.write(context().now()));
+            if (data != null) {
+                err().println(data.summary());
+            }
+            printVerdict(table, summaries);
+        }
+    }
+
+    private static CheckSummary check(
+            CheckSession session, ConsistencyChecker checker, @Nullable DataCheck data, Consumer<List<Finding>> found) {
+        boolean rowsAreCurrent = !checker.isCopyOfMetadataTopic();
+        if (rowsAreCurrent) {
+            session.requireRightBucket(checker, modeOf(checker.state()));
+        }
+        CheckSummary summary = checker.check(found);
+        if (rowsAreCurrent && data != null) {
+            DataFindings.check(data, checker.sources(), found);
+        }
+        found.accept(summary.omissionsAsFindings(checker.sources().clusterId()));
+        return summary;
+    }
+
+    private static CatalogueMode modeOf(ClusterState state) {
+        return state == ClusterState.RESTORING ? CatalogueMode.CLOSED : CatalogueMode.IN_USE;
+    }
+
+    private void show(List<Finding> findings, FindingsTable table, Optional<CheckMetrics> metrics) {
+        if (findings.isEmpty()) {
+            return;
+        }
+        List<Finding> shown = findings.stream()
+                .filter(finding ->
+                        only.isEmpty() || only.contains(finding.kind()) || ALWAYS_SHOWN.contains(finding.kind()))
+                .toList();
+        table.add(shown, finding -> Outcome.FOUND);
+        metrics.ifPresent(file -> shown.forEach(file::add));
+    }
+
+    private void printVerdict(FindingsTable table, List<CheckSummary> summaries) {
+        if (options.bucket.given() && options.brokers.connection().isEmpty()) {
+            err().println("only with --bootstrap-server can it tell whether objects before the first row have expired");
+        }
+        long partitions = summaries.stream().mapToLong(CheckSummary::partitions).sum();
+        long segments = summaries.stream().mapToLong(CheckSummary::segments).sum();
+        String totals = Formats.count(partitions, "partition") + ", " + Formats.count(segments, "segment");
+        if (table.counts().isEmpty()) {
+            err().println("no findings: " + totals);
+        } else {
+            err().println("checked " + totals);
+            exitWith(ExitCode.REFUSED.code());
+        }
+    }
+}

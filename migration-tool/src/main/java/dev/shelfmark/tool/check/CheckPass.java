@@ -1,0 +1,285 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.cluster.Quarantine;
+import dev.shelfmark.tool.check.CheckSummary.Unexamined;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One pass over the selected partitions of a cluster.
+ *
+ * <p>Brokers write while a partition is read. So findings count only if its version was the same before and after;
+ * otherwise it is read again. If it changes during every read, only what all reads agree on counts, and no mismatch of
+ * the head, which has a meaning only at one version.
+ */
+public final class CheckPass {
+
+    /** Why a partition without a leader cannot be proved complete, and the next step. */
+    public static final String NO_LEADER =
+            "it has no leader, so nobody knows what was tiered. Start one of its replicas, or"
+                    + " delete the topic, and run this again";
+
+    private static final Set<FindingType> OF_MISSING_OBJECTS =
+            Set.of(FindingType.ROW_WITHOUT_OBJECT, FindingType.DAMAGED_OBJECT);
+    private static final int MAX_READS = 5;
+    private static final Backoff PAUSES = new Backoff(Duration.ofMillis(50), Duration.ofMillis(100));
+
+    /** One read of a partition, and what the rules make of it. */
+    private record Evaluation(PartitionSnapshot snapshot, List<Finding> findings) {
+
+        long version() {
+            return snapshot.rows().head().version();
+        }
+
+        boolean missesObjects() {
+            return findings.stream().map(Finding::kind).anyMatch(OF_MISSING_OBJECTS::contains);
+        }
+
+        Set<Object> identities() {
+            return findings.stream().map(Finding::identity).collect(Collectors.toSet());
+        }
+    }
+
+    private final ConsistencyChecker.Sources sources;
+    private final Topics topics;
+    private final CheckScope scope;
+    private final SnapshotReader reader;
+    private final @Nullable StalledUploadCheck stalledUploads;
+
+    private final Set<CheckSummary.Omission> omissions = new HashSet<>();
+    private final Set<String> hiddenTopics = new TreeSet<>();
+    private final Set<PartitionKey> reportedAsDamaged = new HashSet<>();
+    private @Nullable String whyOffsetsAreUnknown;
+    private long partitions;
+    private long segments;
+
+    /**
+     * Prepares a pass.
+     *
+     * @param stalledUploads null if the pass does not look for them
+     */
+    CheckPass(ConsistencyChecker checker, CheckScope scope, @Nullable StalledUploadCheck stalledUploads) {
+        this.sources = checker.sources();
+        this.topics = checker.topics();
+        this.scope = scope;
+        this.reader = new SnapshotReader(checker, scope);
+        this.stalledUploads = stalledUploads;
+    }
+
+    /** Passes on the findings of one partition after another, each in the order of their kinds. */
+    CheckSummary run(Consumer<List<Finding>> found) {
+        forEachPartition(partition -> found.accept(partition.findings()));
+        unreadableHeads(reportedAsDamaged).forEach(head -> found.accept(List.of(head)));
+        recordHiddenTopics();
+        reader.whySizesWereNotCompared().ifPresent(reason -> omit(Unexamined.SIZES, reason));
+        return new CheckSummary(partitions, segments, omissions);
+    }
+
+    /** Passes on one partition after another. */
+    void forEachPartition(Consumer<CheckedPartition> checked) {
+        Map<PartitionKey, TieredOffsets> offsets = readTieredOffsets();
+        reader.forEach(
+                key -> whyOffsetsAreUnknown == null ? offsets.get(key) : TieredOffsets.UNKNOWN,
+                snapshot -> checked.accept(check(snapshot)));
+    }
+
+    private Map<PartitionKey, TieredOffsets> readTieredOffsets() {
+        Map<PartitionKey, TieredOffsets> offsets = new HashMap<>();
+        Brokers brokers = sources.brokers();
+        if (brokers == null) {
+            return offsets;
+        }
+        try {
+            // A question for a partition without a leader would fail that for all others, and only after a timeout.
+            Set<TopicIdPartition> leaderless = brokers.leaderlessTieredPartitions();
+            for (TopicIdPartition id : leaderless) {
+                if (isExamined(id)) {
+                    offsets.put(keyOf(id), TieredOffsets.UNKNOWN);
+                    omit(Unexamined.COVERAGE, noLeader(id.topic()));
+                }
+            }
+            brokers.tieredOffsets(id -> isExamined(id) && !leaderless.contains(id))
+                    .forEach((id, tiered) -> offsets.put(keyOf(id), tiered));
+        } catch (CommandException e) {
+            whyOffsetsAreUnknown = "it is not known what brokers count as tiered: " + e.getMessage();
+            omit(Unexamined.COVERAGE, whyOffsetsAreUnknown);
+        }
+        return offsets;
+    }
+
+    private boolean isExamined(TopicIdPartition id) {
+        return scope.partitions().test(keyOf(id)) && sources.filter().selects(keyOf(id), id.topic());
+    }
+
+    private PartitionKey keyOf(TopicIdPartition id) {
+        return KafkaMapping.key(sources.clusterId(), id);
+    }
+
+    private CheckedPartition check(PartitionSnapshot first) {
+        Evaluation evaluation = evaluateUntilStable(first);
+        PartitionSnapshot snapshot = evaluation.snapshot();
+        if (topics.listed().containsKey(snapshot.key()) || snapshot.hasObjects()) {
+            partitions++;
+        }
+        segments += snapshot.rows().all().size();
+        List<Finding> findings = evaluation.findings();
+        // A head that is only missing is no loss: the repair of its partition restores it.
+        if (!snapshot.rows().unreadable().isEmpty() || findings.stream().anyMatch(Finding::needsRecovery)) {
+            reportedAsDamaged.add(snapshot.key());
+        }
+        if (stalledUploads != null) {
+            findings = stalledUploads.withStall(snapshot, findings);
+        }
+        return new CheckedPartition(
+                snapshot.place(),
+                findings,
+                recordOmissions(snapshot),
+                snapshot.rows().newestVersion());
+    }
+
+    /** Reads a partition again as long as it has findings and changes. */
+    private Evaluation evaluateUntilStable(PartitionSnapshot first) {
+        Evaluation latest = evaluate(first);
+        if (latest.findings().isEmpty()) {
+            return latest;
+        }
+        // The bucket was asked after the rows were read, and a broker may have deleted a segment in between.
+        long versionBefore = latest.missesObjects() && !first.isClosed() ? -1 : topics.version(first.key());
+        Set<Object> inEveryRead = new HashSet<>(latest.identities());
+        for (int reads = 1; !latest.findings().isEmpty() && latest.version() != versionBefore; reads++) {
+            if (reads == MAX_READS) {
+                omit(
+                        Unexamined.WORK_IN_PROGRESS,
+                        "some partitions changed during every read, so their heads were not compared");
+                List<Finding> confirmed = latest.findings().stream()
+                        .filter(finding -> finding.kind() != FindingType.HEAD_MISMATCH)
+                        .filter(finding -> inEveryRead.contains(finding.identity()))
+                        .toList();
+                return new Evaluation(latest.snapshot(), confirmed);
+            }
+            if (reads > 1) {
+                Backoff.sleep(PAUSES.pause(reads));
+            }
+            versionBefore = latest.version();
+            latest = evaluate(first.withRows(reader.readRows(first.key())));
+            inEveryRead.retainAll(latest.identities());
+        }
+        return latest;
+    }
+
+    private Evaluation evaluate(PartitionSnapshot snapshot) {
+        reader.readObjects(snapshot);
+        List<Finding> ofSegments = SegmentRules.evaluate(snapshot);
+        if (ofSegments.stream().anyMatch(finding -> needsCurrentLog(finding, snapshot))) {
+            ofSegments = SegmentRules.evaluate(reader.withCurrentLog(snapshot));
+        }
+        List<Finding> findings = new ArrayList<>(ofSegments);
+        if (reader.listsAnInventory()) {
+            // It lacks the newest objects, so it proves no loss.
+            findings.replaceAll(
+                    finding -> finding.action() instanceof Finding.MoveConsumers ? finding.withAction(null) : finding);
+        }
+        findings.addAll(RowRules.evaluate(snapshot));
+        List<Quarantine> quarantines =
+                topics.quarantinesAt(snapshot.key(), snapshot.rows().head().version());
+        if (scope.mode() == CatalogueMode.IN_USE && !quarantines.isEmpty()) {
+            findings.add(Finding.ofQuarantines(snapshot.place(), quarantines));
+        }
+        findings.sort(Comparator.comparing(Finding::kind));
+        return new Evaluation(snapshot, findings);
+    }
+
+    /** Whether a finding is serious, and may only show that retention or producers have moved the log during the pass. */
+    private static boolean needsCurrentLog(Finding finding, PartitionSnapshot snapshot) {
+        return switch (finding.kind().severity()) {
+            case LOSS -> true;
+            case ERROR -> !snapshot.isClosed();
+            case WARNING -> false;
+        };
+    }
+
+    /** The unreadable entries in the cluster's list of partitions. Only those of selected partitions may be discarded. */
+    private List<Finding> unreadableHeads(Set<PartitionKey> alreadyReported) {
+        List<Finding> findings = new ArrayList<>();
+        for (Finding head : topics.unreadable()) {
+            Finding.Place place = head.place();
+            boolean hasKey = place.partition() != null;
+            if (!isInScope(place) || (hasKey && alreadyReported.contains(place.key()))) {
+                continue;
+            }
+            if (hasKey && sources.filter().selects(place.key(), topics.name(place.key()))) {
+                findings.add(head.withAction(new Finding.DiscardUnreadable()));
+            } else {
+                findings.add(head);
+            }
+        }
+        return findings;
+    }
+
+    private boolean isInScope(Finding.Place place) {
+        return place.clusterId().equals(sources.clusterId())
+                && (place.partition() == null
+                        ? scope.required().isEmpty()
+                        : scope.partitions().test(place.key()));
+    }
+
+    /** Returns what could not be examined of a partition. */
+    private Set<CheckSummary.Omission> recordOmissions(PartitionSnapshot snapshot) {
+        String topic = snapshot.topic().name();
+        if (topics.isHidden(snapshot.key().topicId())) {
+            hiddenTopics.add(topic);
+            return Set.of(new CheckSummary.Omission(Unexamined.PARTITIONS, hidden(topic)));
+        }
+        if (snapshot.isLeaderless() && !topics.wasDeletedSince(snapshot.key().topicId())) {
+            omit(Unexamined.PARTITIONS, noLeader(topic));
+            return Set.of(new CheckSummary.Omission(Unexamined.PARTITIONS, NO_LEADER));
+        }
+        if (whyOffsetsAreUnknown != null) {
+            return Set.of(new CheckSummary.Omission(Unexamined.COVERAGE, whyOffsetsAreUnknown));
+        }
+        if (TieredOffsets.UNKNOWN.equals(snapshot.tiered())) {
+            return Set.of(new CheckSummary.Omission(Unexamined.PARTITIONS, "its leader is changing; run this again"));
+        }
+        return Set.of();
+    }
+
+    private static String noLeader(String topic) {
+        return "a partition of " + topic + " has no leader";
+    }
+
+    private static String hidden(String topics) {
+        return "the brokers hide topics from this login (" + topics
+                + "); grant it Describe and DescribeConfigs on every topic";
+    }
+
+    private void recordHiddenTopics() {
+        if (sources.brokers() != null && topics.all().isEmpty()) {
+            omit(Unexamined.COVERAGE, "the brokers show this login no topic");
+        }
+        if (!hiddenTopics.isEmpty()) {
+            String names = hiddenTopics.stream().limit(5).collect(Collectors.joining(", "));
+            omit(Unexamined.PARTITIONS, hidden(names));
+        }
+    }
+
+    private void omit(Unexamined what, String reason) {
+        omissions.add(new CheckSummary.Omission(what, reason));
+    }
+}

@@ -1,0 +1,37 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.store.PartitionKey;
+import java.util.Collection;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * What a pass examines.
+ *
+ * @param mode whether brokers may be writing to these partitions. A quarantined one counts as closed in any case
+ * @param partitions narrows the operator's selection
+ * @param required partitions that are examined even if the catalogue, the brokers and the bucket have nothing of them
+ */
+public record CheckScope(CatalogueMode mode, Predicate<PartitionKey> partitions, Set<PartitionKey> required) {
+
+    /** Returns the scope of all selected partitions. */
+    public static CheckScope all(CatalogueMode mode) {
+        return new CheckScope(mode, key -> true, Set.of());
+    }
+
+    /** Returns the scope of the selected partitions of a closed catalogue, without some. */
+    public static CheckScope closedExcept(Set<PartitionKey> keys) {
+        return new CheckScope(CatalogueMode.CLOSED, key -> !keys.contains(key), Set.of());
+    }
+
+    /** Returns the scope of some partitions that brokers keep away from. */
+    public static CheckScope fenced(Collection<PartitionKey> keys) {
+        Set<PartitionKey> copy = Set.copyOf(keys);
+        return new CheckScope(CatalogueMode.CLOSED, copy::contains, copy);
+    }
+
+    /** Returns the scope of the other selected partitions, which brokers use. */
+    public static CheckScope inUseExcept(Set<PartitionKey> keys) {
+        return new CheckScope(CatalogueMode.IN_USE, key -> !keys.contains(key), Set.of());
+    }
+}

@@ -1,0 +1,176 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.tool.storage.bucket.Bucket;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
+import dev.shelfmark.tool.support.cli.StoreHandle;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cli.Workers;
+import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import java.io.PrintWriter;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The store, the brokers, the bucket and the console of one run of {@code check}, {@code repair} or {@code clean}. */
+public final class CheckSession implements AutoCloseable {
+
+    /** Enough segments to keep all requests busy while the next page of the listing is awaited. */
+    static final int READ_AHEAD = 1_000;
+
+    private final SessionOptions options;
+    private final StoreHandle store;
+    private final ToolContext context;
+    private final PrintWriter out;
+    private final ProgressDisplay progress;
+    private final Deque<Runnable> closeActions = new ArrayDeque<>();
+
+    /** Creates a session. It connects to the brokers and the bucket when a cluster is opened. */
+    public CheckSession(
+            SessionOptions options, StoreHandle store, ToolContext context, PrintWriter out, ProgressDisplay progress) {
+        this.options = options;
+        this.store = store;
+        this.context = context;
+        this.out = out;
+        this.progress = progress;
+    }
+
+    /** The store of this run. */
+    public StoreHandle store() {
+        return store;
+    }
+
+    /** The clock, the connections and the stop signal of this run. */
+    public ToolContext context() {
+        return context;
+    }
+
+    /** The status line on standard error. */
+    public ProgressDisplay progress() {
+        return progress;
+    }
+
+    /** Prints a line for the operator on standard error. */
+    public void print(String message) {
+        progress.line(message);
+    }
+
+    /** Returns an empty table in the format that the options ask for. */
+    public FindingsTable newTable() {
+        return new FindingsTable(options, out, progress);
+    }
+
+    /** Returns a checker for each selected cluster. With a bucket, only one may be selected. */
+    List<ConsistencyChecker> openClusters() {
+        if (options.bucket.given()) {
+            return List.of(openCluster(BucketOwnership.KNOWN_TOPICS, options.depth()));
+        }
+        return connect(BucketOwnership.KNOWN_TOPICS);
+    }
+
+    /** Returns the checker of the one selected cluster, and lists the bucket if the options name one. */
+    public ConsistencyChecker openCluster(BucketOwnership ownership, BucketIndex.Depth depth) {
+        ConsistencyChecker checker = connectToCluster(ownership);
+        listBucket(checker, depth);
+        return checker;
+    }
+
+    /** Returns the checker of the one selected cluster, without a bucket. */
+    public ConsistencyChecker connectToCluster(BucketOwnership ownership) {
+        List<ConsistencyChecker> checkers = connect(ownership);
+        if (checkers.size() > 1) {
+            throw CommandException.usage(
+                    "the catalogue has several clusters: choose one with --bootstrap-server or --cluster");
+        }
+        return checkers.get(0);
+    }
+
+    /** Lists the bucket for a checker, if the options name one. */
+    public void listBucket(ConsistencyChecker checker, BucketIndex.Depth depth) {
+        if (options.bucket.given()) {
+            checker.listBucket(openBucket(checker.sources().clusterId(), depth));
+        }
+    }
+
+    private List<ConsistencyChecker> connect(BucketOwnership ownership) {
+        PartitionFilter filter = options.selection.filter();
+        CatalogueListing listing = options.selection.openListing(store);
+        Brokers brokers = options.brokers.connect(context, filter.cluster());
+        if (brokers != null) {
+            closeActions.push(brokers::close);
+        }
+        List<String> clusterIds = clusterIds(filter, listing, brokers, ownership);
+        for (String id : clusterIds) {
+            SourceOfTruthNotice.of(id, store.administration().cluster(id), context.now())
+                    .ifPresent(notice -> print("note: " + notice));
+        }
+        List<ConsistencyChecker> checkers = clusterIds.stream()
+                .map(id ->
+                        new ConsistencyChecker.Sources(id, filter, listing, store.administration(), brokers, ownership))
+                .map(sources -> new ConsistencyChecker(sources, options.thresholds, context, progress))
+                .toList();
+        requireMatch(filter, checkers);
+        return checkers;
+    }
+
+    /** A lost catalogue does not know its cluster, so the brokers or the operator may name one that is not registered. */
+    private static List<String> clusterIds(
+            PartitionFilter filter, CatalogueListing listing, @Nullable Brokers brokers, BucketOwnership ownership) {
+        if (brokers != null) {
+            return List.of(brokers.clusterId());
+        }
+        if (filter.cluster() != null && ownership == BucketOwnership.ALL_TOPICS) {
+            return List.of(filter.cluster());
+        }
+        return filter.clusters(listing);
+    }
+
+    private static void requireMatch(PartitionFilter filter, List<ConsistencyChecker> checkers) {
+        if (filter.isPartial()
+                && checkers.stream()
+                        .allMatch(checker -> checker.topics().selected().isEmpty())) {
+            throw filter.noMatch(checkers.stream()
+                    .flatMap(checker -> checker.topics().listed().values().stream())
+                    .map(PartitionSummary::topicName)
+                    .collect(Collectors.toCollection(TreeSet::new)));
+        }
+    }
+
+    private BucketIndex openBucket(String clusterId, BucketIndex.Depth depth) {
+        Bucket bucket = options.bucket.open();
+        closeActions.push(bucket::close);
+        Workers requests = new Workers(options.requests, READ_AHEAD, context.stopped());
+        closeActions.push(requests::close);
+        BucketIndex index = new BucketIndex(bucket, clusterId, requests, depth, options.bucket.workDirectory());
+        closeActions.push(index::close);
+        return index;
+    }
+
+    /** Fails if the bucket looks like a wrong one, unless the operator trusts it. */
+    public void requireRightBucket(ConsistencyChecker checker, CatalogueMode mode) {
+        BucketIndex index = checker.bucketIndex();
+        if (index == null || options.trustBucket) {
+            return;
+        }
+        Optional<String> why = new WrongBucketCheck(checker, index, mode).evaluate();
+        if (why.isPresent()) {
+            throw CommandException.refused(index.bucket() + " " + why.get()
+                    + ": is it another bucket, another prefix or an old copy? In a sample, "
+                    + index.bucket().hint()
+                    + ". If it is the right one, add --trust-bucket. Nothing was changed");
+        }
+    }
+
+    @Override
+    public void close() {
+        closeActions.forEach(Runnable::run);
+    }
+}

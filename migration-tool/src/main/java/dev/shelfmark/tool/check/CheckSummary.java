@@ -1,0 +1,68 @@
+package dev.shelfmark.tool.check;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What one pass over a cluster has examined, and what it could not.
+ *
+ * @param partitions the number of partitions with rows or objects
+ * @param segments the number of rows
+ */
+public record CheckSummary(long partitions, long segments, Set<Omission> omissions) {
+
+    /** What a pass could not examine. */
+    public enum Unexamined {
+        /** Whether records are missing before the first segment of a partition, or after the last. */
+        COVERAGE,
+        /** Whole partitions, because the brokers did not describe them. Their objects were left alone. */
+        PARTITIONS,
+        /** Whether compressed objects have the sizes that their descriptions give them. */
+        SIZES,
+        /** What brokers were changing during the pass. */
+        WORK_IN_PROGRESS
+    }
+
+    /**
+     * Something that a pass could not examine.
+     *
+     * @param reason a clause for the operator
+     */
+    public record Omission(Unexamined what, String reason) {}
+
+    /** Copies the omissions. */
+    public CheckSummary {
+        omissions = Set.copyOf(omissions);
+    }
+
+    /** Returns whether everything that was asked for was examined, apart from work in progress. */
+    public boolean isComplete() {
+        return coversAllOffsets() && !omitted(Unexamined.SIZES);
+    }
+
+    /** Returns whether every partition was compared with what its leader counts as tiered. */
+    public boolean coversAllOffsets() {
+        return !omitted(Unexamined.COVERAGE) && !omitted(Unexamined.PARTITIONS);
+    }
+
+    /** Returns a finding for each omission that makes the pass incomplete. */
+    List<Finding> omissionsAsFindings(String clusterId) {
+        return omissions.stream()
+                .filter(omission -> omission.what() != Unexamined.WORK_IN_PROGRESS)
+                .map(Omission::reason)
+                .distinct()
+                .sorted()
+                .map(reason -> Finding.of(FindingType.NOT_EXAMINED, new Finding.Place(clusterId, "", "", null), reason))
+                .toList();
+    }
+
+    /** Returns the reasons of all omissions, sorted. */
+    public List<String> warnings() {
+        return omissions.stream().map(Omission::reason).distinct().sorted().toList();
+    }
+
+    /** Returns whether the pass has an omission of this kind. */
+    public boolean omitted(Unexamined what) {
+        return omissions.stream().anyMatch(omission -> omission.what() == what);
+    }
+}

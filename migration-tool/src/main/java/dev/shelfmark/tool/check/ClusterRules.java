@@ -1,0 +1,90 @@
+package dev.shelfmark.tool.check;
+
+import com.google.common.collect.Maps;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.support.cluster.BrokerProblems;
+import dev.shelfmark.tool.support.cluster.Heartbeats;
+import dev.shelfmark.tool.support.cluster.Refusals;
+import dev.shelfmark.tool.support.cluster.StateMeaning;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Finds what is wrong with a cluster as a whole: its state, its brokers, and the settings of its topics. */
+final class ClusterRules {
+
+    private ClusterRules() {}
+
+    static List<Finding> evaluate(ConsistencyChecker.Sources sources, Topics topics, Instant now) {
+        StoreAdministration store = sources.administration();
+        String id = sources.clusterId();
+        Finding.Place place = new Finding.Place(id, "", "", null);
+        List<Finding> findings = new ArrayList<>();
+        BiConsumer<FindingType, String> found = (kind, detail) -> findings.add(Finding.of(kind, place, detail));
+
+        Brokers brokers = sources.brokers();
+        ClusterRecord cluster = store.cluster(id).orElse(null);
+        if (cluster == null) {
+            found.accept(FindingType.CLOSED, "the cluster is not registered");
+        } else {
+            Refusals refusals = Refusals.read(store, id, now, brokers);
+            refusals.ofCatalogue().forEach(why -> found.accept(FindingType.REFUSED_BY_BROKER, why));
+
+            if (cluster.state() == ClusterState.RESTORING) {
+                String detail = "set to restoring by " + cluster.changedBy() + ": " + cluster.note();
+                findings.add(Finding.of(FindingType.CLOSED, place, detail).withSince(cluster.changedAt()));
+            }
+            StateMeaning.pause(cluster.state())
+                    .ifPresent(why -> findings.add(
+                            Finding.of(FindingType.CLOSED_BROKER, place, why).withSince(cluster.changedAt())));
+            BrokerProblems.read(store, cluster, refusals, running(brokers), now)
+                    .forEach(problem -> found.accept(findingOf(problem), problem.text()));
+        }
+        if (brokers != null) {
+            for (int broker : Heartbeats.foreignBrokers(store, brokers, now)) {
+                found.accept(
+                        FindingType.FOREIGN_BROKER, "broker " + broker + " is not registered with this Kafka cluster");
+            }
+        }
+        topics.all().forEach((topicId, topic) -> checkCleanupPolicy(sources, topicId, topic.info(), findings));
+        return findings;
+    }
+
+    private static @Nullable Set<Integer> running(@Nullable Brokers brokers) {
+        return brokers == null
+                ? null
+                : Maps.filterValues(brokers.registeredBrokers(), Boolean.TRUE::equals)
+                        .keySet();
+    }
+
+    private static FindingType findingOf(BrokerProblems.Problem problem) {
+        return switch (problem.kind()) {
+            case CLOSED -> FindingType.CLOSED_BROKER;
+            case SILENT -> FindingType.SILENT_BROKER;
+        };
+    }
+
+    private static void checkCleanupPolicy(
+            ConsistencyChecker.Sources sources, UUID id, @Nullable TopicInfo topic, List<Finding> into) {
+        if (topic != null
+                && topic.tiered()
+                && topic.cleanupPolicy().isEmpty()
+                && (topic.retentionMs() >= 0 || topic.retentionBytes() >= 0)
+                && sources.filter().selects(new PartitionKey(sources.clusterId(), id, 0), topic.name())) {
+            into.add(Finding.of(
+                    FindingType.EMPTY_CLEANUP_POLICY,
+                    new Finding.Place(sources.clusterId(), topic.name(), TextualId.of(id), null),
+                    "retention.ms is " + topic.retentionMs() + ", retention.bytes " + topic.retentionBytes()));
+        }
+    }
+}

@@ -1,0 +1,228 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cluster.QuarantineStatus;
+import dev.shelfmark.tool.support.cluster.Refusals;
+import dev.shelfmark.tool.support.cluster.StateMeaning;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Compares the catalogue of one cluster with itself, with the brokers' logs and with the bucket. Changes nothing. */
+public final class ConsistencyChecker {
+
+    /**
+     * What is checked, and where the facts come from.
+     *
+     * @param brokers null if none are named, or if they form another cluster
+     */
+    public record Sources(
+            String clusterId,
+            PartitionFilter filter,
+            CatalogueListing listing,
+            StoreAdministration administration,
+            @Nullable Brokers brokers,
+            BucketOwnership bucketOwnership) {
+
+        /** Creates the sources of a cluster that owns only the topics that its brokers or its catalogue know. */
+        public Sources(
+                String clusterId,
+                PartitionFilter filter,
+                CatalogueListing listing,
+                StoreAdministration administration,
+                @Nullable Brokers brokers) {
+            this(clusterId, filter, listing, administration, brokers, BucketOwnership.KNOWN_TOPICS);
+        }
+    }
+
+    private static final Set<ClusterState> STATES_OF_A_COPY =
+            Set.of(ClusterState.IMPORTING, ClusterState.DRAINING_TO_READY, ClusterState.BRIDGED);
+
+    private final Sources sources;
+    private final CheckOptions options;
+    private final ToolContext context;
+    private final ProgressDisplay progress;
+
+    private Topics topics;
+    private @Nullable BucketIndex index;
+
+    /** Reads the cluster's topics. */
+    public ConsistencyChecker(Sources sources, CheckOptions options, ToolContext context, ProgressDisplay progress) {
+        this.sources = sources;
+        this.options = options;
+        this.context = context;
+        this.progress = progress;
+        this.topics = new Topics(sources, options, Set.of(), context.now());
+    }
+
+    /** What is checked, and against what. */
+    public Sources sources() {
+        return sources;
+    }
+
+    /** The topics as they were last read; see {@link #reloadTopics}. */
+    public Topics topics() {
+        return topics;
+    }
+
+    CheckOptions options() {
+        return options;
+    }
+
+    /** The time by the command's clock. */
+    public Instant now() {
+        return context.now();
+    }
+
+    /** The listing of the bucket, or null if none is compared. */
+    public @Nullable BucketIndex bucketIndex() {
+        return index;
+    }
+
+    /** Asks the catalogue and the brokers again which topics and partitions there are. */
+    public void reloadTopics() {
+        topics = new Topics(sources, options, index == null ? Set.of() : index.partitions(), context.now());
+    }
+
+    /** Lists a bucket, with which all later passes compare the catalogue. */
+    public void listBucket(BucketIndex bucket) {
+        index = bucket;
+        Map<UUID, String> names = new HashMap<>();
+        topics.selected().forEach(key -> names.put(key.topicId(), topics.name(key)));
+        // An empty catalogue needs every segment, so reading need not wait for the end of the listing.
+        Predicate<UUID> readNow = topicId -> topics.listed().isEmpty() && topics.isOurs(topicId);
+        bucket.list(names, sources.filter(), readNow, progressCounter("segments listed"));
+        reloadTopics();
+    }
+
+    /** Fails if the command was stopped. */
+    public void requireRunning() {
+        context.requireRunning();
+    }
+
+    /** Returns a counter that shows progress, and fails when the command is stopped. */
+    Runnable progressCounter(String what) {
+        AtomicLong steps = new AtomicLong();
+        return () -> {
+            context.requireRunning();
+            steps.incrementAndGet();
+            progress.showStatus(() -> what + ": " + Formats.count(steps.get()));
+        };
+    }
+
+    /** The cluster's state. One that is not registered is as closed as one that is restoring. */
+    public ClusterState state() {
+        return sources.administration()
+                .cluster(sources.clusterId())
+                .map(ClusterRecord::state)
+                .orElse(ClusterState.RESTORING);
+    }
+
+    /** Whether the brokers work from Kafka's metadata topic, as far as the catalogue and their topics show. */
+    boolean isCopyOfMetadataTopic() {
+        boolean topicIsSource = sources.administration()
+                .cluster(sources.clusterId())
+                .map(cluster -> STATES_OF_A_COPY.contains(cluster.state()))
+                .orElseGet(() -> topics.all().values().stream()
+                        .anyMatch(topic -> topic.name().equals(MetadataTopic.NAME)));
+        // The state of a catalogue that brokers refuse may be that of a backup.
+        return topicIsSource && !refusals().isCatalogueRefused();
+    }
+
+    /** Reads what brokers hold against the whole catalogue. */
+    public Refusals refusals() {
+        return Refusals.read(sources.administration(), sources.clusterId(), context.now(), sources.brokers());
+    }
+
+    /** Whether the cluster is ready, and no broker refuses the catalogue. */
+    boolean isInUse() {
+        return state() == ClusterState.READY && !refusals().isCatalogueRefused();
+    }
+
+    /** Reads the current quarantines. Those of {@link #topics} may be older. */
+    public QuarantineStatus readQuarantineStatus() {
+        return QuarantineStatus.read(sources.administration(), sources.clusterId());
+    }
+
+    /** Fails unless the cluster is ready. */
+    public void requireReady() {
+        ClusterState state = state();
+        if (state != ClusterState.READY) {
+            throw CommandException.refused("cluster " + sources.clusterId() + " is " + StateMeaning.name(state)
+                    + ", so its rows are not changed; 'shelfmark state' names the next step");
+        }
+    }
+
+    /** Finds what is wrong with the cluster as a whole, and with the settings of its topics. */
+    public List<Finding> clusterFindings() {
+        return ClusterRules.evaluate(sources, topics, context.now());
+    }
+
+    /**
+     * Passes on everything that is wrong: first with the cluster, then with one partition after another.
+     *
+     * @throws CommandException if the brokers or the bucket cannot be read, or the command is stopped
+     */
+    public CheckSummary check(Consumer<List<Finding>> found) {
+        List<Finding> ofCluster = clusterFindings();
+        if (isCopyOfMetadataTopic()) {
+            // Such a catalogue is closed to brokers on purpose, and lacks whatever they have done since the copy.
+            found.accept(ofCluster.stream()
+                    .filter(finding -> finding.kind() != FindingType.CLOSED)
+                    .toList());
+            String reason =
+                    "the rows of cluster " + sources.clusterId() + " prove nothing while Kafka's metadata topic is"
+                            + " its source of truth; 'shelfmark migrate' compares them with it. If its catalogue was lost, follow docs/restore.md";
+            return new CheckSummary(0, 0, Set.of(new CheckSummary.Omission(CheckSummary.Unexamined.COVERAGE, reason)));
+        }
+        found.accept(ofCluster);
+        if (ofCluster.stream().anyMatch(Finding::needsRecovery)) {
+            return checkPartitions(CheckScope.all(CatalogueMode.CLOSED), found);
+        }
+        if (state() != ClusterState.READY) {
+            // Brokers that do not use the catalogue upload nothing, and do not answer questions about timestamps.
+            return checkPartitions(found);
+        }
+        StalledUploadCheck stalls = new StalledUploadCheck(sources.brokers(), topics);
+        return run(new CheckPass(this, CheckScope.all(CatalogueMode.IN_USE), stalls), found);
+    }
+
+    /** Passes on the findings of one partition after another, without stalled uploads, for a catalogue that is in use. */
+    public CheckSummary checkPartitions(Consumer<List<Finding>> found) {
+        return checkPartitions(CheckScope.all(CatalogueMode.IN_USE), found);
+    }
+
+    /** Passes on the findings of one partition of a scope after another, without stalled uploads. */
+    public CheckSummary checkPartitions(CheckScope scope, Consumer<List<Finding>> found) {
+        return run(new CheckPass(this, scope, null), found);
+    }
+
+    /** Passes on each partition of a scope, also if nothing is wrong with it. */
+    public void checkEach(CheckScope scope, Consumer<CheckedPartition> checked) {
+        new CheckPass(this, scope, null).forEachPartition(checked);
+        progress.end();
+    }
+
+    private CheckSummary run(CheckPass pass, Consumer<List<Finding>> found) {
+        CheckSummary summary = pass.run(found);
+        progress.end();
+        return summary;
+    }
+}

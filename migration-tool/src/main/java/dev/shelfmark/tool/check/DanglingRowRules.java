@@ -1,0 +1,78 @@
+package dev.shelfmark.tool.check;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Finds uploads and deletions that never ended. A broker works on the segments of a partition one after another, so it
+ * has given one up if it no longer leads, or has gone on to a later one. Only then is the row retired.
+ */
+final class DanglingRowRules {
+
+    private enum Operation {
+        UPLOAD(FindingType.DANGLING_COPY, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED),
+        DELETION(FindingType.DANGLING_DELETE, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED);
+
+        private final FindingType kind;
+        private final SegmentState started;
+        private final SegmentState finished;
+
+        Operation(FindingType kind, SegmentState started, SegmentState finished) {
+            this.kind = kind;
+            this.started = started;
+            this.finished = finished;
+        }
+    }
+
+    private DanglingRowRules() {}
+
+    static List<Finding> evaluate(PartitionSnapshot snapshot, SegmentCoverage coverage) {
+        if (snapshot.isClosed()) {
+            return List.of();
+        }
+        List<Finding> findings = new ArrayList<>();
+        for (Operation operation : Operation.values()) {
+            List<SegmentRecord> unfinished = snapshot.rows().in(operation.started);
+            if (unfinished.isEmpty()) {
+                continue;
+            }
+            Map<Integer, Long> lastVersionByBroker = snapshot.rows().all().stream()
+                    .filter(row -> row.state() == operation.started || row.state() == operation.finished)
+                    .collect(Collectors.toMap(SegmentRecord::brokerId, SegmentRecord::version, Math::max));
+            for (SegmentRecord row : unfinished) {
+                if (!snapshot.isRecent(row.eventTimestampMs()) && !coverage.contains(row.segmentId())) {
+                    findings.add(dangling(snapshot, operation.kind, row, lastVersionByBroker));
+                }
+            }
+        }
+        return findings;
+    }
+
+    private static Finding dangling(
+            PartitionSnapshot snapshot, FindingType kind, SegmentRecord row, Map<Integer, Long> lastVersionByBroker) {
+        Integer leader = snapshot.topic().leaders().get(snapshot.key().partition());
+        String begun = "begun by broker " + row.brokerId();
+        if (leader == null) {
+            return snapshot.leftover(
+                    kind, row, begun + "; no leader is known, so it may continue (--bootstrap-server asks)");
+        }
+        if (leader != row.brokerId()) {
+            return snapshot.leftover(kind, row, begun + "; broker " + leader + " leads now")
+                    .withAction(snapshot.retirementOf(row));
+        }
+        if (lastVersionByBroker.getOrDefault(leader, -1L) > row.version()) {
+            return snapshot.leftover(kind, row, begun + ", which has gone on to a later one")
+                    .withAction(snapshot.retirementOf(row));
+        }
+        return snapshot.leftover(kind, row, begun + ", which leads and has begun no later one: see its log");
+    }
+}

@@ -1,0 +1,148 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.cluster.Quarantine;
+import dev.shelfmark.tool.storage.bucket.StoredSegment;
+import dev.shelfmark.tool.support.cluster.QuarantineStatus;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Something that is wrong with a cluster, a partition or a segment.
+ *
+ * @param segmentId in Kafka's textual form; null unless it is about one segment
+ * @param startOffset the first affected offset, or null
+ * @param endOffset the last affected offset, or null
+ * @param epoch the affected leader epoch, or null
+ * @param since when it began, by a broker's or the storage's clock, or null
+ * @param detail the facts, without a full stop
+ * @param action what repairs it; null if the facts permit no change
+ * @param deletableBytes the size of the objects that {@code clean} would delete, at once or after their row is retired
+ */
+public record Finding(
+        FindingType kind,
+        Place place,
+        @Nullable String segmentId,
+        @Nullable Long startOffset,
+        @Nullable Long endOffset,
+        @Nullable Integer epoch,
+        @Nullable Instant since,
+        String detail,
+        @Nullable Action action,
+        long deletableBytes) {
+
+    /** Where a finding is. Topic and id are empty for a whole cluster; the partition is null for a whole topic. */
+    public record Place(
+            String clusterId,
+            String topic,
+            String topicId,
+            @Nullable Integer partition) {
+
+        /** Returns the place that is this partition. */
+        public static Place of(PartitionKey key, String topic) {
+            return new Place(key.clusterId(), topic, TextualId.of(key.topicId()), key.partition());
+        }
+
+        /** The key of a place that is a partition. */
+        public PartitionKey key() {
+            return new PartitionKey(clusterId, TextualId.parse(topicId), Objects.requireNonNull(partition));
+        }
+    }
+
+    /** A change that repairs a finding. */
+    public sealed interface Action {}
+
+    /**
+     * Brings a segment's row to another state, unless it has changed meanwhile.
+     *
+     * @param before the row as it was read, or null if there was none
+     * @param after the row as it should be, but for its versions
+     */
+    public record PutRow(@Nullable SegmentRecord before, SegmentRecord after) implements Action {}
+
+    /** Replaces a head that is still at the version at which its rows were read. */
+    public record PutHead(long expectedVersion, PartitionHead head) implements Action {}
+
+    /** Removes what the store cannot read of a partition. The next pass finds it missing. */
+    public record DiscardUnreadable() implements Action {}
+
+    /** Raises the highest offset that the head keeps for a leader epoch. */
+    public record RaiseHighestOffset(int epoch, long offset) implements Action {}
+
+    /** Deletes a segment's objects. Only {@code clean} does so. */
+    public record DeleteObjects(StoredSegment objects) implements Action {}
+
+    /** The operator moves consumer groups past offsets that are proved to be lost. No command of ours does it. */
+    public record MoveConsumers() implements Action {}
+
+    static Finding of(FindingType kind, Place place, String detail) {
+        return new Finding(kind, place, null, null, null, null, null, detail, null, 0);
+    }
+
+    static Finding of(FindingType kind, Place place, SegmentRecord row, String detail) {
+        return of(kind, place, detail)
+                .withSegment(TextualId.of(row.segmentId()))
+                .withOffsets(row.startOffset(), row.endOffset(), null)
+                .withSince(Instant.ofEpochMilli(row.eventTimestampMs()));
+    }
+
+    /** Returns the one finding for all quarantines of a partition. */
+    public static Finding ofQuarantines(Place place, List<Quarantine> quarantines) {
+        return of(FindingType.QUARANTINED, place, QuarantineStatus.describe(quarantines));
+    }
+
+    /** Whether this finding says that its partition is quarantined. */
+    public boolean isQuarantine() {
+        return kind == FindingType.QUARANTINED;
+    }
+
+    Finding withSegment(@Nullable String id) {
+        return new Finding(kind, place, id, startOffset, endOffset, epoch, since, detail, action, deletableBytes);
+    }
+
+    Finding withOffsets(@Nullable Long start, @Nullable Long end, @Nullable Integer ofEpoch) {
+        return new Finding(kind, place, segmentId, start, end, ofEpoch, since, detail, action, deletableBytes);
+    }
+
+    Finding withSince(@Nullable Instant began) {
+        return new Finding(
+                kind, place, segmentId, startOffset, endOffset, epoch, began, detail, action, deletableBytes);
+    }
+
+    Finding withAction(@Nullable Action newAction) {
+        return new Finding(
+                kind, place, segmentId, startOffset, endOffset, epoch, since, detail, newAction, deletableBytes);
+    }
+
+    Finding withDeletableBytes(long bytes) {
+        return new Finding(kind, place, segmentId, startOffset, endOffset, epoch, since, detail, action, bytes);
+    }
+
+    /** The objects of a finding that is resolved by deleting them. */
+    public StoredSegment objects() {
+        return ((DeleteObjects) Objects.requireNonNull(action)).objects();
+    }
+
+    /** Returns the failure of a command that refuses to continue because of this finding. */
+    public CommandException toRefusal(String consequence) {
+        String where = place.partition() == null ? "" : " in " + place.topic() + "-" + place.partition();
+        return CommandException.refused(kind + where + ": " + detail + ". " + consequence);
+    }
+
+    /** Whether this can be repaired only while the partition is locked, or the catalogue is closed. */
+    public boolean needsRecovery() {
+        return kind.remedy() == FindingType.Remedy.RECOVER;
+    }
+
+    /** A key that is equal for the same finding in another read of the partition. */
+    Object identity() {
+        return Arrays.asList(kind, segmentId, startOffset, endOffset, epoch);
+    }
+}

@@ -1,0 +1,158 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.tool.support.console.Column;
+import dev.shelfmark.tool.support.console.Column.Form;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.console.Table;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Prints findings, one row for each cause in a partition, and then for each kind what it means and what repairs it. */
+public final class FindingsTable implements AutoCloseable {
+
+    static final List<Column<Row>> COLUMNS = List.of(
+            Column.of("kind", row -> row.first.kind()),
+            Column.of("cluster", row -> row.first.place().clusterId()),
+            Column.of("topic", row -> row.first.place().topic()),
+            Column.of("topicId", row -> row.first.place().topicId(), Form.WIDE),
+            Column.of("partition", row -> row.first.place().partition()),
+            Column.of("segmentId", row -> row.count == 1 ? row.first.segmentId() : null, Form.NOTE),
+            Column.titled("startOffset", "FROM", row -> row.first.startOffset()),
+            Column.titled("endOffset", "TO", row -> row.first.endOffset()),
+            Column.of("epoch", row -> row.first.epoch(), Form.WIDE),
+            Column.of("count", Row::count, Form.COUNT),
+            Column.of("severity", row -> row.first.kind().severity().name().toLowerCase(Locale.ROOT)),
+            Column.of("result", Row::result),
+            Column.of("since", row -> row.first.since(), Form.NOTE),
+            Column.of("detail", Row::detail, Form.NOTE),
+            Column.of("command", row -> command(row.first), Form.WIDE));
+
+    /** The findings of one cause. It keeps only the first, widened to all, because the table buffers its rows. */
+    record Row(Finding first, int count, String result) {
+        String detail() {
+            return (count == 1 ? "" : "for example " + first.segmentId() + ": ") + first.detail();
+        }
+    }
+
+    private static final int MAX_RESETS = 20;
+
+    private final Table<Row> rows;
+    private final boolean text;
+    private final boolean rowPerSegment;
+    private final ProgressDisplay messages;
+    private final Map<FindingType, Long> counts = new EnumMap<>(FindingType.class);
+    private final Set<FindingType> unresolved = EnumSet.noneOf(FindingType.class);
+    private final Set<FindingType> withCommand = EnumSet.noneOf(FindingType.class);
+    private final Set<String> warnings = new TreeSet<>();
+    private final List<String> resets = new ArrayList<>();
+
+    FindingsTable(SessionOptions options, PrintWriter out, ProgressDisplay messages) {
+        this.rows = options.output.table(COLUMNS, out).sortedBy(Comparator.comparing(row -> row.first.kind()));
+        this.text = options.output.isTable();
+        this.rowPerSegment = options.each;
+        this.messages = messages;
+    }
+
+    /** Adds the findings of one partition, with what became of each. */
+    public void add(List<Finding> findings, Function<Finding, Outcome> result) {
+        Map<Object, List<Finding>> causes = new LinkedHashMap<>();
+        for (Finding finding : findings) {
+            counts.merge(finding.kind(), 1L, Long::sum);
+            Object cause = rowPerSegment || finding.segmentId() == null
+                    ? finding
+                    : List.of(finding.kind(), result.apply(finding), finding.action() == null);
+            causes.computeIfAbsent(cause, unused -> new ArrayList<>()).add(finding);
+            if (movesConsumers(finding) && resets.size() < MAX_RESETS) {
+                resets.add(command(finding));
+            }
+        }
+        causes.values().forEach(same -> print(same, result.apply(same.get(0))));
+    }
+
+    private void print(List<Finding> same, Outcome result) {
+        if (!result.isResolved()) {
+            unresolved.add(same.get(0).kind());
+        }
+        if (hasCommand(same.get(0))) {
+            withCommand.add(same.get(0).kind());
+        }
+        messages.end();
+        Long start = known(same, Finding::startOffset).min(Long::compare).orElse(null);
+        Long end = known(same, Finding::endOffset).max(Long::compare).orElse(null);
+        Instant since = known(same, Finding::since).min(Instant::compareTo).orElse(null);
+        Finding widened =
+                same.get(0).withOffsets(start, end, same.get(0).epoch()).withSince(since);
+        rows.add(new Row(widened, same.size(), text ? result.label() : result.releasedLabel()));
+    }
+
+    private static <T> Stream<T> known(List<Finding> findings, Function<Finding, @Nullable T> value) {
+        return findings.stream().map(value).filter(Objects::nonNull);
+    }
+
+    private static boolean movesConsumers(Finding finding) {
+        return finding.action() instanceof Finding.MoveConsumers;
+    }
+
+    private static String command(Finding finding) {
+        // People paste this into a shell, and a name from the catalogue can be anything.
+        String topic =
+                finding.place().topic().matches("[\\w.-]+") ? finding.place().topic() : "TOPIC";
+        if (movesConsumers(finding)) {
+            return "kafka-consumer-groups.sh --bootstrap-server BROKER --group GROUP --topic " + topic + ":"
+                    + finding.place().partition() + " --reset-offsets --to-offset "
+                    + (Objects.requireNonNull(finding.endOffset()) + 1) + " --execute";
+        }
+        return hasCommand(finding) ? finding.kind().command().replace(" TOPIC", " " + topic) : "";
+    }
+
+    /** A command that gives up records is not offered where the facts permit no change. */
+    private static boolean hasCommand(Finding finding) {
+        boolean isPremature = finding.kind().remedy() == FindingType.Remedy.RETIRE && finding.action() == null;
+        return !isPremature && !finding.kind().command().isEmpty();
+    }
+
+    /** The number of findings so far, by kind. */
+    public Map<FindingType, Long> counts() {
+        return counts;
+    }
+
+    /** Says that every finding of these passes was added. */
+    public void complete(List<CheckSummary> summaries) {
+        summaries.forEach(summary -> warnings.addAll(summary.warnings()));
+        if (!text || rows.rows() > 0) {
+            rows.complete();
+        }
+    }
+
+    @Override
+    public void close() {
+        rows.close();
+        counts.forEach((kind, count) -> {
+            messages.line(Formats.count(count) + " x " + kind + ": " + kind.meaning());
+            if (unresolved.contains(kind)) {
+                messages.line("    " + (withCommand.contains(kind) ? kind.command() + ": " : "") + kind.advice());
+            }
+        });
+        if (!resets.isEmpty()) {
+            messages.line(
+                    "If a gap stays, stop each consumer group that has reached it, and move it on (--wide shows all commands):");
+            resets.forEach(command -> messages.line("    " + command));
+        }
+        warnings.forEach(warning -> messages.line("warning: " + warning));
+    }
+}

@@ -1,0 +1,131 @@
+package dev.shelfmark.tool.check;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+
+import dev.shelfmark.store.SegmentRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Decides which finished rows stay in the catalogue, and compares those with their objects. */
+final class FinishedRowRules {
+
+    private FinishedRowRules() {}
+
+    static SegmentRules.Step evaluate(PartitionSnapshot snapshot) {
+        List<Finding> findings = new ArrayList<>();
+        List<SegmentRecord> readable = new ArrayList<>();
+        for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
+            Optional<Finding> finding = reasonToRemove(snapshot, row);
+            if (finding.isEmpty()) {
+                readable.add(row);
+                finding = compareWithObjects(snapshot, row);
+            }
+            if (finding.isPresent()) {
+                findings.add(finding.get());
+            }
+        }
+        List<SegmentRecord> intact = new ArrayList<>(readable);
+        intact.removeIf(row -> !isIntact(snapshot, row));
+        return new SegmentRules.Step(findings, new SegmentCoverage(readable, intact));
+    }
+
+    /**
+     * Finds the rows whose objects all exist and cannot be read.
+     *
+     * @param coverage what can be read once the partition is repaired
+     */
+    static List<Finding> damagedObjects(PartitionSnapshot snapshot, SegmentCoverage coverage) {
+        List<SegmentRecord> damaged = new ArrayList<>(coverage.segments());
+        damaged.removeIf(row -> !isDamaged(snapshot, row));
+        if (damaged.isEmpty()) {
+            return List.of();
+        }
+        RecordSet intact = coverage.intactRecords();
+        List<Finding> findings = new ArrayList<>();
+        for (SegmentRecord row : damaged) {
+            String problem = Objects.requireNonNull(snapshot.objectsOf(row)).problem();
+            if (intact.covers(row, snapshot.log().start())) {
+                findings.add(snapshot.finding(
+                        FindingType.CONTRADICTION, row, problem + "; other segments have its records"));
+            } else {
+                findings.add(snapshot.finding(FindingType.DAMAGED_OBJECT, row, problem));
+            }
+        }
+        return findings;
+    }
+
+    private static boolean isDamaged(PartitionSnapshot snapshot, SegmentRecord row) {
+        BucketIndex.Segment objects = snapshot.objectsOf(row);
+        return objects != null && objects.complete() && objects.hasProblem() && !snapshot.isBelowLogStart(row);
+    }
+
+    private static Optional<Finding> reasonToRemove(PartitionSnapshot snapshot, SegmentRecord row) {
+        if (snapshot.isClosed() && snapshot.isBelowLogStart(row)) {
+            return Optional.of(expired(snapshot, row));
+        }
+        if (snapshot.isInFlight(row)) {
+            return Optional.empty();
+        }
+        if (snapshot.isLost(row)) {
+            return Optional.of(withoutObjects(snapshot, row, "").withAction(snapshot.retirementOf(row)));
+        }
+        Optional<String> whyOutside = snapshot.whyOutsideLog(row);
+        if (whyOutside.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(snapshot.finding(FindingType.ROW_OUTSIDE_LOG, row, whyOutside.get())
+                .withAction(snapshot.retirementOf(row)));
+    }
+
+    private static Finding expired(PartitionSnapshot snapshot, SegmentRecord row) {
+        Finding finding = snapshot.finding(
+                FindingType.EXPIRED_ROW,
+                row,
+                "the log starts at " + snapshot.log().start());
+        boolean objectsAreGone = snapshot.objects() != null && snapshot.objectsOf(row) == null;
+        if (objectsAreGone) {
+            return finding.withAction(snapshot.retirementOf(row));
+        }
+        // Brokers finish this deletion, and delete the objects that are left.
+        return finding.withAction(snapshot.transitionOf(row, DELETE_SEGMENT_STARTED));
+    }
+
+    private static Finding withoutObjects(PartitionSnapshot snapshot, SegmentRecord row, String remark) {
+        BucketIndex.Segment objects = snapshot.objectsOf(row);
+        String detail = objects == null ? "none of its objects is there" : objects.problem();
+        return snapshot.finding(FindingType.ROW_WITHOUT_OBJECT, row, detail + remark);
+    }
+
+    private static boolean isIntact(PartitionSnapshot snapshot, SegmentRecord row) {
+        BucketIndex.Segment objects = snapshot.objectsOf(row);
+        return !snapshot.lacksObjects(row) && (objects == null || !objects.hasProblem());
+    }
+
+    private static Optional<Finding> compareWithObjects(PartitionSnapshot snapshot, SegmentRecord row) {
+        BucketIndex.Segment objects = snapshot.objectsOf(row);
+        if (snapshot.isLost(row)) {
+            // The row stays, because the bucket may be a replica that lags.
+            return Optional.of(withoutObjects(snapshot, row, "; younger than --age, so --retire leaves it"));
+        }
+        if (objects == null || objects.hasProblem() || snapshot.isBelowLogStart(row)) {
+            return Optional.empty();
+        }
+        return objects.row(snapshot.now())
+                .flatMap(described -> ContradictionRule.evaluate(snapshot, row, described)
+                        .or(() -> missingCustomMetadata(snapshot, row, described)));
+    }
+
+    private static Optional<Finding> missingCustomMetadata(
+            PartitionSnapshot snapshot, SegmentRecord row, SegmentRecord described) {
+        if (row.customMetadata() != null || described.customMetadata() == null) {
+            return Optional.empty();
+        }
+        SegmentRecord filled =
+                row.toBuilder().customMetadata(described.customMetadata()).build();
+        return Optional.of(snapshot.finding(FindingType.MISSING_CUSTOM_METADATA, row, "the row has none")
+                .withAction(new Finding.PutRow(row, filled)));
+    }
+}

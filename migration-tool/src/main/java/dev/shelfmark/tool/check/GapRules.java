@@ -1,0 +1,132 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentRecord.EpochRange;
+import dev.shelfmark.tool.support.cluster.Coverage;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Finds offsets of a partition that no readable segment holds. */
+final class GapRules {
+
+    private GapRules() {}
+
+    static List<Finding> evaluate(PartitionSnapshot snapshot, SegmentCoverage coverage) {
+        List<Finding> gaps = new ArrayList<>(betweenSegments(snapshot, coverage));
+        List<Finding> ofTieredRange = inTieredRange(snapshot, coverage);
+        if (gaps.isEmpty() && ofTieredRange.isEmpty()) {
+            return List.of();
+        }
+        Set<Long> reported = gaps.stream().map(Finding::startOffset).collect(Collectors.toSet());
+        ofTieredRange.stream()
+                .filter(gap -> !reported.contains(gap.startOffset()))
+                .forEach(gaps::add);
+        return gaps.stream()
+                .map(gap -> isProvedLost(snapshot, coverage, gap) ? gap.withAction(new Finding.MoveConsumers()) : gap)
+                .toList();
+    }
+
+    /**
+     * Finds gaps within and between leader epochs. An epoch continues where its last segment ended; its first segment
+     * continues where a lower epoch ended. A gap that a broker is working on is none.
+     */
+    private static List<Finding> betweenSegments(PartitionSnapshot snapshot, SegmentCoverage coverage) {
+        List<SegmentRecord> inFlight = new ArrayList<>(snapshot.rows().all());
+        inFlight.removeIf(row -> row.finished() || !snapshot.isInFlight(row));
+        List<Finding> gaps = new ArrayList<>();
+        NavigableMap<Integer, Long> ends = new TreeMap<>();
+        for (SegmentRecord segment : coverage.segments()) {
+            for (EpochRange range : segment.epochRanges()) {
+                long start = Math.max(snapshot.log().start(), expectedStart(ends, range));
+                long end = actualStart(segment, range) - 1;
+                if (start <= end
+                        && inFlight.stream().noneMatch(row -> row.startOffset() <= end && start <= row.endOffset())) {
+                    gaps.addAll(gapInEpoch(snapshot, start, end, range.epoch()));
+                }
+                ends.merge(range.epoch(), range.end(), Math::max);
+            }
+        }
+        return gaps;
+    }
+
+    /** The offset at which a range should begin, given where each epoch has ended so far. The first may begin anywhere. */
+    private static long expectedStart(NavigableMap<Integer, Long> ends, EpochRange range) {
+        Long own = ends.get(range.epoch());
+        if (own != null) {
+            return own + 1;
+        }
+        Collection<Long> ofLowerEpochs = ends.headMap(range.epoch()).values();
+        return ofLowerEpochs.isEmpty() ? Long.MAX_VALUE : Collections.max(ofLowerEpochs) + 1;
+    }
+
+    /** The first epoch begins inside its segment if records were deleted before the upload. That is no gap. */
+    private static long actualStart(SegmentRecord segment, EpochRange range) {
+        return range.epoch() == segment.leaderEpochs().epoch(0) ? segment.startOffset() : range.start();
+    }
+
+    private static List<Finding> gapInEpoch(PartitionSnapshot snapshot, long start, long end, int epoch) {
+        long localStart = snapshot.hasLeaderOffsets()
+                ? Objects.requireNonNull(snapshot.tiered()).localStart()
+                : Long.MAX_VALUE;
+        List<Finding> findings = new ArrayList<>();
+        for (Coverage.Gap gap : Coverage.splitAt(localStart, snapshot.partition(), start, end)) {
+            FindingType kind = gap.position() == Coverage.Position.LOCAL ? FindingType.ONLY_LOCAL : FindingType.GAP;
+            findings.add(finding(kind, snapshot, gap, epoch));
+        }
+        return findings;
+    }
+
+    /** Finds gaps between the log start and the last offset that the leader counts as tiered. */
+    private static List<Finding> inTieredRange(PartitionSnapshot snapshot, SegmentCoverage coverage) {
+        if (!snapshot.hasLeaderOffsets()) {
+            return List.of();
+        }
+        TieredOffsets tiered = Coverage.expectedBy(
+                Objects.requireNonNull(snapshot.tiered()), snapshot.rows().head(), snapshot.log());
+        return Coverage.gaps(snapshot.partition(), snapshot.log(), tiered, coverage.segments()).stream()
+                .map(gap -> finding(kindAt(gap.position()), snapshot, gap, null))
+                .toList();
+    }
+
+    private static FindingType kindAt(Coverage.Position position) {
+        return switch (position) {
+            case AT_AN_END -> FindingType.NOT_COVERED;
+            case BETWEEN_SEGMENTS -> FindingType.GAP;
+            case LOCAL -> FindingType.ONLY_LOCAL;
+        };
+    }
+
+    /** Whether the leader and the bucket were asked, and neither has the records of a gap. Only then may consumers skip it. */
+    private static boolean isProvedLost(PartitionSnapshot snapshot, SegmentCoverage coverage, Finding gap) {
+        return gap.kind() != FindingType.ONLY_LOCAL
+                && snapshot.hasLeaderOffsets()
+                && snapshot.areObjectsDecidable()
+                && snapshot.decidableObjects().stream()
+                        .filter(objects -> !coverage.contains(objects.id()))
+                        .noneMatch(objects -> mayHoldRecordsOf(gap, objects, snapshot));
+    }
+
+    private static boolean mayHoldRecordsOf(Finding gap, BucketIndex.Segment objects, PartitionSnapshot snapshot) {
+        SegmentRecord segment =
+                objects.row(snapshot.now()).orElse(snapshot.rows().find(objects.id()));
+        return segment == null
+                || (segment.startOffset() <= Objects.requireNonNull(gap.endOffset())
+                        && Objects.requireNonNull(gap.startOffset()) <= segment.endOffset());
+    }
+
+    private static Finding finding(
+            FindingType kind, PartitionSnapshot snapshot, Coverage.Gap gap, @Nullable Integer epoch) {
+        return Finding.of(
+                        kind, snapshot.place(), "no readable segment holds offsets " + gap.start() + " to " + gap.end())
+                .withOffsets(gap.start(), gap.end(), epoch);
+    }
+}

@@ -1,0 +1,169 @@
+package dev.shelfmark.tool.check;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+
+import com.google.common.collect.Lists;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.support.cluster.Actor;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the complete segments of the log that the bucket has and the catalogue does not offer. */
+final class MissingRowRules {
+
+    /** The order in which uploads ended, as far as their objects show it. */
+    private static final Comparator<SegmentRecord> UPLOAD_ORDER = Comparator.comparingLong(
+                    SegmentRecord::eventTimestampMs)
+            .thenComparingLong(SegmentRecord::startOffset)
+            .thenComparingLong(SegmentRecord::endOffset)
+            .thenComparing(SegmentRecord::segmentId);
+
+    /** The segments whose unfinished or retired rows become finished, and the rows that contradict their objects. */
+    private record ExistingRows(List<SegmentRecord> restored, List<Finding> contradictions) {}
+
+    private MissingRowRules() {}
+
+    /** Whether a segment with this row, or none, may become readable. What a broker has deleted never does. */
+    static boolean isRestorable(@Nullable SegmentRecord row) {
+        return row == null
+                || row.state() == COPY_SEGMENT_STARTED
+                || (row.state() == DELETE_SEGMENT_FINISHED && row.brokerId() == Actor.REPAIR);
+    }
+
+    /**
+     * Returns a finding for each row to restore, in the order of the uploads: a lookup prefers the row that finished last.
+     *
+     * @param finishedRows what the catalogue offers now
+     */
+    static SegmentRules.Step evaluate(PartitionSnapshot snapshot, SegmentCoverage finishedRows) {
+        List<SegmentRecord> candidates = candidates(snapshot);
+        if (candidates.isEmpty()) {
+            return new SegmentRules.Step(List.of(), finishedRows);
+        }
+        List<SegmentRecord> withoutRow = selectWithoutRow(snapshot, candidates, finishedRows);
+        ExistingRows withRow = selectWithRow(snapshot, candidates, finishedRows.with(withoutRow));
+        List<SegmentRecord> restored = Stream.concat(withoutRow.stream(), withRow.restored().stream())
+                .sorted(UPLOAD_ORDER)
+                .toList();
+
+        List<Finding> findings = new ArrayList<>(withRow.contradictions());
+        restored.forEach(segment -> findings.add(missingRow(snapshot, segment)));
+        return new SegmentRules.Step(findings, finishedRows.with(restored));
+    }
+
+    /** The restorable segments that belong to the brokers' log, as their objects describe them, oldest upload first. */
+    private static List<SegmentRecord> candidates(PartitionSnapshot snapshot) {
+        if (!snapshot.hasObjects() || snapshot.topic().existence() == TopicExistence.UNKNOWN) {
+            return List.of();
+        }
+        return snapshot.decidableObjects().stream()
+                .filter(objects -> isRestorable(snapshot.rows().find(objects.id())))
+                .flatMap(objects -> objects.row(snapshot.now()).stream())
+                .filter(segment -> !snapshot.isBelowLogStart(segment))
+                .filter(segment -> snapshot.whyOutsideLog(segment).isEmpty())
+                .sorted(UPLOAD_ORDER)
+                .toList();
+    }
+
+    /** Selects the segments without a row that get one: all but old duplicates. */
+    private static List<SegmentRecord> selectWithoutRow(
+            PartitionSnapshot snapshot, List<SegmentRecord> candidates, SegmentCoverage coverage) {
+        long lastKnownUploadMs = coverage.segments().stream()
+                .mapToLong(SegmentRecord::eventTimestampMs)
+                .max()
+                .orElse(-1);
+        long firstOffset = firstOffsetWorthRestoring(snapshot);
+        RecordSet covered = coverage.intactRecords();
+        List<SegmentRecord> selected = new ArrayList<>();
+        for (SegmentRecord segment : candidates) {
+            if (snapshot.rows().find(segment.segmentId()) != null || segment.endOffset() < firstOffset) {
+                continue;
+            }
+            // Even a duplicate may have a row in a newer catalogue, unless this one is in use and has seen later
+            // uploads.
+            boolean oldDuplicate = !snapshot.isClosed()
+                    && segment.eventTimestampMs() < lastKnownUploadMs
+                    && covered.covers(segment, snapshot.log().start());
+            if (!oldDuplicate) {
+                selected.add(segment);
+                covered.add(segment);
+            }
+        }
+        return selected;
+    }
+
+    /** Without brokers, a catalogue in use shows how far retention has come. A closed one may lack its first rows. */
+    private static long firstOffsetWorthRestoring(PartitionSnapshot snapshot) {
+        if (snapshot.isClosed() || snapshot.topic().existence() == TopicExistence.PRESENT) {
+            return 0;
+        }
+        List<SegmentRecord> finished = snapshot.rows().in(COPY_SEGMENT_FINISHED);
+        if (finished.isEmpty()) {
+            return snapshot.rows().highestOffset() + 1;
+        }
+        return finished.get(0).startOffset();
+    }
+
+    /** Selects the unfinished and retired rows that become finished: those with records that no other segment has. */
+    private static ExistingRows selectWithRow(
+            PartitionSnapshot snapshot, List<SegmentRecord> candidates, SegmentCoverage coverage) {
+        RecordSet covered = coverage.intactRecords();
+        List<SegmentRecord> selected = new ArrayList<>();
+        List<Finding> contradictions = new ArrayList<>();
+        // Of several attempts to upload the same records, the last one counts.
+        for (SegmentRecord segment : Lists.reverse(candidates)) {
+            SegmentRecord row = snapshot.rows().find(segment.segmentId());
+            if (row == null
+                    || snapshot.isInFlight(row)
+                    || covered.covers(segment, snapshot.log().start())
+                    || mayHaveExpired(snapshot, row)) {
+                continue;
+            }
+            Optional<Finding> contradiction = ContradictionRule.evaluate(snapshot, row, segment);
+            // A retired row may differ: --rewrite retires rows so that their objects replace them here.
+            if (row.state().live() && contradiction.isPresent()) {
+                contradictions.add(contradiction.get());
+            } else {
+                selected.add(withCustomMetadataOf(row, segment));
+                covered.add(segment);
+            }
+        }
+        return new ExistingRows(selected, contradictions);
+    }
+
+    /** Whether another upload replaced this unfinished one, and may have expired since: the log start is not known. */
+    private static boolean mayHaveExpired(PartitionSnapshot snapshot, SegmentRecord row) {
+        long highestFinished = snapshot.rows()
+                .head()
+                .highestOffsets()
+                .getOrDefault(row.leaderEpochs().lastEpoch(), -1L);
+        return snapshot.log().start() < 0 && row.finishedVersion() == 0 && highestFinished >= row.endOffset();
+    }
+
+    /** A retired row still has the custom metadata that the storage plugin gave it. */
+    private static SegmentRecord withCustomMetadataOf(SegmentRecord row, SegmentRecord segment) {
+        if (row.customMetadata() == null) {
+            return segment;
+        }
+        return segment.toBuilder().customMetadata(row.customMetadata()).build();
+    }
+
+    private static Finding missingRow(PartitionSnapshot snapshot, SegmentRecord segment) {
+        SegmentRecord row = snapshot.rows().find(segment.segmentId());
+        return snapshot.finding(FindingType.MISSING_ROW, segment, describe(row))
+                .withAction(new Finding.PutRow(row, segment));
+    }
+
+    private static String describe(@Nullable SegmentRecord row) {
+        if (row == null) {
+            return "it has no row";
+        }
+        return row.state().live() ? "its row is unfinished" : "its row was retired";
+    }
+}

@@ -1,0 +1,182 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which objects may be deleted. Everything that follows in {@code clean} can only spare some of them.
+ *
+ * <p>Objects are an {@link FindingType#ORPHAN} only if it is proved that nothing can read them again. Those that may be
+ * the last copy of their records get another kind, which the operator must name.
+ */
+public final class OrphanRules {
+
+    private final PartitionSnapshot snapshot;
+    private final SegmentCoverage coverage;
+    private final RecordSet intactRecords;
+    private final List<Finding> gaps;
+
+    private OrphanRules(PartitionSnapshot snapshot, SegmentCoverage coverage, List<Finding> gaps) {
+        this.snapshot = snapshot;
+        this.coverage = coverage;
+        this.intactRecords = coverage.intactRecords();
+        this.gaps = gaps;
+    }
+
+    /**
+     * Returns a finding for each segment whose objects no row needs.
+     *
+     * @param coverage what can be read once the partition is repaired
+     * @param gaps what cannot be read even then
+     */
+    static List<Finding> evaluate(PartitionSnapshot snapshot, SegmentCoverage coverage, List<Finding> gaps) {
+        if (!snapshot.hasObjects()) {
+            return List.of();
+        }
+        OrphanRules rules = new OrphanRules(snapshot, coverage, gaps);
+        return snapshot.decidableObjects().stream()
+                .filter(objects -> !rules.isNeeded(objects))
+                .flatMap(objects -> rules.classify(objects).stream())
+                .toList();
+    }
+
+    /** Whether a segment has a live row, is about to get one, or has just been changed by a broker. */
+    private boolean isNeeded(BucketIndex.Segment objects) {
+        if (coverage.contains(objects.id())) {
+            return true;
+        }
+        SegmentRecord row = snapshot.rows().find(objects.id());
+        return row != null && (row.state().live() || snapshot.isInFlight(row));
+    }
+
+    private Optional<Finding> classify(BucketIndex.Segment objects) {
+        SegmentRecord row = snapshot.rows().find(objects.id());
+        if (wasUndeleted(objects, row) && snapshot.topic().existence() != TopicExistence.UNCERTAIN) {
+            return possibleLastCopy(FindingType.UNDELETED_SEGMENT, objects, "a broker has reported its deletion");
+        }
+        if (snapshot.isTieringOff()) {
+            return classifyLeftover(objects, row, "its topic is not tiered");
+        }
+        return switch (snapshot.topic().existence()) {
+            case PRESENT, ASSUMED -> classifyInExistingTopic(objects, row);
+            case DELETED -> classifyLeftover(objects, row, "its topic is deleted");
+            case UNKNOWN ->
+                possibleLastCopy(
+                        FindingType.OBJECT_OF_UNKNOWN_TOPIC, objects, "its topic is not known to be this cluster's");
+            case UNCERTAIN, RECENTLY_DELETED -> Optional.empty();
+        };
+    }
+
+    /** A broker reports a deletion once the objects are gone. Undeleted ones keep their date, so --age is no guard. */
+    private static boolean wasUndeleted(BucketIndex.Segment objects, @Nullable SegmentRecord row) {
+        boolean deletedByBroker =
+                row != null && row.state() == SegmentState.DELETE_SEGMENT_FINISHED && !Actor.isRepair(row.brokerId());
+        return deletedByBroker && wasEverFinished(row) && objects.complete();
+    }
+
+    /** Only a row proves that this cluster uploaded a segment. */
+    private Optional<Finding> classifyLeftover(BucketIndex.Segment objects, @Nullable SegmentRecord row, String why) {
+        if (row == null) {
+            return possibleLastCopy(
+                    FindingType.OBJECT_OF_UNKNOWN_TOPIC,
+                    objects,
+                    why + " here, but a copy of the cluster may have uploaded it");
+        }
+        return orphan(objects, why);
+    }
+
+    /** The first rule that applies decides. */
+    private Optional<Finding> classifyInExistingTopic(BucketIndex.Segment objects, @Nullable SegmentRecord row) {
+        Optional<SegmentRecord> described = objects.row(snapshot.now());
+        Optional<SegmentRecord> segment = described.or(() -> withKnownOffsets(row));
+        Optional<String> outsideLog = described.flatMap(snapshot::whyOutsideLog);
+        long logStart = snapshot.log().start();
+
+        if (!MissingRowRules.isRestorable(row)) {
+            return orphan(objects, "a broker has reported its deletion");
+        }
+        if (segment.isPresent() && snapshot.isBelowLogStart(segment.get())) {
+            return orphan(objects, "it ends below the log start " + logStart);
+        }
+        if (outsideLog.isPresent()) {
+            return possibleLastCopy(FindingType.OUTSIDE_LOG, objects, outsideLog.get());
+        }
+        if (segment.isPresent() && intactRecords.covers(segment.get(), logStart)) {
+            return orphan(objects, "other segments have all its records");
+        }
+        if (!objects.complete() && !wasEverFinished(row) && isLogProvedComplete()) {
+            return orphan(objects, "an upload or deletion did not end; " + objects.problem());
+        }
+        if (described.isEmpty()) {
+            return classifyUnreadable(objects);
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Brokers would show a loss as a gap in their log. A recovery without them has only the objects: a segment that has
+     * all of them was uploaded, while one that lacks some may have been interrupted.
+     */
+    private Optional<Finding> classifyUnreadable(BucketIndex.Segment objects) {
+        if (objects.complete() && snapshot.isClosed() && snapshot.topic().existence() == TopicExistence.ASSUMED) {
+            return Optional.of(finding(FindingType.UNRECOVERED_SEGMENT, objects, objects.problem()));
+        }
+        return possibleLastCopy(FindingType.UNREADABLE_SEGMENT, objects, objects.problem());
+    }
+
+    /** An upgraded catalogue may hold rows without a size, which stand for unreadable ones. Their offsets mean nothing. */
+    private static Optional<SegmentRecord> withKnownOffsets(@Nullable SegmentRecord row) {
+        return Optional.ofNullable(row).filter(known -> known.sizeInBytes() > 0);
+    }
+
+    private static boolean wasEverFinished(@Nullable SegmentRecord row) {
+        return row != null && row.finishedVersion() != 0;
+    }
+
+    /** Whether the partition misses no records, so that a fragment with unknown offsets cannot be their last copy. */
+    private boolean isLogProvedComplete() {
+        return gaps.isEmpty()
+                && coverage.isIntact()
+                && snapshot.log().start() >= 0
+                && !TieredOffsets.UNKNOWN.equals(snapshot.tiered());
+    }
+
+    /** Recent orphans are neither deleted nor reported. */
+    private Optional<Finding> orphan(BucketIndex.Segment objects, String why) {
+        if (isRecent(objects)) {
+            return Optional.empty();
+        }
+        return Optional.of(deletion(FindingType.ORPHAN, objects, why));
+    }
+
+    /** Recent objects are never deleted. These are reported all the same, because records are at stake. */
+    private Optional<Finding> possibleLastCopy(FindingType kind, BucketIndex.Segment objects, String why) {
+        if (isRecent(objects)) {
+            return Optional.of(finding(kind, objects, why + "; younger than --age"));
+        }
+        return Optional.of(deletion(kind, objects, why));
+    }
+
+    private Finding deletion(FindingType kind, BucketIndex.Segment objects, String why) {
+        return finding(kind, objects, why)
+                .withAction(new Finding.DeleteObjects(objects.stored()))
+                .withDeletableBytes(objects.stored().size());
+    }
+
+    private boolean isRecent(BucketIndex.Segment objects) {
+        return snapshot.isRecent(objects.stored().writtenMs());
+    }
+
+    private Finding finding(FindingType kind, BucketIndex.Segment objects, String why) {
+        return Finding.of(kind, snapshot.place(), why + ": " + objects.firstKey())
+                .withSegment(TextualId.of(objects.id()))
+                .withSince(Instant.ofEpochMilli(objects.stored().writtenMs()));
+    }
+}

@@ -1,0 +1,38 @@
+package dev.shelfmark.tool.check;
+
+/** What a command has done about a finding: the column {@code result}.  */
+public enum Outcome {
+    FOUND("found"),
+    LEFT("left"),
+    NEEDS_RETIRE("needs --retire"),
+    WOULD_REPAIR("would repair"),
+    REPAIRED("repaired"),
+    NOT_APPLIED("not applied"),
+    PLANNED("planned"),
+    DELETED("deleted");
+
+    private final String label;
+
+    Outcome(String label) {
+        this.label = label;
+    }
+
+    /** The value in a table. */
+    public String label() {
+        return label;
+    }
+
+    /** The value in JSON and CSV. Scripts read it, so it stays as it was released. */
+    String releasedLabel() {
+        return switch (this) {
+            case WOULD_REPAIR -> "would mend";
+            case REPAIRED -> "mended";
+            default -> label;
+        };
+    }
+
+    /** Whether the finding is gone, so that it needs no advice. */
+    boolean isResolved() {
+        return this == REPAIRED || this == DELETED;
+    }
+}

@@ -1,0 +1,116 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.PartitionScan;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the catalogue has of one partition.
+ *
+ * @param head read after the rows, so it is at least as new
+ * @param headError why the store gives no head that fits its last commit, or null. The head then has only its version
+ * @param byId the live rows by start offset, then the deleted ones
+ * @param byState the same rows in the same order, by their states
+ * @param unreadable why rows cannot be read, by the ids of their segments. The head's id is empty
+ */
+public record PartitionRows(
+        PartitionHead head,
+        @Nullable String headError,
+        Map<UUID, SegmentRecord> byId,
+        Map<SegmentState, List<SegmentRecord>> byState,
+        Map<String, String> unreadable) {
+
+    PartitionRows(
+            PartitionHead head,
+            @Nullable String headError,
+            Map<UUID, SegmentRecord> byId,
+            Map<String, String> unreadable) {
+        this(head, headError, byId, groupByState(byId.values()), unreadable);
+    }
+
+    private static Map<SegmentState, List<SegmentRecord>> groupByState(Collection<SegmentRecord> rows) {
+        Map<SegmentState, List<SegmentRecord>> groups = new EnumMap<>(SegmentState.class);
+        for (SegmentRecord row : rows) {
+            groups.computeIfAbsent(row.state(), state -> new ArrayList<>()).add(row);
+        }
+        return groups;
+    }
+
+    /**
+     * Reads a partition by the listings, which also show rows whose head is lost.
+     *
+     * @param listedVersion its version in the list of partitions, or 0
+     */
+    public static PartitionRows read(PartitionScan.Partition partition, long listedVersion, Runnable beforeEachPage) {
+        Map<UUID, SegmentRecord> rows = new LinkedHashMap<>();
+        Map<String, String> unreadable = new LinkedHashMap<>();
+        for (Kept kept : List.of(Kept.LIVE, Kept.DELETED)) {
+            partition
+                    .segments(kept)
+                    .beforeEachPage(beforeEachPage)
+                    .onUnreadable(row -> unreadable.put(row.id(), row.reason()))
+                    .forEach(row -> rows.put(row.segmentId(), row));
+        }
+        String headError = null;
+        // Twice, so that a commit that is being applied does not pass for damage.
+        for (int attempt = 0; attempt < 2; attempt++) {
+            try {
+                return new PartitionRows(partition.head(), null, rows, unreadable);
+            } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
+                headError = String.valueOf(e.getMessage());
+                // A store may read the segments of the last commit with the head, and fail at those.
+                if (e instanceof StoreException.Corrupt && unreadable.isEmpty()) {
+                    unreadable.put("", headError);
+                }
+            }
+        }
+        return new PartitionRows(PartitionHead.NEW.with(listedVersion, new TreeMap<>()), headError, rows, unreadable);
+    }
+
+    Collection<SegmentRecord> all() {
+        return byId.values();
+    }
+
+    List<SegmentRecord> live() {
+        List<SegmentRecord> live = new ArrayList<>(all());
+        live.removeIf(row -> !row.state().live());
+        return live;
+    }
+
+    List<SegmentRecord> in(SegmentState state) {
+        return Collections.unmodifiableList(byState.getOrDefault(state, List.of()));
+    }
+
+    @Nullable
+    SegmentRecord find(UUID segmentId) {
+        return byId.get(segmentId);
+    }
+
+    /** The highest version of the head and the rows. */
+    long newestVersion() {
+        long newest = head.version();
+        for (SegmentRecord row : all()) {
+            newest = Math.max(newest, row.version());
+        }
+        return newest;
+    }
+
+    /** The highest offset that the head keeps for its last leader epoch, or -1. */
+    long highestOffset() {
+        Map.Entry<Integer, Long> ofLastEpoch = head.highestOffsets().lastEntry();
+        return ofLastEpoch == null ? -1 : ofLastEpoch.getValue();
+    }
+}

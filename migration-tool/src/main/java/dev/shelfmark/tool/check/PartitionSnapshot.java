@@ -1,0 +1,199 @@
+package dev.shelfmark.tool.check;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.cluster.Expiry;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.kafka.common.TopicIdPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the catalogue, the brokers and the bucket say about one partition. The rules decide on nothing else.
+ *
+ * @param log where the brokers' log begins and ends; {@link LogRange#UNKNOWN} if no leader has said it
+ * @param tiered what the leader counts as tiered, asked before the rows were read; {@link TieredOffsets#UNKNOWN} if
+ *     the brokers did not answer, null if they were not asked or do not tier the partition
+ * @param onDisk the leader's local log; null unless a finding may depend on its size
+ * @param objects the segments in the bucket, listed before the rows were read; null if no bucket was named
+ * @param mode whether brokers may be writing to the partition
+ */
+record PartitionSnapshot(
+        PartitionKey key,
+        Topics.Topic topic,
+        PartitionRows rows,
+        LogRange log,
+        @Nullable TieredOffsets tiered,
+        @Nullable PartitionLog onDisk,
+        @Nullable Map<UUID, BucketIndex.Segment> objects,
+        CatalogueMode mode,
+        Instant now,
+        CheckOptions options) {
+
+    PartitionSnapshot withRows(PartitionRows newRows) {
+        return new PartitionSnapshot(key, topic, newRows, log, tiered, onDisk, objects, mode, now, options);
+    }
+
+    PartitionSnapshot withLog(LogRange newLog) {
+        return new PartitionSnapshot(key, topic, rows, newLog, tiered, onDisk, objects, mode, now, options);
+    }
+
+    PartitionSnapshot withOnDisk(@Nullable PartitionLog local) {
+        return new PartitionSnapshot(key, topic, rows, log, tiered, local, objects, mode, now, options);
+    }
+
+    /** Returns the log without the offsets at its beginning that no segment holds, because they have expired. */
+    LogRange retainedLog(SegmentCoverage coverage) {
+        TopicInfo info = topic.info();
+        if (info == null || tiered == null || !hasLeaderOffsets()) {
+            return log;
+        }
+        List<SegmentRecord> readable = coverage.segments().stream()
+                .filter(segment -> !lacksObjects(segment))
+                .toList();
+        long start = new Expiry(info, log, onDisk, now).firstRetained(rows.all(), readable, tiered.localStart());
+        return new LogRange(start, log.leaderEpoch(), log.end());
+    }
+
+    boolean isClosed() {
+        return mode == CatalogueMode.CLOSED;
+    }
+
+    TopicIdPartition partition() {
+        return new TopicIdPartition(KafkaMapping.uuid(key.topicId()), key.partition(), topic.name());
+    }
+
+    Finding.Place place() {
+        return Finding.Place.of(key, topic.name());
+    }
+
+    /** Whether a time, in milliseconds since 1970, is within {@code --age}, or in the future. */
+    boolean isRecent(long timeMs) {
+        return timeMs >= now.minus(options.age).toEpochMilli();
+    }
+
+    /** Whether a broker may still be working on a segment. */
+    boolean isInFlight(SegmentRecord row) {
+        return !isClosed() && !Actor.isRepair(row.brokerId()) && isRecent(row.eventTimestampMs());
+    }
+
+    boolean isBelowLogStart(SegmentRecord row) {
+        return row.endOffset() < log.start();
+    }
+
+    /** Says why brokers would delete a segment, or mistake its records for later ones; empty if they would not. */
+    Optional<String> whyOutsideLog(SegmentRecord segment) {
+        int lastEpoch = segment.leaderEpochs().lastEpoch();
+        if (!isBelowLogStart(segment) && lastEpoch < log.leaderEpoch()) {
+            return Optional.of(
+                    "its last leader epoch is " + lastEpoch + ", and the log begins with " + log.leaderEpoch());
+        }
+        if (segment.endOffset() >= log.end()) {
+            return Optional.of("it ends at offset " + segment.endOffset() + ", the log before " + log.end());
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the segments in the bucket that may get a row or be deleted. There are none if another cluster may own
+     * them, or if a fact that the decision needs is missing.
+     */
+    List<BucketIndex.Segment> decidableObjects() {
+        return objects != null && areObjectsDecidable() ? List.copyOf(objects.values()) : List.of();
+    }
+
+    /** Whether a bucket was listed, and {@link #decidableObjects} has all that it holds of the partition. */
+    boolean areObjectsDecidable() {
+        return objects != null
+                && !topic.shared()
+                && topic.existence() != TopicExistence.UNCERTAIN
+                && topic.existence() != TopicExistence.RECENTLY_DELETED
+                && !isLeaderless()
+                && rows.unreadable().isEmpty();
+    }
+
+    Finding finding(FindingType kind, SegmentRecord row, String detail) {
+        return Finding.of(kind, place(), row, detail);
+    }
+
+    /** A finding about a row whose objects {@code clean} deletes once it is retired. */
+    Finding leftover(FindingType kind, SegmentRecord row, String detail) {
+        return finding(kind, row, detail).withDeletableBytes(storedBytes(row));
+    }
+
+    /** The size of a row's objects; 0 if no bucket was named. */
+    long storedBytes(SegmentRecord row) {
+        BucketIndex.Segment found = objectsOf(row);
+        return found == null ? 0 : found.stored().size();
+    }
+
+    BucketIndex.@Nullable Segment objectsOf(SegmentRecord row) {
+        return objects == null ? null : objects.get(row.segmentId());
+    }
+
+    boolean hasObjects() {
+        return objects != null && !objects.isEmpty();
+    }
+
+    /** Whether the bucket is known to lack some objects of a segment. */
+    boolean lacksObjects(SegmentRecord row) {
+        BucketIndex.Segment found = objectsOf(row);
+        return objects != null && (found == null || !found.complete());
+    }
+
+    /** Whether consumers would be sent to objects that are missing. */
+    boolean isLost(SegmentRecord row) {
+        return row.state() == COPY_SEGMENT_FINISHED
+                && !topic.existence().isDeleted()
+                && !isTieringOff()
+                && lacksObjects(row)
+                && !isBelowLogStart(row)
+                && (topic.existence().exists() || !isInFlight(row));
+    }
+
+    List<SegmentRecord> lostRows() {
+        return rows.all().stream().filter(this::isLost).toList();
+    }
+
+    /** Whether the leader has said where its log begins, what it has on disk, and what it counts as tiered. */
+    boolean hasLeaderOffsets() {
+        return tiered != null && tiered.localStart() >= 0 && log.start() >= 0;
+    }
+
+    /** Whether the topic exists and is not tiered. Kafka turns tiering off only together with deleting all segments. */
+    boolean isTieringOff() {
+        return topic.info() != null && topic.info().isTieringOff();
+    }
+
+    boolean isLeaderless() {
+        return topic.existence() == TopicExistence.PRESENT && !isTieringOff() && log.start() < 0;
+    }
+
+    /** The action that takes a row out of the catalogue, and leaves its objects. */
+    Finding.PutRow retirementOf(SegmentRecord row) {
+        return transitionOf(row, DELETE_SEGMENT_FINISHED);
+    }
+
+    /** The action that brings a row to another state, in the name of {@code repair}. */
+    Finding.PutRow transitionOf(SegmentRecord row, SegmentState to) {
+        SegmentRecord after = row.toBuilder()
+                .state(to)
+                .brokerId(row.state() == SegmentState.DELETE_SEGMENT_STARTED ? Actor.REPAIR_OF_DELETION : Actor.REPAIR)
+                .eventTimestampMs(now.toEpochMilli())
+                .build();
+        return new Finding.PutRow(row, after);
+    }
+}

@@ -1,0 +1,37 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.store.SegmentRecord;
+import java.util.LongSummaryStatistics;
+
+/**
+ * The unfinished uploads and deletions that are no findings yet, because they are younger than {@code --age}.
+ *
+ * @param bytes the size of their objects; 0 if no bucket is compared
+ */
+public record RecentLeftovers(long segments, long bytes) {
+    /** Counts them in all partitions that a checker selects. */
+    public static RecentLeftovers of(ConsistencyChecker checker) {
+        LongSummaryStatistics sizes = new LongSummaryStatistics();
+        new SnapshotReader(checker, CheckScope.all(CatalogueMode.IN_USE))
+                .forEach(key -> null, snapshot -> count(snapshot, sizes));
+        return new RecentLeftovers(sizes.getCount(), sizes.getSum());
+    }
+
+    private static void count(PartitionSnapshot snapshot, LongSummaryStatistics sizes) {
+        if (!snapshot.topic().existence().exists()) {
+            return;
+        }
+        for (SegmentRecord row : snapshot.rows().live()) {
+            if (!row.finished() && snapshot.isRecent(row.eventTimestampMs())) {
+                sizes.accept(snapshot.storedBytes(row));
+            }
+        }
+        for (BucketIndex.Segment objects : snapshot.decidableObjects()) {
+            SegmentRecord row = snapshot.rows().find(objects.id());
+            boolean hasLiveRow = row != null && row.state().live();
+            if (!hasLiveRow && snapshot.isRecent(objects.stored().writtenMs())) {
+                sizes.accept(objects.stored().size());
+            }
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package dev.shelfmark.tool.check;
+
+import com.google.common.collect.DiscreteDomain;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentRecord.EpochRange;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * A set of records. A record is known by its leader epoch and offset, because after an unclean election one offset may
+ * have had two.
+ */
+final class RecordSet {
+
+    private final Map<Integer, RangeSet<Long>> byEpoch = new HashMap<>();
+
+    void add(SegmentRecord segment) {
+        segment.epochRanges().forEach(range -> held(range).add(offsets(range, 0)));
+    }
+
+    /** Whether the set has every record of a segment, from the log start offset on. */
+    boolean covers(SegmentRecord segment, long logStart) {
+        return segment.epochRanges().stream()
+                .allMatch(range -> range.end() < logStart || held(range).encloses(offsets(range, logStart)));
+    }
+
+    /** Whether the set has any record of a segment. */
+    boolean intersects(SegmentRecord segment) {
+        return segment.epochRanges().stream().anyMatch(range -> held(range).intersects(offsets(range, 0)));
+    }
+
+    private RangeSet<Long> held(EpochRange range) {
+        return byEpoch.computeIfAbsent(range.epoch(), unused -> TreeRangeSet.create());
+    }
+
+    /** In the canonical form, neighbouring ranges become one. */
+    private static Range<Long> offsets(EpochRange range, long from) {
+        return Range.closed(Math.max(from, range.start()), range.end()).canonical(DiscreteDomain.longs());
+    }
+}

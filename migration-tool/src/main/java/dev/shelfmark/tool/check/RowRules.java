@@ -1,0 +1,80 @@
+package dev.shelfmark.tool.check;
+
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.support.console.Formats;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
+
+/** Finds what is wrong with the rows of one partition in themselves, whatever the brokers and the bucket say. */
+final class RowRules {
+
+    private RowRules() {}
+
+    static List<Finding> evaluate(PartitionSnapshot snapshot) {
+        PartitionRows rows = snapshot.rows();
+        Finding.Place place = snapshot.place();
+        List<Finding> findings = new ArrayList<>();
+        rows.unreadable()
+                .forEach((id, why) -> findings.add(Finding.of(FindingType.UNREADABLE_ROW, place, why)
+                        .withSegment(id.isEmpty() ? null : id)
+                        .withAction(new Finding.DiscardUnreadable())));
+        if (rows.unreadable().isEmpty()) {
+            findings.addAll(HeadRules.evaluate(rows, place));
+        }
+        for (SegmentRecord row : rows.live()) {
+            Optional<String> error = epochError(row);
+            if (error.isPresent()) {
+                // It needs no action: the row also contradicts its objects.
+                findings.add(Finding.of(FindingType.EPOCHS_OUTSIDE_SEGMENT, place, row, error.get()));
+            }
+        }
+        purgeBacklog(snapshot).ifPresent(findings::add);
+        return findings;
+    }
+
+    /**
+     * Says what is impossible about a row's leader epochs. The first may begin inside the segment, if records were
+     * deleted. One that begins right after the end is empty.
+     */
+    static Optional<String> epochError(SegmentRecord row) {
+        LeaderEpochs epochs = row.leaderEpochs();
+        if (epochs.startOffset(0) < row.startOffset()) {
+            return Optional.of(describeStart(epochs, 0) + ", but the segment at " + row.startOffset());
+        }
+        for (int i = 0; i < epochs.size(); i++) {
+            if (i > 0 && epochs.startOffset(i) < epochs.startOffset(i - 1)) {
+                return Optional.of(describeStart(epochs, i) + ", before epoch " + epochs.epoch(i - 1));
+            }
+            if (epochs.startOffset(i) > row.endOffset() + 1) {
+                return Optional.of(describeStart(epochs, i) + ", after the segment's end " + row.endOffset());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static String describeStart(LeaderEpochs epochs, int index) {
+        return "epoch " + epochs.epoch(index) + " begins at " + epochs.startOffset(index);
+    }
+
+    private static Optional<Finding> purgeBacklog(PartitionSnapshot snapshot) {
+        long dueMs = snapshot.now().minus(snapshot.options().purgeAfter).toEpochMilli();
+        LongSummaryStatistics due = new LongSummaryStatistics();
+        for (SegmentRecord deleted : snapshot.rows().in(DELETE_SEGMENT_FINISHED)) {
+            if (deleted.eventTimestampMs() < dueMs) {
+                due.accept(deleted.eventTimestampMs());
+            }
+        }
+        if (due.getCount() == 0) {
+            return Optional.empty();
+        }
+        String detail = "not purged: " + Formats.count(due.getCount(), "record") + " of deleted segments";
+        return Optional.of(Finding.of(FindingType.PURGE_BACKLOG, snapshot.place(), detail)
+                .withSince(Instant.ofEpochMilli(due.getMin())));
+    }
+}

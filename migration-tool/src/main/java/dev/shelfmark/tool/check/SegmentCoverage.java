@@ -1,0 +1,68 @@
+package dev.shelfmark.tool.check;
+
+import com.google.common.base.Suppliers;
+import dev.shelfmark.store.SegmentRecord;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The segments of a partition that consumers can read once it is repaired. Immutable. */
+final class SegmentCoverage {
+
+    static final SegmentCoverage EMPTY = new SegmentCoverage(List.of(), List.of());
+
+    private final List<SegmentRecord> readable;
+    private final List<SegmentRecord> intact;
+
+    /** Collected at the first use, which most partitions never see. */
+    private final Supplier<Set<UUID>> ids;
+
+    /**
+     * Creates the coverage of some segments.
+     *
+     * @param readable the segments that brokers send consumers to
+     * @param intact those of them with whose objects nothing is known to be wrong
+     */
+    SegmentCoverage(List<SegmentRecord> readable, List<SegmentRecord> intact) {
+        List<SegmentRecord> sorted = new ArrayList<>(readable);
+        sorted.sort(Comparator.comparingLong(SegmentRecord::startOffset));
+        this.readable = Collections.unmodifiableList(sorted);
+        this.intact = List.copyOf(intact);
+        this.ids = Suppliers.memoize(
+                () -> sorted.stream().map(SegmentRecord::segmentId).collect(Collectors.toSet()));
+    }
+
+    /** Returns a coverage that also has these intact segments. */
+    SegmentCoverage with(List<SegmentRecord> restored) {
+        return new SegmentCoverage(
+                Stream.concat(readable.stream(), restored.stream()).toList(),
+                Stream.concat(intact.stream(), restored.stream()).toList());
+    }
+
+    /** The readable segments, by start offset. */
+    List<SegmentRecord> segments() {
+        return readable;
+    }
+
+    /** Whether nothing is known to be wrong with the objects of any readable segment. */
+    boolean isIntact() {
+        return intact.size() == readable.size();
+    }
+
+    boolean contains(UUID segmentId) {
+        return ids.get().contains(segmentId);
+    }
+
+    /** Returns a new set with the records of the intact segments. Only these make another segment a duplicate. */
+    RecordSet intactRecords() {
+        RecordSet records = new RecordSet();
+        intact.forEach(records::add);
+        return records;
+    }
+}

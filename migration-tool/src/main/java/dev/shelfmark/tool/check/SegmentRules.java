@@ -1,0 +1,75 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Decides what becomes of each segment of one partition, from its row, its objects and the brokers' log. These rules,
+ * and all that they call, are pure functions of a snapshot.
+ */
+final class SegmentRules {
+
+    /** What one step has found, and which segments can be read once that is repaired. */
+    record Step(List<Finding> findings, SegmentCoverage coverage) {}
+
+    private SegmentRules() {}
+
+    static List<Finding> evaluate(PartitionSnapshot snapshot) {
+        if (snapshot.topic().existence() == TopicExistence.DELETED) {
+            return evaluateDeletedTopic(snapshot);
+        }
+        if (snapshot.topic().existence() == TopicExistence.RECENTLY_DELETED) {
+            // Nobody misses its segments, and it is too early to give them up.
+            return List.of();
+        }
+        if (snapshot.isTieringOff()) {
+            return evaluateUntieredTopic(snapshot);
+        }
+        Step finishedRows = FinishedRowRules.evaluate(snapshot);
+        Step missingRows = MissingRowRules.evaluate(snapshot, finishedRows.coverage());
+        SegmentCoverage coverage = missingRows.coverage();
+        List<Finding> damaged = FinishedRowRules.damagedObjects(snapshot, coverage);
+        LogRange retained = snapshot.retainedLog(coverage);
+        List<Finding> gaps = GapRules.evaluate(snapshot.withLog(retained), coverage);
+        List<Finding> dangling = DanglingRowRules.evaluate(snapshot, coverage);
+        List<Finding> orphans = OrphanRules.evaluate(snapshot, coverage, gaps);
+        List<Finding> findings = new ArrayList<>();
+        List.of(finishedRows.findings(), missingRows.findings(), damaged, gaps, dangling, orphans)
+                .forEach(findings::addAll);
+        // Such a row is left to retention, which also moves the log start past it.
+        findings.removeIf(finding -> finding.kind() == FindingType.ROW_WITHOUT_OBJECT
+                && Objects.requireNonNull(finding.endOffset()) < retained.start());
+        return findings;
+    }
+
+    private static List<Finding> evaluateDeletedTopic(PartitionSnapshot snapshot) {
+        List<Finding> findings = new ArrayList<>();
+        for (SegmentRecord row : snapshot.rows().live()) {
+            findings.add(snapshot.leftover(FindingType.UNKNOWN_TOPIC, row, "the cluster has no topic of this id")
+                    .withAction(snapshot.retirementOf(row)));
+        }
+        findings.addAll(OrphanRules.evaluate(snapshot, SegmentCoverage.EMPTY, List.of()));
+        return findings;
+    }
+
+    private static List<Finding> evaluateUntieredTopic(PartitionSnapshot snapshot) {
+        long stalledMs = snapshot.now().minus(snapshot.options().stalledAfter).toEpochMilli();
+        List<Finding> findings = new ArrayList<>();
+        for (SegmentRecord row : snapshot.rows().live()) {
+            String detail = "remote.storage.enable is false";
+            if (!snapshot.isInFlight(row)) {
+                findings.add(
+                        snapshot.leftover(FindingType.TIERING_OFF, row, detail).withAction(snapshot.retirementOf(row)));
+            } else if (row.state() != SegmentState.DELETE_SEGMENT_STARTED || row.eventTimestampMs() < stalledMs) {
+                findings.add(snapshot.leftover(
+                        FindingType.TIERING_OFF, row, detail + "; younger than --age, so --retire leaves it"));
+            }
+        }
+        findings.addAll(OrphanRules.evaluate(snapshot, SegmentCoverage.EMPTY, List.of()));
+        return findings;
+    }
+}

@@ -1,0 +1,64 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.tool.storage.bucket.BucketOptions;
+import dev.shelfmark.tool.storage.bucket.S3Bucket;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.SelectionOptions;
+import dev.shelfmark.tool.support.console.OutputOption;
+import dev.shelfmark.tool.support.failure.CommandException;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that {@code check}, {@code repair} and {@code clean} share. */
+public final class SessionOptions {
+
+    @Mixin
+    final SelectionOptions selection = new SelectionOptions();
+
+    @Mixin
+    public final BrokerOptions brokers = new BrokerOptions();
+
+    @Mixin
+    public final BucketOptions bucket = new BucketOptions();
+
+    @Mixin
+    final CheckOptions thresholds = new CheckOptions();
+
+    @Mixin
+    final OutputOption output = new OutputOption();
+
+    @Option(names = "--each", description = "Print a row for each segment, instead of one for each cause.")
+    boolean each;
+
+    @Option(
+            names = "--compare",
+            description =
+                    "Read what describes each segment in the bucket, and compare it with its row. Without this only"
+                            + " segments that may need a repair are read.")
+    private boolean compare;
+
+    @Option(
+            names = "--trust-bucket",
+            description = "Continue although the bucket looks like a wrong one, or like an old copy.")
+    boolean trustBucket;
+
+    @Option(
+            names = "--requests",
+            paramLabel = "N",
+            defaultValue = "32",
+            description = "Send up to N requests to the bucket at once. The default is ${DEFAULT-VALUE}.")
+    public int requests = 32;
+
+    /** Rejects values that make no sense, before any work. */
+    public void validate() {
+        if (requests < 1 || requests > S3Bucket.MOST_CONNECTIONS) {
+            throw CommandException.usage("--requests must be from 1 to " + S3Bucket.MOST_CONNECTIONS);
+        }
+        output.require(FindingsTable.COLUMNS);
+    }
+
+    /** Which segments' descriptions are read from the bucket. */
+    public BucketIndex.Depth depth() {
+        return compare ? BucketIndex.Depth.EVERY_SEGMENT : BucketIndex.Depth.AS_NEEDED;
+    }
+}

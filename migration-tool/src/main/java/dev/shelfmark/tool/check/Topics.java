@@ -1,0 +1,338 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.PartitionScan;
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.Quarantine;
+import dev.shelfmark.tool.storage.bucket.ObjectName;
+import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.cluster.QuarantineStatus;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import dev.shelfmark.tool.support.kafka.TopicStatus;
+import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/** What the catalogue and the brokers say about the topics and partitions of one cluster, at one time. */
+public final class Topics {
+
+    /**
+     * A topic.
+     *
+     * @param name its id if the name is not known
+     * @param info null unless it is present
+     * @param leaders the leader of each partition that is known to have one
+     * @param shared whether another cluster of the catalogue has it
+     */
+    record Topic(
+            String name,
+            TopicExistence existence,
+            @Nullable TopicInfo info,
+            Map<Integer, Integer> leaders,
+            boolean shared) {}
+
+    private static final Pattern PARTITION = Pattern.compile(ObjectName.ID + "-([0-9]{1,9})");
+
+    private final ConsistencyChecker.Sources sources;
+    private final @Nullable Brokers brokers;
+    private final boolean ownsAllTopics;
+    private final QuarantineStatus quarantineStatus;
+    private final Map<UUID, Topic> topics = new HashMap<>();
+    private final Map<PartitionKey, PartitionSummary> partitions = new LinkedHashMap<>();
+    private final Set<UUID> ofOtherClusters = new HashSet<>();
+    private final Set<UUID> hidden = new HashSet<>();
+    private final Set<UUID> deletedCompletely = new HashSet<>();
+    private final Map<UUID, Boolean> deletedSince = new HashMap<>();
+    private final List<Finding> unreadable = new ArrayList<>();
+
+    /**
+     * Reads the catalogue's partitions, and asks the brokers afterwards: a new topic must not pass for a deleted one.
+     *
+     * @param inBucket the partitions that have objects; none if no bucket is compared
+     */
+    Topics(ConsistencyChecker.Sources sources, CheckOptions options, Set<PartitionKey> inBucket, Instant now) {
+        this.ownsAllTopics = sources.bucketOwnership() == BucketOwnership.ALL_TOPICS;
+        this.sources = sources;
+        this.brokers = sources.brokers();
+        this.quarantineStatus = QuarantineStatus.read(sources.administration(), sources.clusterId());
+        CatalogueListing listing = sources.listing();
+        for (ClusterRecord cluster : listing.clusters()) {
+            String id = cluster.clusterId();
+            for (PartitionSummary partition : listing.partitions(id).onUnreadable(row -> addUnreadable(id, row))) {
+                if (id.equals(sources.clusterId())) {
+                    partitions.put(partition.key(), partition);
+                } else {
+                    ofOtherClusters.add(partition.key().topicId());
+                }
+            }
+        }
+        partitions.forEach((key, partition) -> put(key.topicId(), partition.topicName(), TopicExistence.ASSUMED));
+        if (brokers != null) {
+            askBrokers(brokers);
+            deletedCompletely.addAll(findCompletelyDeleted(inBucket));
+            List<PartitionKey> ofDeletedTopics = partitions.keySet().stream()
+                    .filter(key -> isOfDeletedTopic(key) && !isDeletedCompletely(key))
+                    .toList();
+            new PartitionScan(listing, () -> {})
+                    .readSegments(ofDeletedTopics, partition -> markRecentIfChanged(partition, now.minus(options.age)));
+        }
+    }
+
+    private void addUnreadable(String clusterId, CatalogueListing.Unreadable<?> row) {
+        Matcher id = PARTITION.matcher(row.id());
+        Finding.Place place = id.matches()
+                ? new Finding.Place(clusterId, id.group(1), id.group(1), Integer.valueOf(id.group(2)))
+                : new Finding.Place(clusterId, row.id(), "", null);
+        unreadable.add(Finding.of(FindingType.UNREADABLE_ROW, place, "cluster " + clusterId + ": " + row.reason()));
+    }
+
+    /** The partitions of all clusters whose heads are missing or cannot be read. */
+    public List<Finding> unreadable() {
+        return unreadable;
+    }
+
+    private Topic put(UUID id, String name, TopicExistence existence) {
+        Topic topic = new Topic(name, existence, null, Map.of(), ofOtherClusters.contains(id));
+        topics.put(id, topic);
+        return topic;
+    }
+
+    private void askBrokers(Brokers cluster) {
+        Map<Uuid, TopicInfo> listed = cluster.topics();
+        if (listed.isEmpty() && !topics.isEmpty()) {
+            throw CommandException.kafka(
+                    "the brokers show this login no topic: it needs Describe and DescribeConfigs on every topic", null);
+        }
+        Map<Uuid, String> names = new HashMap<>();
+        topics.forEach((id, topic) -> names.put(KafkaMapping.uuid(id), topic.name()));
+        listed.forEach((id, topic) -> names.put(id, topic.name()));
+        cluster.topicStatuses(names).forEach((uuid, status) -> {
+            UUID id = KafkaMapping.uuid(uuid);
+            String name = Objects.requireNonNull(names.get(uuid));
+            switch (status.presence()) {
+                case PRESENT ->
+                    topics.put(
+                            id,
+                            new Topic(
+                                    name,
+                                    TopicExistence.PRESENT,
+                                    listed.get(uuid),
+                                    status.leaders(),
+                                    ofOtherClusters.contains(id)));
+                case GONE -> put(id, name, TopicExistence.DELETED);
+                case HIDDEN -> {
+                    put(id, name, TopicExistence.UNCERTAIN);
+                    hidden.add(id);
+                }
+            }
+        });
+    }
+
+    private boolean isOfDeletedTopic(PartitionKey key) {
+        return Objects.requireNonNull(topics.get(key.topicId())).existence() == TopicExistence.DELETED;
+    }
+
+    /** Returns the deleted topics of which no partition has a live segment, an object or a quarantine. */
+    private Set<UUID> findCompletelyDeleted(Set<PartitionKey> inBucket) {
+        Set<UUID> ids = partitions.keySet().stream()
+                .filter(this::isOfDeletedTopic)
+                .map(PartitionKey::topicId)
+                .collect(Collectors.toCollection(HashSet::new));
+        partitions.values().stream()
+                .filter(partition -> partition.liveSegments() > 0)
+                .forEach(partition -> ids.remove(partition.key().topicId()));
+        inBucket.forEach(key -> ids.remove(key.topicId()));
+        quarantineStatus.namedPartitions().forEach(key -> ids.remove(key.topicId()));
+        return ids;
+    }
+
+    /**
+     * Whether only heads and records of deletions are left of a partition's topic. No broker will read them again, and
+     * there is nothing to repair or to delete, so no pass reads them either.
+     */
+    boolean isDeletedCompletely(PartitionKey key) {
+        return deletedCompletely.contains(key.topicId());
+    }
+
+    /** A recent change in any partition means that the deletion is in progress, or that a copy of the cluster has the topic. */
+    private void markRecentIfChanged(PartitionScan.Partition partition, Instant lately) {
+        for (Kept kept : Kept.values()) {
+            for (SegmentRecord row : partition.segments(kept).onUnreadable(reportedLater -> {})) {
+                if (!Actor.isRepair(row.brokerId()) && row.eventTimestampMs() >= lately.toEpochMilli()) {
+                    put(partition.key().topicId(), name(partition.key()), TopicExistence.RECENTLY_DELETED);
+                    return;
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns a topic. By its id a hidden topic looks like a foreign one, so if only the bucket has it, the brokers are
+     * asked for the name that its objects have.
+     */
+    Topic topic(UUID id, Supplier<Optional<String>> nameInBucket) {
+        if (topics.containsKey(id)) {
+            return topics.get(id);
+        }
+        String name = nameInBucket.get().orElse(null);
+        TopicExistence existence = ownsAllTopics ? TopicExistence.ASSUMED : TopicExistence.UNKNOWN;
+        if (name == null) {
+            // Not kept: another of its partitions may have the name.
+            return new Topic(TextualId.of(id), existence, null, Map.of(), ofOtherClusters.contains(id));
+        }
+        Uuid uuid = KafkaMapping.uuid(id);
+        TopicStatus status = brokers == null
+                ? null
+                : brokers.topicStatuses(Map.of(uuid, name)).get(uuid);
+        if (status != null && status.presence() != Presence.GONE) {
+            hidden.add(id);
+            existence = TopicExistence.UNCERTAIN;
+        }
+        return put(id, name, existence);
+    }
+
+    Map<UUID, Topic> all() {
+        return topics;
+    }
+
+    /** Whether a topic counts as this cluster's. */
+    boolean isOurs(UUID id) {
+        return topics.containsKey(id) || (ownsAllTopics && !ofOtherClusters.contains(id));
+    }
+
+    /** The version at which the catalogue lists a partition, or 0. */
+    long version(PartitionKey key) {
+        return partitions.containsKey(key) ? partitions.get(key).version() : 0;
+    }
+
+    /** What brokers have said about failovers and quarantines, before the partitions were listed. */
+    public QuarantineStatus quarantineStatus() {
+        return quarantineStatus;
+    }
+
+    /** The quarantines of a partition at its listed version. */
+    public List<Quarantine> quarantinesOf(PartitionKey key) {
+        return quarantinesAt(key, version(key));
+    }
+
+    /** The quarantines of a partition at this version. */
+    List<Quarantine> quarantinesAt(PartitionKey key, long version) {
+        return quarantineStatus.quarantinesAt(key, version);
+    }
+
+    /** Whether the brokers say that a partition's topic does not exist any more. */
+    boolean isDeleted(PartitionKey key) {
+        Topic topic = topics.get(key.topicId());
+        return topic != null && topic.existence().isDeleted();
+    }
+
+    /** The partitions that the catalogue lists. */
+    public Map<PartitionKey, PartitionSummary> listed() {
+        return partitions;
+    }
+
+    /** The name of a partition's topic; empty if it is not known. */
+    String name(PartitionKey key) {
+        Topic topic = topics.get(key.topicId());
+        return topic == null ? "" : topic.name();
+    }
+
+    /** Whether the operator has selected a partition, and it is not another cluster's. */
+    public boolean isSelected(PartitionKey key) {
+        boolean foreign = ofOtherClusters.contains(key.topicId()) && !topics.containsKey(key.topicId());
+        return !foreign && sources.filter().selects(key, name(key));
+    }
+
+    /** The selected partitions that the catalogue lists, or that are tiered or quarantined, so that it may have lost them. */
+    List<PartitionKey> selected() {
+        // The catalogue's order first, because it is nearly the one that a pass sorts them into.
+        Set<PartitionKey> keys = new LinkedHashSet<>(partitions.keySet());
+        keys.addAll(tieredWithLeader());
+        quarantineStatus.namedPartitions().stream()
+                .filter(key -> !quarantinesOf(key).isEmpty())
+                .forEach(keys::add);
+        return keys.stream().filter(this::isSelected).toList();
+    }
+
+    private Set<PartitionKey> tieredWithLeader() {
+        Set<PartitionKey> keys = new HashSet<>();
+        topics.forEach((id, topic) -> {
+            if (topic.info() != null && topic.info().tiered()) {
+                for (int number : topic.leaders().keySet()) {
+                    keys.add(new PartitionKey(sources.clusterId(), id, number));
+                }
+            }
+        });
+        return keys;
+    }
+
+    /** The names of the existing topics that have selected partitions. */
+    Set<String> selectedNames() {
+        return selected().stream()
+                .flatMap(key -> Stream.ofNullable(topics.get(key.topicId())))
+                .filter(topic -> topic.existence().exists())
+                .map(Topic::name)
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether this login may not describe a topic. */
+    boolean isHidden(UUID id) {
+        return hidden.contains(id);
+    }
+
+    /** Asks the brokers, once for each topic, whether one that they had is gone by now. */
+    boolean wasDeletedSince(UUID id) {
+        return deletedSince.computeIfAbsent(id, unused -> {
+            Uuid uuid = KafkaMapping.uuid(id);
+            String name = Objects.requireNonNull(topics.get(id)).name();
+            TopicStatus status = Objects.requireNonNull(brokers)
+                    .topicStatuses(Map.of(uuid, name))
+                    .get(uuid);
+            return status != null && status.presence() == Presence.GONE;
+        });
+    }
+
+    /** Asks the leaders where logs begin and end. Goes by topic ids, because another topic may have a name by now. */
+    Map<PartitionKey, LogRange> logs(Collection<PartitionKey> keys) {
+        Map<TopicPartition, PartitionKey> led = new HashMap<>();
+        for (PartitionKey key : keys) {
+            Topic topic = topics.get(key.topicId());
+            if (topic != null && topic.leaders().containsKey(key.partition())) {
+                led.put(new TopicPartition(topic.name(), key.partition()), key);
+            }
+        }
+        Map<PartitionKey, LogRange> logs = new HashMap<>();
+        if (brokers != null && !led.isEmpty()) {
+            brokers.logRanges(led.keySet()).forEach((partition, log) -> logs.put(led.get(partition), log));
+        }
+        return logs;
+    }
+}

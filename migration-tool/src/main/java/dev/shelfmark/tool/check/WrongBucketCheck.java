@@ -1,0 +1,114 @@
+package dev.shelfmark.tool.check;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.support.console.Formats;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Recognises a bucket that is not the brokers' own: it has nothing of the cluster, or it ends before the catalogue does.
+ * Lost objects look different, because a lifecycle rule or a person leaves the later uploads.
+ */
+final class WrongBucketCheck {
+
+    private final ConsistencyChecker checker;
+    private final Topics topics;
+    private final BucketIndex bucket;
+    private final CatalogueMode mode;
+
+    WrongBucketCheck(ConsistencyChecker checker, BucketIndex bucket, CatalogueMode mode) {
+        this.checker = checker;
+        this.topics = checker.topics();
+        this.bucket = bucket;
+        this.mode = mode;
+    }
+
+    /** Says why the bucket looks like a wrong one, as words that follow its name; empty if it does not. */
+    Optional<String> evaluate() {
+        if (bucket.partitions().stream().anyMatch(key -> topics.isOurs(key.topicId()))) {
+            return whyOldCopy();
+        }
+        if (mayBeUnused()) {
+            return Optional.empty();
+        }
+        return Optional.of("has no segment of cluster " + checker.sources().clusterId());
+    }
+
+    /** Whether the bucket is empty, and a catalogue that brokers use expects nothing in it. */
+    private boolean mayBeUnused() {
+        return mode == CatalogueMode.IN_USE
+                && bucket.partitions().isEmpty()
+                && topics.listed().values().stream()
+                        .filter(partition -> !topics.isDeleted(partition.key()))
+                        .noneMatch(partition -> partition.liveSegments() > 0 && topics.isSelected(partition.key()));
+    }
+
+    /** Compares times of rows and descriptions, because the objects of a copy have the time of the copying. */
+    private Optional<String> whyOldCopy() {
+        if (topics.listed().isEmpty()) {
+            return Optional.empty();
+        }
+        LongSummaryStatistics presentMs = new LongSummaryStatistics();
+        LongSummaryStatistics lostMs = new LongSummaryStatistics();
+        List<BucketIndex.Segment> newestWithoutRow = new ArrayList<>();
+        SnapshotReader reader = new SnapshotReader(checker, CheckScope.all(mode));
+        reader.forEach(key -> null, snapshot -> {
+            bucket.searchLostObjects(snapshot);
+            rowsWithObjects(snapshot).forEach(row -> presentMs.accept(row.eventTimestampMs()));
+            rowsWithoutObjects(snapshot, reader).forEach(row -> lostMs.accept(row.eventTimestampMs()));
+            newestWithoutRow.addAll(newestWithoutRow(snapshot));
+        });
+
+        long newestLostMs = lostMs.getMax();
+        if (lostMs.getCount() == 0
+                || presentMs.getMax() >= newestLostMs
+                || newestWithoutRow.stream().anyMatch(segment -> bucket.uploadedMs(segment) >= newestLostMs)) {
+            return Optional.empty();
+        }
+        return Optional.of("lacks the newest segment of the catalogue, of " + Instant.ofEpochMilli(newestLostMs)
+                + ", and " + Formats.count(lostMs.getCount() - 1) + " more");
+    }
+
+    private static List<SegmentRecord> rowsWithObjects(PartitionSnapshot snapshot) {
+        return snapshot.rows().in(COPY_SEGMENT_FINISHED).stream()
+                .filter(row -> snapshot.objectsOf(row) != null)
+                .toList();
+    }
+
+    private static List<SegmentRecord> rowsWithoutObjects(PartitionSnapshot snapshot, SnapshotReader reader) {
+        List<SegmentRecord> lost = snapshot.lostRows().stream()
+                .filter(row -> snapshot.objectsOf(row) == null)
+                .toList();
+        if (lost.isEmpty()) {
+            return lost;
+        }
+        // A broker may have deleted a segment since its row was read.
+        PartitionRows current = reader.readRows(snapshot.key());
+        return lost.stream()
+                .filter(row -> row.equals(current.find(row.segmentId())))
+                .toList();
+    }
+
+    /** The last complete segment without a row, both by key and by time: only some layouts have the offset in their keys. */
+    private static List<BucketIndex.Segment> newestWithoutRow(PartitionSnapshot snapshot) {
+        List<BucketIndex.Segment> withoutRow = Objects.requireNonNull(snapshot.objects()).values().stream()
+                .filter(segment -> segment.complete() && snapshot.rows().find(segment.id()) == null)
+                .toList();
+        if (snapshot.topic().existence() == TopicExistence.UNKNOWN || withoutRow.isEmpty()) {
+            return List.of();
+        }
+        return List.of(
+                Collections.max(withoutRow, Comparator.comparing(BucketIndex.Segment::firstKey)),
+                Collections.max(
+                        withoutRow,
+                        Comparator.comparing(segment -> segment.stored().writtenMs())));
+    }
+}

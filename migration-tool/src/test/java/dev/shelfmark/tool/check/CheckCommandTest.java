@@ -1,0 +1,361 @@
+package dev.shelfmark.tool.check;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.AuditFixture;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One planted fault of each kind, each in a partition that is healthy otherwise, and health that looks like a fault. */
+final class CheckCommandTest {
+
+    private static final Duration MONTH = Duration.ofDays(30);
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    private final Shell shell;
+    private int topics;
+
+    CheckCommandTest(@TempDir Path directory) throws IOException {
+        shell = new Shell(directory);
+        shell.registered();
+    }
+
+    private AuditFixture healthy() {
+        return AuditFixture.of(shell.store(), "topic-" + topics++, 0)
+                .put(
+                        AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 99, Map.of(1, 0L), Duration.ofDays(5)),
+                        AuditFixture.segment(DELETE_SEGMENT_STARTED, 100, 199, Map.of(1, 100L), MINUTE),
+                        AuditFixture.finished(1, 200, 299),
+                        AuditFixture.segment(COPY_SEGMENT_FINISHED, 300, 399, Map.of(1, 300L, 2, 350L, 3, 350L), MONTH),
+                        AuditFixture.finished(3, 400, 499),
+                        AuditFixture.segment(COPY_SEGMENT_FINISHED, 500, 599, Map.of(3, 500L, 4, 600L), MINUTE),
+                        AuditFixture.segment(COPY_SEGMENT_STARTED, 600, 699, Map.of(4, 600L), MINUTE));
+    }
+
+    private Result check(String... more) {
+        return shell.runConfigured(List.of("check", "--output", "csv"), more);
+    }
+
+    private void finds(FindingType kind, String... facts) {
+        Result result = check();
+        List<String> lines = result.out().lines().skip(1).toList();
+        assertThat(lines)
+                .as(result.out())
+                .singleElement()
+                .asString()
+                .startsWith(kind.name())
+                .contains(facts);
+        assertThat(result.err()).contains("1 x " + kind, kind.advice());
+        assertThat(result.exit()).isEqualTo(1);
+    }
+
+    @Test
+    void nothingIsWrongWithHealthyPartitions() {
+        healthy();
+        healthy();
+        Result result = shell.runConfigured("check").exits(0);
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).contains("no findings: 2 partitions, 14 segments");
+    }
+
+    @Test
+    void aGapWithinAnEpoch() {
+        healthy();
+        healthy().put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 800, 899));
+        finds(FindingType.GAP, ",700,799,4,");
+    }
+
+    @Test
+    void aGapBetweenEpochs() {
+        healthy().put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(6, 750, 799));
+        finds(FindingType.GAP, ",700,749,6,");
+    }
+
+    @Test
+    void aGapThatWorkInFlightExplains() {
+        healthy()
+                .put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 800, 899))
+                .put(AuditFixture.segment(COPY_SEGMENT_STARTED, 700, 799, Map.of(4, 700L), MINUTE));
+        healthy()
+                .put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 800, 899))
+                .put(AuditFixture.segment(DELETE_SEGMENT_FINISHED, 700, 799, Map.of(4, 700L), MINUTE));
+        check().exits(0);
+    }
+
+    @Test
+    void anOverlapIsHealthy() {
+        healthy().put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 650, 749));
+        check().exits(0);
+    }
+
+    @Test
+    void epochsThatDivergedDoNotOverlap() {
+        healthy().put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(5, 650, 749));
+        check().exits(0);
+    }
+
+    @Test
+    void anUploadThatNeverEnded() {
+        SegmentRecord dangling = AuditFixture.segment(COPY_SEGMENT_STARTED, 600, 699, Map.of(4, 600L), MONTH);
+        healthy().put(dangling);
+        finds(FindingType.DANGLING_COPY, TextualId.of(dangling.segmentId()), "by broker 7");
+        check("--age", "31d").exits(0);
+    }
+
+    @Test
+    void aDeletionThatNeverEnded() {
+        SegmentRecord dangling = AuditFixture.segment(DELETE_SEGMENT_STARTED, 150, 199, Map.of(1, 150L), MONTH);
+        healthy().put(dangling);
+        finds(FindingType.DANGLING_DELETE, TextualId.of(dangling.segmentId()));
+    }
+
+    @Test
+    void epochsThatDoNotCoverTheSegment() {
+        healthy().put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 600, 699, Map.of(4, 600L, 5, 750L), MONTH));
+        finds(FindingType.EPOCHS_OUTSIDE_SEGMENT, "epoch 5 begins at 750", "after the segment's end");
+    }
+
+    @Test
+    void aHighestOffsetThatIsTooLow() {
+        AuditFixture isOurs = healthy();
+        PartitionHead head = isOurs.head();
+        isOurs.headOf(head.liveSegments(), head.maxOffsetSpan(), Map.of(3, 555L));
+        finds(FindingType.HIGHEST_OFFSET_TOO_LOW, ",555,599,3,");
+    }
+
+    @Test
+    void aHeadThatCountsWrong() {
+        AuditFixture isOurs = healthy();
+        PartitionHead head = isOurs.head();
+        isOurs.headOf(head.liveSegments() + 1, head.maxOffsetSpan(), Map.of());
+        finds(FindingType.HEAD_MISMATCH, "counts 7 live segments, there are 6");
+    }
+
+    @Test
+    void aHeadThatKnowsANarrowerSpan() {
+        AuditFixture isOurs = healthy();
+        PartitionHead head = isOurs.head();
+        isOurs.headOf(head.liveSegments(), 42, Map.of());
+        finds(FindingType.HEAD_MISMATCH, "span of 42");
+    }
+
+    @Test
+    void recordsThatShouldBePurged() {
+        healthy()
+                .put(
+                        AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 9, Map.of(1, 0L), MONTH),
+                        AuditFixture.segment(DELETE_SEGMENT_FINISHED, 10, 19, Map.of(1, 10L), MONTH));
+        finds(FindingType.PURGE_BACKLOG, "2 records");
+        check("--purge-after", "40d").exits(0);
+    }
+
+    @Test
+    void aTopicThatTheClusterNoLongerHas() {
+        AuditFixture.of(shell.store(), "gone", 0).put(AuditFixture.finished(1, 0, 99));
+        AuditFixture kept = AuditFixture.of(shell.store(), "kept", 0).put(AuditFixture.finished(1, 0, 99));
+        AuditFixture.of(shell.store(), "deleted just now", 0)
+                .put(AuditFixture.segment(DELETE_SEGMENT_STARTED, 0, 99, Map.of(1, 0L), MINUTE));
+        AuditFixture.of(shell.store(), "deleted well", 0)
+                .put(AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 99, Map.of(1, 0L), Duration.ofDays(2)));
+        assertThat(check("--bootstrap-server", "here:1").exits(4).err())
+                .contains("no topic")
+                .hasLineCount(1);
+
+        shell.topic(kept.key().topicId(), "kept", -1);
+        Result result = check("--bootstrap-server", "here:1");
+        assertThat(result.out().lines().skip(1))
+                .singleElement()
+                .asString()
+                .startsWith("UNKNOWN_TOPIC," + Shell.CLUSTER + ",gone,")
+                .contains("shelfmark repair --retire gone");
+        check().exits(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 100})
+    void topicsThatWereDeletedCompletelyAreOnlyListed(int deletedTopics) {
+        AuditFixture kept = AuditFixture.of(shell.store(), "kept", 0).put(AuditFixture.finished(1, 0, 99));
+        shell.topic(kept.key().topicId(), "kept", -1);
+        for (int i = 0; i < deletedTopics; i++) {
+            AuditFixture.of(shell.store(), "deleted-" + i, 0)
+                    .put(AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 99, Map.of(1, 0L), MONTH));
+        }
+        // The list of partitions, and the live and the deleted segments of each partition of the topic that is left.
+        shell.failAfter(1 + 2 * MemoryBrokers.LED_PARTITIONS);
+
+        check("--bootstrap-server", "here:1").exits(0);
+    }
+
+    @Test
+    void recordsThatOnlyTheRemoteStorageHasAndTheCatalogueDoesNotKnow() {
+        AuditFixture topic = AuditFixture.of(shell.store(), "orders", 0).put(AuditFixture.finished(1, 100, 199));
+        shell.topic(topic.key().topicId(), "orders", -1);
+        shell.logStart("orders", 0, 100, 1);
+        shell.localStart(topic.key().topicId(), "orders", 0, 200);
+        check("--bootstrap-server", "here:1").exits(0);
+
+        shell.logStart("orders", 0, 50, 1);
+        shell.localStart(topic.key().topicId(), "orders", 0, 250);
+        UUID unknown = UUID.randomUUID();
+        shell.topic(unknown, "lost", -1);
+        shell.localStart(unknown, "lost", 3, 10);
+        assertThat(check("--bootstrap-server", "here:1").exits(1).out().lines().skip(1))
+                .hasSize(3)
+                .anyMatch(line -> line.contains("NOT_COVERED") && line.contains(",orders,") && line.contains(",50,99,"))
+                .anyMatch(line -> line.contains(",orders,") && line.contains(",200,249,"))
+                .anyMatch(line -> line.contains(",lost,") && line.contains(",3,,0,9,"));
+        Integer leader = shell.brokers.leader;
+        shell.brokers.leader = null;
+        assertThat(check("--bootstrap-server", "here:1", "--only", "GAP")
+                        .exits(1)
+                        .err())
+                .contains("x NOT_EXAMINED", "warning: a partition of lost has no leader")
+                .doesNotContain("no findings");
+        shell.brokers.leader = leader;
+        assertThat(check("--bootstrap-server", "here:1", "--topic", "or*")
+                        .out()
+                        .lines()
+                        .skip(1))
+                .hasSize(2);
+    }
+
+    @Test
+    void aHiddenTopicIsNotTakenForADeletedOne() {
+        AuditFixture.of(shell.store(), "secret", 0).put(AuditFixture.finished(1, 0, 99));
+        shell.topic(UUID.randomUUID(), "visible", -1);
+        check("--bootstrap-server", "here:1").exits(1);
+
+        shell.brokers.hidden.add("secret");
+        assertThat(check("--bootstrap-server", "here:1").exits(1).err())
+                .contains("1 x NOT_EXAMINED", "hide topics from this login (secret)", "Describe")
+                .doesNotContain("UNKNOWN_TOPIC");
+        check("--bootstrap-server", "here:1", "--topic", "visible").exits(0);
+    }
+
+    @Test
+    void aTopicThatIsDeletedDuringTheCheckDoesNotLackALeader() {
+        AuditFixture topic = healthy();
+        shell.topic(topic.key().topicId(), topic.topic(), -1);
+        shell.brokers.logRanges.put(new TopicPartition(topic.topic(), 0), LogRange.UNKNOWN);
+        check("--bootstrap-server", "here:1").exits(1);
+
+        shell.brokers.onLogRanges = shell.brokers.topics::clear;
+
+        check("--bootstrap-server", "here:1").exits(0);
+    }
+
+    @ParameterizedTest
+    @NullSource
+    @EnumSource(names = {"IMPORTING", "DRAINING_TO_READY", "BRIDGED"})
+    void aCopyOfTheMetadataTopicIsAnnouncedFirstAndProvesNoLoss(@Nullable ClusterState state) {
+        UUID topicId = healthy().key().topicId();
+        shell.topic(topicId, "topic-0", -1);
+        shell.topic(UUID.randomUUID(), MetadataTopic.NAME, -1);
+        shell.localStart(topicId, "topic-0", 0, 5_000);
+        if (state == null) {
+            shell.registered(ClusterState.RESTORING);
+            shell.provider.administration().deleteCluster(Shell.CLUSTER, deleted -> {});
+        } else {
+            shell.registered(state);
+        }
+
+        Result result = check("--bootstrap-server", "here:1").exits(1);
+
+        assertThat(result.err().lines().findFirst().orElseThrow()).contains("metadata topic is the source of truth");
+        assertThat(result.out().lines().skip(1).filter(row -> !row.contains("uploads pause")))
+                .singleElement()
+                .asString()
+                .startsWith("NOT_EXAMINED");
+    }
+
+    @Test
+    void aBrokerThatStaysClosedAsATwin() {
+        shell.store().initCatalogueId(Shell.CLUSTER, "catalogue");
+        shell.store().putRegistration(Shell.CLUSTER, 3, Shell.refusing(Shell.NOW, "another process works"));
+        shell.store().putRegistration(Shell.CLUSTER, 4, Shell.refusing(Shell.NOW.minusSeconds(600), "long ago"));
+
+        finds(FindingType.CLOSED_BROKER, "broker 3 stays closed: another process works");
+        assertThat(shell.runConfigured("state").exits(0).err())
+                .contains("broker 3 stays closed")
+                .doesNotContain("long ago");
+    }
+
+    @Test
+    void metricsForNodeExporter(@TempDir Path collected) throws IOException {
+        SegmentRecord dangling = AuditFixture.segment(COPY_SEGMENT_STARTED, 600, 699, Map.of(4, 600L), MONTH);
+        healthy()
+                .put(
+                        dangling,
+                        AuditFixture.segment(COPY_SEGMENT_STARTED, 700, 799, Map.of(4, 700L), MONTH.plusDays(1)));
+        healthy().put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 750, 849));
+        Path file = collected.resolve("shelfmark.prom");
+        check("--metrics", file.toString()).exits(1);
+        String cluster = "{cluster=\"" + Shell.CLUSTER + "\",kind=";
+        long since = dangling.eventTimestampMs() / 1000 - Duration.ofDays(1).toSeconds();
+        assertThat(file)
+                .content()
+                .contains(
+                        "# TYPE shelfmark_anomalies gauge\n",
+                        "shelfmark_check_completed_timestamp_seconds " + Shell.NOW.getEpochSecond() + "\n",
+                        "shelfmark_check_findings 3\n",
+                        "shelfmark_anomalies" + cluster + "\"DANGLING_COPY\"} 2\n",
+                        "shelfmark_anomalies" + cluster + "\"GAP\"} 1\n",
+                        "shelfmark_oldest_anomaly_timestamp_seconds" + cluster + "\"DANGLING_COPY\"} " + since + "\n");
+        assertThat(collected).isDirectoryContaining("glob:**/shelfmark.prom");
+        assertThat(collected.toFile().list()).hasSize(1);
+        assertThat(Files.getPosixFilePermissions(file)).contains(PosixFilePermission.OTHERS_READ);
+
+        check("--metrics", file.toString(), "--only", "ORPHAN").exits(0);
+        assertThat(file).content().contains("shelfmark_check_findings 0\n").doesNotContain("shelfmark_anomalies{");
+    }
+
+    @Test
+    void aFailedCheckLeavesTheMetricsOfTheLastOne(@TempDir Path collected) throws IOException {
+        healthy();
+        Path file = Files.writeString(collected.resolve("shelfmark.prom"), "before\n");
+        shell.fail(new StoreException.Unavailable("nobody answers at here:1; is it up?", null));
+        check("--metrics", file.toString()).exits(3);
+        assertThat(file).hasContent("before\n");
+        assertThat(collected.toFile().list()).hasSize(1);
+    }
+
+    @Test
+    void metricsThatNodeExporterWouldIgnoreAreRefused(@TempDir Path collected) {
+        assertThat(check("--metrics", collected.resolve("shelfmark.txt").toString())
+                        .exits(2)
+                        .err())
+                .contains("must end in .prom");
+        Result nowhere = check(
+                        "--metrics", collected.resolve("no/shelfmark.prom").toString())
+                .exits(2);
+        assertThat(nowhere.err()).contains("there is no directory");
+    }
+}

@@ -1,0 +1,111 @@
+package dev.shelfmark.tool.check;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.servers.S3Server;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.AuditFixture;
+import dev.shelfmark.tool.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A lost catalogue is recovered from a bucket that holds more, or other things, than a tidy plugin writes. */
+final class ForeignBucketTest extends TieredCluster {
+
+    private static final String WITHOUT_BROKERS = "repair --yes --unknown-topics --cluster " + Shell.CLUSTER;
+
+    ForeignBucketTest(@TempDir Path directory) throws IOException {
+        super(directory);
+    }
+
+    @Test
+    void aTopicThatWasCreatedAgainGetsOnlyItsOwnSegments() {
+        AuditFixture former =
+                new AuditFixture(shell.store(), new PartitionKey(Shell.CLUSTER, UUID.randomUUID(), 7), TOPIC);
+        upload(former, segment(0, 99));
+        upload(former, segment(100, 199));
+        SegmentRecord own = upload(segment(0, 99));
+        localStart(100);
+
+        assertThat(repair(" --yes").exits(0).err()).contains("repaired 1", "is ready");
+
+        assertThat(rows()).map(SegmentRecord::segmentId).containsExactly(own.segmentId());
+    }
+
+    @Test
+    void aPrefixThatIsNoFolderMustBeGiven() throws IOException {
+        Path topic =
+                object(orders, upload(segment(0, 99)), "log").resolve("../..").normalize();
+        Files.move(topic, topic.resolveSibling("eu-" + topic.getFileName()));
+        localStart(100);
+
+        assertThat(repair(" --yes").exits(1).err()).contains("has no segment", "such as prod/eu-orders-");
+        assertThat(state()).isNull();
+
+        assertThat(repair(" --yes --prefix prod/eu-").exits(0).err()).contains("repaired 1", "is ready");
+    }
+
+    @Test
+    void eachHostileManifestCostsOnlyItsSegment() throws IOException {
+        List<UnaryOperator<String>> attacks = List.of(
+                manifest -> manifest.replace("\"1\"", '"' + "9".repeat(70_000) + '"'),
+                manifest -> "{\"version\":[" + "{},".repeat(1_000_000) + "{}]}",
+                manifest -> "[".repeat(100_000),
+                manifest -> manifest.replace("\"1\"", "\"\\u001b[2J\""),
+                manifest -> manifest.replace(TOPIC, "../\\u0000"),
+                manifest -> manifest.replace("\"partition\":7", "\"partition\":8"));
+        upload(segment(0, 99));
+        long start = 100;
+        for (UnaryOperator<String> attack : attacks) {
+            Path manifest = object(orders, upload(segment(start, start + 99)), "rsm-manifest");
+            write(manifest, attack.apply(Files.readString(manifest)).getBytes(UTF_8), MONTH_AGO);
+            start += 100;
+        }
+        upload(segment(start, start + 99));
+
+        assertThat(repair(" --yes --each --wide" + LOSE).exits(0).terminal())
+                .contains(attacks.size() + " x UNREADABLE_SEGMENT", "is ready", "[2J")
+                .doesNotContain("\u001b", "\0");
+
+        assertThat(rows()).map(SegmentRecord::startOffset).containsExactly(0L, start);
+    }
+
+    @Test
+    void withoutBrokersAnArchivedSegmentStopsTheRecoveryUntilItIsRestoredOrGivenUp() {
+        Path manifest = object(orders, upload(segment(0, 499)), "rsm-manifest");
+        upload(segment(500, 599));
+        try (S3Server s3 = new S3Server(bucket)) {
+            s3.keyOrder = Comparator.comparing((String key) -> key.substring(key.lastIndexOf('.')) + key);
+            s3.archived.add(bucket.relativize(manifest).toString());
+            String repair = WITHOUT_BROKERS + " --bucket s3://bucket/prod/ --s3-endpoint " + s3.endpoint();
+
+            assertThat(shell.runConfigured(repair).exits(1).terminal())
+                    .contains("1 x UNRECOVERED_SEGMENT", "is archived", LOSE);
+            shell.runConfigured(repair + LOSE).exits(0);
+
+            s3.archived.clear();
+            shell.runConfigured(repair).exits(0);
+            assertThat(rows()).map(SegmentRecord::startOffset).containsExactlyInAnyOrder(0L, 500L);
+        }
+    }
+
+    /** A disaster interrupts uploads, so these do not stop the recovery. */
+    @Test
+    void withoutBrokersAPartitionOfIncompleteSegmentsIsNamedWhateverTheirAge() {
+        upload(segment(0, 99), "log");
+        upload(at(Shell.NOW, segment(100, 199)), "log");
+
+        assertThat(offline(WITHOUT_BROKERS).exits(0).terminal())
+                .contains("2 x UNREADABLE_SEGMENT", "prod/orders-")
+                .doesNotContain("ORPHAN");
+    }
+}

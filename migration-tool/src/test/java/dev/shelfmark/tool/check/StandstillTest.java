@@ -1,0 +1,268 @@
+package dev.shelfmark.tool.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.plugin.guard.Verdict;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.BrokerRecord;
+import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.store.cluster.BrokerStatus;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.ProcessRefusal;
+import dev.shelfmark.store.cluster.Quarantine;
+import dev.shelfmark.store.cluster.QuarantineNotice;
+import dev.shelfmark.store.cluster.QuarantinedPartition;
+import dev.shelfmark.store.cluster.Refusal;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.support.console.Json;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * For each way in which a broker can be closed, silent or refused, {@code check} has a finding, {@code explain} names
+ * the cause first, and {@code state} names it too. The ways come from the plugin's own types, so a new state, refusal,
+ * quarantine or verdict is tested, or fails here until it has a row.
+ */
+final class StandstillTest extends TieredCluster {
+
+    private static final String ID = "catalogue";
+    private static final String REASON = "what the broker has found";
+    private static final BrokerRegistration RUNNING = BrokerRegistration.running("1@kafka", "");
+    private static final Instant SEVEN_MINUTES_AGO = Shell.NOW.minusSeconds(420);
+
+    /**
+     * A way in which tiering stands still.
+     *
+     * @param words what each command must say
+     * @param trace leaves in the catalogue what brokers leave
+     */
+    private record Way(String name, FindingType finding, String words, Consumer<StandstillTest> trace) {
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    StandstillTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.READY, 1, MONTH_AGO, "bob", ""));
+        shell.store().initCatalogueId(Shell.CLUSTER, ID);
+        register(RUNNING);
+        whole(segment(0, 99));
+        localStart(100);
+        TopicPartition partition = new TopicPartition(TOPIC, 7);
+        shell.brokers.logs.put(
+                new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), partition),
+                new PartitionLog(partition, MemoryBrokers.tiered(TOPIC), 1, 0, 100, 110, 110, 100, 0));
+    }
+
+    static Stream<Way> ways() {
+        return Stream.of(
+                        Stream.of(ClusterState.values()).flatMap(StandstillTest::ofState),
+                        Stream.of(Refusal.Kind.values()).flatMap(StandstillTest::ofRefusal),
+                        Stream.of(Quarantine.Cause.values()).map(StandstillTest::ofQuarantine),
+                        Stream.of(Verdict.class.getPermittedSubclasses()).flatMap(StandstillTest::ofVerdict),
+                        ofFailedPolls())
+                .flatMap(Function.identity());
+    }
+
+    private static Stream<Way> ofState(ClusterState state) {
+        Consumer<StandstillTest> trace = test -> {
+            test.shell.cluster(new ClusterRecord(Shell.CLUSTER, state, 2, MONTH_AGO, "bob", ""));
+            test.heartbeat(1, 2);
+        };
+        return switch (state) {
+            case READY -> Stream.empty();
+            case RESTORING -> Stream.of(new Way(state.name(), FindingType.CLOSED, "restoring", trace));
+            case IMPORTING, BRIDGED ->
+                Stream.of(new Way(state.name(), FindingType.CLOSED_BROKER, "not in bridge mode", trace));
+            case DRAINING_TO_READY, DRAINING_TO_BRIDGED ->
+                Stream.of(new Way(state.name(), FindingType.CLOSED_BROKER, "uploads pause", trace));
+        };
+    }
+
+    private static Stream<Way> ofRefusal(Refusal.Kind kind) {
+        Refusal refusal = new Refusal(kind, ID, Set.of(), REASON);
+        return Stream.of(
+                new Way(
+                        "the leader stays closed: " + kind,
+                        kind.blamesCatalogue() ? FindingType.REFUSED_BY_BROKER : FindingType.CLOSED_BROKER,
+                        REASON,
+                        test -> test.register(RUNNING.withRefusal(new ProcessRefusal("1@kafka", Shell.NOW, refusal)))),
+                new Way(
+                        "another broker closes the cluster: " + kind,
+                        FindingType.REFUSED_BY_BROKER,
+                        REASON,
+                        test -> test.report(2, BrokerStatus.of(ID).withClosure(refusal))));
+    }
+
+    private static Way ofQuarantine(Quarantine.Cause cause) {
+        Quarantine quarantine = new Quarantine(cause, Long.MAX_VALUE);
+        return new Way("a quarantine: " + cause, FindingType.QUARANTINED, quarantine.describe(), test -> {
+            QuarantinedPartition partition = new QuarantinedPartition(test.orders.key(), TOPIC, quarantine);
+            test.report(1, BrokerStatus.of(ID).withQuarantine(new QuarantineNotice(List.of(partition), 0, 0)));
+        });
+    }
+
+    /** Whatever closes a broker without a refusal, such as a damaged checkpoint, shows in its heartbeat. */
+    private static Stream<Way> ofVerdict(Class<?> verdict) {
+        if (verdict == Verdict.Open.class) {
+            return Stream.empty();
+        }
+
+        assertThat(verdict).isEqualTo(Verdict.Closed.class);
+        return Stream.of(
+                new Way(
+                        "closed since a restart",
+                        FindingType.SILENT_BROKER,
+                        "since it last shut down",
+                        test -> test.register(BrokerRegistration.stopped(""))),
+                new Way(
+                        "closed in bridge mode",
+                        FindingType.CLOSED_BROKER,
+                        REASON,
+                        test -> test.bridgeHeartbeat(null, REASON)));
+    }
+
+    private static Stream<Way> ofFailedPolls() {
+        return Stream.of(
+                new Way(
+                        "no broker reaches the database",
+                        FindingType.SILENT_BROKER,
+                        "no heartbeat since",
+                        test -> test.heartbeat(1, 1, SEVEN_MINUTES_AGO)),
+                new Way(
+                        "the leader has never reached it",
+                        FindingType.SILENT_BROKER,
+                        "never written a heartbeat",
+                        test -> {
+                            test.shell.provider.administration().forgetBroker(Shell.CLUSTER, 1);
+                            test.register(RUNNING);
+                        }),
+                new Way(
+                        "a broker's row cannot be read",
+                        FindingType.REFUSED_BY_BROKER,
+                        "cannot be read",
+                        test -> test.shell.provider.hasUnreadableCoordination = true));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ways")
+    void everyCommandNamesTheCause(Way way) throws IOException {
+        heartbeat(1, 1);
+        assertAllIsWell();
+
+        way.trace().accept(this);
+
+        assertThat(check("").exits(1).out().lines())
+                .anySatisfy(
+                        row -> assertThat(row).startsWith(way.finding() + ",").contains(way.words()));
+        JsonNode statements = explain();
+        assertThat(statements.get(0).get("text").asText()).contains(way.words());
+        assertThat(statements.get(0).get("next").asText()).isNotEmpty();
+        assertThat(statements.findValuesAsText("situation")).doesNotContain("ACTIVE_SEGMENT");
+
+        if (!way.words().contains("shut down")) {
+            // Only Kafka knows that such a broker runs again.
+            assertThat(shell.runConfigured("state").err()).contains(way.words());
+            shell.runConfigured("check").exits(1);
+        }
+    }
+
+    @Test
+    void aClusterThatIsNotRegisteredIsNamedFirst() throws IOException {
+        shell.provider.administration().deleteCluster(Shell.CLUSTER, partitions -> {});
+
+        assertThat(kinds()).startsWith("CLOSED");
+        assertThat(explain().get(0).get("text").asText()).contains("not registered");
+    }
+
+    @Test
+    void aPartitionThatABrokerHasNoRoomToNameIsNotCalledHealthy() throws IOException {
+        heartbeat(1, 1);
+        report(1, BrokerStatus.of(ID).withQuarantine(new QuarantineNotice(List.of(), 1, 0)));
+
+        assertThat(explain().findValuesAsText("situation")).startsWith("QUARANTINED");
+    }
+
+    @Test
+    void brokersThatAreDownOrHaveJustBeenLetInAreNoFinding() throws IOException {
+        heartbeat(1, 1, SEVEN_MINUTES_AGO);
+        heartbeat(2, 1, SEVEN_MINUTES_AGO);
+        shell.store().putRegistration(Shell.CLUSTER, 2, BrokerRegistration.stopped(""));
+        shell.brokers.registered.put(2, false);
+        shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.READY, 2, Shell.NOW.minusSeconds(1), "bob", ""));
+
+        assertAllIsWell();
+
+        shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.READY, 3, MONTH_AGO, "bob", ""));
+        heartbeat(1, 3);
+        assertAllIsWell();
+    }
+
+    @Test
+    void aBrokerThatWaitsOnlyForOtherPartitionsIsNotClosed() throws IOException {
+        bridgeHeartbeat(ClusterState.READY, "a repair");
+
+        check("").exits(0);
+        assertThat(explain().findValuesAsText("situation")).startsWith("IDENTITY");
+    }
+
+    private void assertAllIsWell() throws IOException {
+        check("").exits(0);
+        shell.runConfigured("check").exits(0);
+        assertThat(explain().findValuesAsText("situation"))
+                .startsWith("IDENTITY")
+                .contains("ACTIVE_SEGMENT");
+        assertThat(shell.runConfigured("state").err()).isEmpty();
+    }
+
+    private JsonNode explain() throws IOException {
+        return Json.MAPPER.readTree(shell.runConfigured("explain orders --output json" + BROKERS)
+                .exits(0)
+                .out());
+    }
+
+    private void register(BrokerRegistration registration) {
+        shell.store().putRegistration(Shell.CLUSTER, 1, registration);
+    }
+
+    private void report(int broker, BrokerStatus status) {
+        shell.store().putBrokerRecord(Shell.CLUSTER, new BrokerRecord(broker, 0, status));
+    }
+
+    private void bridgeHeartbeat(@Nullable ClusterState acknowledged, String waitingFor) {
+        shell.store()
+                .heartbeat(new BrokerHeartbeat(
+                        Shell.CLUSTER,
+                        1,
+                        "a start",
+                        2,
+                        BrokerHeartbeat.Mode.BRIDGE,
+                        "1",
+                        acknowledged,
+                        acknowledged == null ? 0 : 1,
+                        Duration.ofSeconds(30),
+                        Shell.NOW,
+                        waitingFor));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.shelfmark.tool.check;
+
+import org.jspecify.annotations.NullMarked;
