@@ -9,11 +9,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.shelfmark.compat.broker.Checkout;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.tool.storage.bucket.ObjectStorage;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,6 +54,35 @@ final class ArchitectureTest {
     /** The SPI is one interface in three packages: a store's methods use their values, and those use its keys. */
     private static final Map<String, String> TAKEN_TOGETHER = Map.of(
             "dev.shelfmark.store.admin", "dev.shelfmark.store", "dev.shelfmark.store.cluster", "dev.shelfmark.store");
+
+    /** Every other method of these interfaces counts as a write, also one that is added later. */
+    private static final Map<Class<?>, Set<String>> READING_METHODS = Map.of(
+            CatalogueStore.class,
+            Set.of(
+                    "verify",
+                    "cluster",
+                    "read",
+                    "maxSegmentsPerCommit",
+                    "coordination",
+                    "serverChanges",
+                    "clockOffset",
+                    "address",
+                    "listing",
+                    "administration",
+                    "close"),
+            StoreAdministration.class,
+            Set.of(
+                    "schema",
+                    "privileges",
+                    "clusters",
+                    "cluster",
+                    "heartbeats",
+                    "clockOffset",
+                    "coordination",
+                    "checkpoints",
+                    "close"),
+            ObjectStorage.class,
+            Set.of("list", "open", "folders", "close"));
 
     @Test
     void allModulesAreSeen() {
@@ -218,32 +254,68 @@ final class ArchitectureTest {
         }
     }
 
+    /** The list is that of the tool's package-info, from the bottom. */
     @Test
-    void theToolsTasksAreIndependentOfEachOther() {
-        for (String task : Set.of("migrate", "repair")) {
-            noClasses()
-                    .that()
-                    .resideInAPackage("dev.shelfmark.tool." + task + "..")
-                    .should()
-                    .dependOnClassesThat(resideInAnyPackage(
-                                    "dev.shelfmark.tool.migrate.setup..",
-                                    "dev.shelfmark.tool.migrate..",
-                                    "dev.shelfmark.tool.repair..")
-                            .and(resideOutsideOfPackages("dev.shelfmark.tool." + task + "..")))
-                    .check(PRODUCT);
+    void theToolsPackagesUseOnlyThoseBelowThem() {
+        requireLayers("support", "storage", "check", "audit", "repair", "restore", "migrate");
+    }
+
+    @Test
+    void nothingButTheEntryPointUsesRepair() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("dev.shelfmark.tool", "dev.shelfmark.tool.repair..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("dev.shelfmark.tool.repair..")
+                .check(PRODUCT);
+    }
+
+    @Test
+    void checkAndAuditWriteNothingNotEvenThroughOtherClasses() {
+        Set<JavaCodeUnit> writers = writersAndTheirCallers();
+
+        assertThat(writers)
+                .extracting(method -> method.getOwner().getSimpleName() + "." + method.getName())
+                .contains("RepairExecutor.apply", "Cleanup.delete", "ClusterRecords.move");
+        assertThat(writers)
+                .filteredOn(method -> resideInAnyPackage("dev.shelfmark.tool.check..", "dev.shelfmark.tool.audit..")
+                        .test(method.getOwner()))
+                .isEmpty();
+    }
+
+    /** Returns the methods that change the store or the bucket, and those of the tool from which a call leads there. */
+    private static Set<JavaCodeUnit> writersAndTheirCallers() {
+        Deque<JavaCodeUnit> pending = new ArrayDeque<>();
+        READING_METHODS.forEach((type, reading) -> PRODUCT.get(type).getMethods().stream()
+                .filter(method -> !reading.contains(method.getName()))
+                .forEach(pending::add));
+        Set<JavaCodeUnit> writers = new HashSet<>();
+        while (!pending.isEmpty()) {
+            JavaCodeUnit writer = pending.pop();
+            if (writers.add(writer)) {
+                writer.getAccessesToSelf().stream()
+                        .filter(access -> resideInAnyPackage(TOOL).test(access.getOriginOwner()))
+                        .forEach(access -> pending.add(access.getOrigin()));
+            }
         }
+        return writers;
     }
 
     @Test
     void theToolsSharedPackagesUseOnlyThoseBelowThem() {
-        List<String> upwards = Stream.of(
-                        "support.failure",
-                        "support.console",
-                        "support.kafka",
-                        "support.cluster",
-                        "support.cli",
-                        "storage.reader",
-                        "storage.bucket")
+        requireLayers(
+                "support.failure",
+                "support.console",
+                "support.kafka",
+                "support.cluster",
+                "support.cli",
+                "storage.reader",
+                "storage.bucket");
+    }
+
+    private static void requireLayers(String... fromTheBottom) {
+        List<String> upwards = Stream.of(fromTheBottom)
                 .map(name -> "dev.shelfmark.tool." + name + "..")
                 .toList();
         for (int layer = 0; layer < upwards.size(); layer++) {
