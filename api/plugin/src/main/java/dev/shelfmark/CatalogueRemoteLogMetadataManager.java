@@ -2,6 +2,7 @@ package dev.shelfmark;
 
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.kafka.TopicCall;
 import dev.shelfmark.plugin.CataloguePlugin;
@@ -13,7 +14,6 @@ import dev.shelfmark.plugin.broker.FollowerPolls;
 import dev.shelfmark.plugin.broker.RetentionGuard;
 import dev.shelfmark.plugin.broker.RetentionPasses;
 import dev.shelfmark.plugin.config.PluginEnvironment;
-import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.writes.WriteRequest;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionKey;

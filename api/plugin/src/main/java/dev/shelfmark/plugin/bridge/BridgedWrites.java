@@ -1,10 +1,10 @@
 package dev.shelfmark.plugin.bridge;
 
+import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.plugin.CataloguePlugin;
 import dev.shelfmark.plugin.bridge.InFlightWrites.Permit;
 import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
 import dev.shelfmark.plugin.config.PluginThreads;
-import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.writes.PendingWrites;
 import dev.shelfmark.plugin.writes.PendingWrites.Write;
 import dev.shelfmark.plugin.writes.WriteRequest;

@@ -1,9 +1,9 @@
 package dev.shelfmark.plugin.bridge;
 
+import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.TopicCall;
 import dev.shelfmark.plugin.config.PluginThreads;
-import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;

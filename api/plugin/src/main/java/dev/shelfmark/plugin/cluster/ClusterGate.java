@@ -1,8 +1,8 @@
 package dev.shelfmark.plugin.cluster;
 
+import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.plugin.cluster.ClusterWatch.Acknowledgement;
 import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
-import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.retry.LogThrottle;
 import dev.shelfmark.store.cluster.BrokerHeartbeat.Mode;
 import dev.shelfmark.store.cluster.ClusterState;

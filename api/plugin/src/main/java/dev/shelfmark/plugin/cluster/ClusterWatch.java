@@ -1,7 +1,7 @@
 package dev.shelfmark.plugin.cluster;
 
+import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.plugin.config.PluginEnvironment;
-import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.guard.BrokerIdentity;
 import dev.shelfmark.plugin.guard.CatalogueGuard;
 import dev.shelfmark.plugin.guard.Verdict;

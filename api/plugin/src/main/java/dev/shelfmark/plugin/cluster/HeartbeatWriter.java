@@ -1,8 +1,8 @@
 package dev.shelfmark.plugin.cluster;
 
+import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.plugin.cluster.ClusterWatch.Acknowledgement;
 import dev.shelfmark.plugin.config.PluginEnvironment;
-import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;

@@ -1,4 +1,4 @@
-/** The plugin's settings and threads. */
+/** The plugin's threads and its state directory. */
 @NullMarked
 package dev.shelfmark.plugin.config;
 

@@ -2,9 +2,9 @@ package dev.shelfmark.plugin.writes;
 
 import dev.shelfmark.catalogue.CommitLoop;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
+import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.plugin.config.PluginEnvironment;
-import dev.shelfmark.plugin.config.RlmmConfig;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.plugin.writes.PendingWrites.Write;
 import dev.shelfmark.retry.Deadline;

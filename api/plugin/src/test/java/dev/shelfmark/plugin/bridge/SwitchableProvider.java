@@ -1,6 +1,6 @@
 package dev.shelfmark.plugin.bridge;
 
-import dev.shelfmark.plugin.config.RlmmConfig;
+import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;

@@ -3,7 +3,7 @@ package dev.shelfmark.plugin.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
-import dev.shelfmark.plugin.config.RlmmConfig;
+import dev.shelfmark.config.RlmmConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.shelfmark.compat.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import dev.shelfmark.plugin.config.RlmmConfig;
+import dev.shelfmark.config.RlmmConfig;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package dev.shelfmark.plugin.config;
+package dev.shelfmark.config;
 
 import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;

@@ -1,4 +1,4 @@
-package dev.shelfmark.plugin.config;
+package dev.shelfmark.config;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

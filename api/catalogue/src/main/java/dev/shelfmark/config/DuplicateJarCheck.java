@@ -1,4 +1,4 @@
-package dev.shelfmark.plugin.config;
+package dev.shelfmark.config;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
