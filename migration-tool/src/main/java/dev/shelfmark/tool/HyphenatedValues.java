@@ -1,30 +1,25 @@
 package dev.shelfmark.tool;
 
-import java.util.Map;
 import java.util.Stack;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.IParameterPreprocessor;
-import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * Keeps the parser from taking a value for an option. A topic's name may begin with a hyphen, and so do one in 64 of the
  * ids that older versions of Kafka have made.
  */
-final class HyphenatedValues implements IParameterPreprocessor {
+final class HyphenatedValues {
 
     /** Sixteen bytes in base64 leave only these four letters for the last place. */
     private static final Pattern HYPHENATED_ID = Pattern.compile("-[A-Za-z0-9_-]{20}[AQgw]");
 
-    @Override
-    public boolean preprocess(
-            Stack<String> arguments, CommandSpec command, @Nullable ArgSpec none, Map<String, Object> info) {
+    private HyphenatedValues() {}
+
+    static void prepare(Stack<String> arguments, CommandSpec command) {
         spellOutHelp(arguments);
         // Only if there is such an id, because it makes the error about a misspelt option less clear.
         boolean hasHyphenatedId = arguments.stream().anyMatch(HYPHENATED_ID.asMatchPredicate());
         command.parser().unmatchedOptionsArePositionalParams(hasHyphenatedId);
-        return false;
     }
 
     /** The commands do not declare {@code -h}: the parser would take every value that begins like this for it. */

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool;
 
+import com.google.common.collect.Lists;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.audit.ExplainCommand;
@@ -43,11 +44,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.Stack;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.logging.LogManager;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -254,8 +258,22 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root {
                     .usageHelp(true)
                     .description("Explain the command and exit.")
                     .build();
-            completeHelp(subcommand.getCommandSpec().addOption(help).preprocessor(new HyphenatedValues()));
+            completeHelp(subcommand.getCommandSpec().addOption(help).preprocessor(Shelfmark::preprocess));
         }
+    }
+
+    /** Runs before a command's arguments are parsed. The first argument is on the top of the stack. */
+    private static boolean preprocess(
+            Stack<String> arguments, CommandSpec command, @Nullable ArgSpec none, Map<String, Object> info) {
+        PrintWriter err = command.commandLine().getErr();
+        List<String> translated = ReleasedOptions.translate(
+                command.qualifiedName().substring("shelfmark ".length()),
+                Lists.reverse(arguments),
+                warning -> err.println("warning: " + warning));
+        arguments.clear();
+        arguments.addAll(Lists.reverse(translated));
+        HyphenatedValues.prepare(arguments, command);
+        return false;
     }
 
     @Override

@@ -62,7 +62,7 @@ public final class ExplainCommand extends ToolCommand {
             description = "The Kafka cluster; the default is that of the brokers.")
     private @Nullable String cluster;
 
-    @Option(names = "--retention", paramLabel = "AGE", description = "Preview this retention.ms, such as 7d.")
+    @Option(names = "--retention", paramLabel = "DURATION", description = "Preview this retention.ms, such as 7d.")
     private @Nullable Duration retention;
 
     @Option(
@@ -73,7 +73,7 @@ public final class ExplainCommand extends ToolCommand {
 
     @Option(
             names = "--stalled-after",
-            paramLabel = "AGE",
+            paramLabel = "DURATION",
             description = "How long an upload may take. The default is 10m.")
     private Duration stalledAfter = UploadProgress.DEFAULT_STALLED_AFTER;
 

@@ -90,12 +90,12 @@ public final class HistoryCommand extends InspectCommand {
 
     @Option(
             names = "--since",
-            paramLabel = "WHEN",
+            paramLabel = "TIME",
             description = "Only changes that were recorded, by the store's clock, at this moment or later: such as"
                     + " 2026-05-03, '2026-05-03 10:15' (UTC) or '6h ago'.")
     private @Nullable Instant since;
 
-    @Option(names = "--until", paramLabel = "WHEN", description = "Only changes that were recorded before this moment.")
+    @Option(names = "--until", paramLabel = "TIME", description = "Only changes that were recorded before this moment.")
     private @Nullable Instant until;
 
     @Option(

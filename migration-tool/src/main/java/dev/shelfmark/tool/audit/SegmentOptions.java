@@ -23,20 +23,20 @@ final class SegmentOptions {
 
     @Option(
             names = "--since",
-            paramLabel = "WHEN",
+            paramLabel = "TIME",
             description = "Only segments whose last change, by the broker's clock, was at this moment or later: such as"
                     + " 2026-05-03, '2026-05-03 10:15' (UTC) or '6h ago'.")
     private @Nullable Instant since;
 
     @Option(
             names = "--until",
-            paramLabel = "WHEN",
+            paramLabel = "TIME",
             description = "Only segments whose last change was before this moment.")
     private @Nullable Instant until;
 
     @Option(
             names = "--older-than",
-            paramLabel = "WHEN",
+            paramLabel = "TIME",
             description =
                     "Only segments whose newest record is older than this moment, such as 2026-05-03T10:15:00Z or 90d ago:"
                             + " all that they hold is older. In each partition the next segment may begin with older records, too.")

@@ -79,7 +79,7 @@ public final class SegmentsCommand extends InspectCommand {
 
     @Option(
             names = "--timestamp",
-            paramLabel = "WHEN",
+            paramLabel = "TIME",
             description = "Look up the first record of this time or later, from --offset on.")
     private @Nullable Instant timestamp;
 

@@ -6,7 +6,7 @@ import dev.shelfmark.tool.support.failure.ExitCode;
 import java.io.PrintWriter;
 import java.util.List;
 
-/** Prints the result of {@code --check}. */
+/** Prints the result of {@code --dry-run}. */
 final class CheckResult {
 
     private CheckResult() {}

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
             "Moves a running cluster from Kafka's metadata topic to the catalogue: imports __remote_log_metadata,"
                     + " compares the result with Kafka's own cache, waits until you have restarted every broker in"
                     + " bridge mode, asks you, cuts over, and marks the topic as out of date for Kafka's own manager.",
-            "It begins with the tests of --check. During the cutover, uploads and remote deletions pause for seconds;"
+            "It begins with the tests of --dry-run. During the cutover, uploads and remote deletions pause for seconds;"
                     + " producers and consumers do not. If a run was stopped or killed, run it again. On a migrated cluster"
                     + " it checks the brokers and the topic's mark."
         },

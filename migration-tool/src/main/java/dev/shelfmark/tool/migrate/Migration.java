@@ -198,7 +198,8 @@ final class Migration {
             throw CommandException.refused(
                     stopped()
                             ? "stopped; run the same command again to continue"
-                            : "the deadline of " + options.deadlineSeconds + " s passed; give a longer --deadline");
+                            : "the deadline of " + options.deadline().toSeconds()
+                                    + " s passed; give a longer --deadline");
         }
     }
 

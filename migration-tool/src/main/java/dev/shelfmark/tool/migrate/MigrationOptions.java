@@ -20,7 +20,7 @@ final class MigrationOptions {
     final OutputOption output = new OutputOption();
 
     @Option(
-            names = "--check",
+            names = "--dry-run",
             description = "Only list what stands in the way, and change nothing. The exit code is 1 if anything does.")
     boolean check;
 
@@ -39,19 +39,19 @@ final class MigrationOptions {
 
     @Option(
             names = "--deadline",
-            paramLabel = "SECONDS",
-            defaultValue = "60",
+            paramLabel = "DURATION",
+            defaultValue = "60s",
             description =
                     "Give up and return to the previous state when uploads have been paused for this long. Keep it"
                             + " below the brokers' rlmm.config.migration.write.wait.ms. The default is ${DEFAULT-VALUE}.")
-    int deadlineSeconds;
+    private Duration deadline = Duration.ZERO;
 
     @Option(
             names = "--wait",
-            paramLabel = "MINUTES",
-            defaultValue = "1440",
+            paramLabel = "DURATION",
+            defaultValue = "1d",
             description = "How long to wait until every broker is in bridge mode. The default is a day.")
-    int waitMinutes;
+    Duration wait = Duration.ZERO;
 
     @Option(
             names = "--absent",
@@ -89,15 +89,13 @@ final class MigrationOptions {
             throw CommandException.usage("give either --yes or --prepare-only");
         }
         if (!check && !output.isTable()) {
-            throw CommandException.usage("--output needs --check");
+            throw CommandException.usage("--output needs --dry-run");
         }
         output.require(Obstacles.COLUMNS);
-        if (deadlineSeconds < 1) {
+        if (deadline.toSeconds() < 1) {
             throw CommandException.usage("--deadline must be at least 1 second");
         }
-        if (waitMinutes < 0) {
-            throw CommandException.usage("--wait must be 0 or more");
-        }
+
         if (absent.stream().anyMatch(id -> id < 0)) {
             throw CommandException.usage("--absent names brokers, whose ids are 0 or more");
         }
@@ -108,6 +106,6 @@ final class MigrationOptions {
 
     /** How long the cluster may drain. */
     Duration deadline() {
-        return Duration.ofSeconds(deadlineSeconds);
+        return deadline;
     }
 }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
             "Moves a running cluster from the catalogue to Kafka's metadata topic: waits until every broker is in"
                     + " bridge mode, writes the catalogue to __remote_log_metadata, compares Kafka's own cache of it"
                     + " with the catalogue, asks you, and deletes the topic's outdated records.",
-            "It begins with the tests of --check. At the end, uploads and remote deletions pause for seconds; producers"
+            "It begins with the tests of --dry-run. At the end, uploads and remote deletions pause for seconds; producers"
                     + " and consumers do not. If a run was stopped or killed, run it again."
         },
         footer = {"", "Example:", "  shelfmark rollback --config owner.properties --bootstrap-server broker:9092"})

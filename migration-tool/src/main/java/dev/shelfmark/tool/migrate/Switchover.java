@@ -69,7 +69,7 @@ final class Switchover {
 
     /** Waits until every broker runs in bridge mode, and says which do not. Returns whether any had to be named. */
     boolean awaitBridgeMode() {
-        Deadline timeout = Deadline.in(Duration.ofMinutes(run.options.waitMinutes));
+        Deadline timeout = Deadline.in(run.options.wait);
         List<String> told = List.of();
         for (List<String> objections = objections(); !objections.isEmpty(); objections = objections()) {
             if (told.isEmpty()) {
@@ -146,7 +146,7 @@ final class Switchover {
         ClusterRecord drained = run.record();
         run.progress.line(StateMeaning.name(route.draining())
                 + ": uploads and remote deletions pause; the command begins to give up after "
-                + run.options.deadlineSeconds + " s");
+                + run.options.deadline().toSeconds() + " s");
         long began = System.nanoTime();
         try {
             Deadline deadline = run.endIn(run.options.deadline());

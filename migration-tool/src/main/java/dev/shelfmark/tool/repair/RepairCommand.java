@@ -83,7 +83,7 @@ public final class RepairCommand extends ToolCommand {
 
     @Option(
             names = "--wait",
-            paramLabel = "TIME",
+            paramLabel = "DURATION",
             defaultValue = "30s",
             description =
                     "How long to wait for the brokers to keep away from what is repaired. The default is ${DEFAULT-VALUE}.")

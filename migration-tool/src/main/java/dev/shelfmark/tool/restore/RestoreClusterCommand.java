@@ -129,7 +129,7 @@ public final class RestoreClusterCommand extends ToolCommand {
 
     @Option(
             names = "--silence",
-            paramLabel = "TIME",
+            paramLabel = "DURATION",
             defaultValue = "15s",
             description =
                     "How long the old brokers have to show that they are running; at least twice their cluster.state.poll.ms. The default is ${DEFAULT-VALUE}.")

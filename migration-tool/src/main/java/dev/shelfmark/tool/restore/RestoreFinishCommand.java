@@ -52,7 +52,7 @@ public final class RestoreFinishCommand extends ToolCommand {
 
     @Option(
             names = "--timeout",
-            paramLabel = "TIME",
+            paramLabel = "DURATION",
             defaultValue = "5m",
             description = "How long to wait for the brokers at each step. The default is ${DEFAULT-VALUE}.")
     private Duration timeout = Duration.ZERO;

@@ -63,7 +63,7 @@ abstract class MigratingCluster {
                 shell.typed != null || !Collections.disjoint(List.of(more), List.of("--yes", "--prepare-only"));
         return shell.runConfigured(
                 List.of(command + (isDecided ? "" : " --yes") + " --bootstrap-server broker:9092 --deadline " + deadline
-                        + " --wait " + minutes),
+                        + "s --wait " + minutes + "m"),
                 more);
     }
 

@@ -19,9 +19,9 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code --check} names each wrong set-up, all in one list, and the commands begin with the same tests. */
+/** {@code --dry-run} names each wrong set-up, all in one list, and the commands begin with the same tests. */
 class PreflightTest extends MigratingCluster {
-    private static final String[] CHECK = {"--check", "--output", "json"};
+    private static final String[] CHECK = {"--dry-run", "--output", "json"};
 
     PreflightTest(@TempDir Path directory) throws IOException {
         super(directory);
@@ -39,7 +39,7 @@ class PreflightTest extends MigratingCluster {
 
     @Test
     void aCheckCreatesNeitherSchemaNorRecord() {
-        assertThat(migrate("--check").exits(0).terminal()).contains("not in bridge mode yet", "no obstacle");
+        assertThat(migrate("--dry-run").exits(0).terminal()).contains("not in bridge mode yet", "no obstacle");
 
         assertThat(shell.provider.schemaVersion).isZero();
         assertThat(shell.provider.database.clusters()).isEmpty();

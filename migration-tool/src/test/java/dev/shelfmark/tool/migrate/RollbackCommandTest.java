@@ -207,7 +207,7 @@ class RollbackCommandTest extends MigratingCluster {
 
         assertThat(rollback().exits(1).err()).contains("--create-topic");
         shell.brokers.denied.add(AclOperation.CREATE);
-        assertThat(rollback("--check", "--create-topic", "5").exits(1).terminal())
+        assertThat(rollback("--dry-run", "--create-topic", "5").exits(1).terminal())
                 .contains("lacks Create");
         assertThat(shell.brokers.hasMetadataTopic()).isFalse();
 

@@ -122,7 +122,7 @@ final class PartitionRepairTest extends TieredCluster {
         quarantine(orders, Quarantine.rolledBack(required));
 
         assertThat(kinds()).containsExactly("QUARANTINED", "MISSING_ROW", "EXPIRED_ROW");
-        for (String command : List.of("state", "explain orders", "check", "rollback --check" + BROKERS)) {
+        for (String command : List.of("state", "explain orders", "check", "rollback --dry-run" + BROKERS)) {
             assertThat(shell.runConfigured(command).terminal())
                     .contains("its leader cannot replay", "shelfmark repair");
         }

@@ -86,7 +86,7 @@ class DamagedTopicBrokerTest {
             cluster().broker(2).kill();
             cluster().awaitDown(cluster().broker(2));
 
-            assertThat(withBrokers("migrate", "--check").exits(1).output())
+            assertThat(withBrokers("migrate", "--dry-run").exits(1).output())
                     .contains("there is no leader for " + METADATA, "#metadata-is-missing", "broker 2 is down");
         }
 

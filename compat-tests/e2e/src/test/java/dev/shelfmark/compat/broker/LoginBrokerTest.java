@@ -121,7 +121,7 @@ class LoginBrokerTest {
                     "kafka-acls.sh");
             assertPrinted(assess(cluster, login), 4, "lacks Describe");
             grant(cluster, "__remote_log_metadata", AclOperation.DESCRIBE);
-            assertThat(tool.run("migrate", "--check", "--command-config", login)
+            assertThat(tool.run("migrate", "--dry-run", "--command-config", login)
                             .exits(1)
                             .output())
                     .contains(

@@ -88,7 +88,7 @@ class MigrationBrokerTest {
                 rollBackWithoutTheManagersSettings(ledger);
 
                 restart(1, bridge);
-                finishUnderLoad(shelfmark.start("rollback", "--yes", "--deadline", "300"), ledger);
+                finishUnderLoad(shelfmark.start("rollback", "--yes", "--deadline", "5m"), ledger);
                 tierMore(ledger);
 
                 restart(1, old);
@@ -98,7 +98,7 @@ class MigrationBrokerTest {
         }
 
         private void migrate(Ledger ledger) {
-            ShelfmarkCommand.Run migration = shelfmark.start("migrate", "--yes", "--deadline", "300");
+            ShelfmarkCommand.Run migration = shelfmark.start("migrate", "--yes", "--deadline", "5m");
             try {
                 migration.awaitOutput("waiting: broker 1 has never written a heartbeat");
                 replicas.forEach(broker -> restart(broker, bridge));

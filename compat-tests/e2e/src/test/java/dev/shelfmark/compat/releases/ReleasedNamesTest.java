@@ -3,19 +3,29 @@ package dev.shelfmark.compat.releases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.Checkout;
+import dev.shelfmark.plugin.config.RlmmConfig;
+import dev.shelfmark.tool.Shelfmark;
+import dev.shelfmark.tool.support.cli.ToolContext;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Clock;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine;
 
 /** The names that people have put into their settings, scripts and alerts stay. Other tests keep the pages true. */
 class ReleasedNamesTest {
@@ -42,10 +52,79 @@ class ReleasedNamesTest {
     void no_name_of_a_release_is_gone(Path release) throws IOException {
         Set<String> gone = new TreeSet<>(Files.readAllLines(release.resolve("names.txt")));
         gone.removeAll(names());
+        // The tests below try these, because the pages do not show a name that only an alias keeps alive.
+        gone.removeIf(name -> name.startsWith("shelfmark") || name.startsWith("setting "));
         // It was reported during a healing round. There are none any more, so no script misses it.
         gone.remove("kind HEALING");
 
         assertThat(gone).as("see docs/versions.md#what-an-upgrade-keeps").isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.shelfmark.compat.releases.Releases#all")
+    void every_command_and_option_of_a_release_is_accepted(Path release) throws IOException {
+        List<String> lines = released(release, "shelfmark ");
+
+        assertThat(lines).hasSizeGreaterThan(100).allMatch(ReleasedNamesTest::isAccepted);
+        assertThat(List.of("check --chekc", "state set --check", "state sett"))
+                .noneMatch(ReleasedNamesTest::isAccepted);
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.shelfmark.compat.releases.Releases#all")
+    void every_setting_of_a_release_is_accepted(Path release) throws IOException {
+        List<String> keys = released(release, "setting ");
+
+        assertThat(keys).hasSizeGreaterThan(10).allMatch(ReleasedNamesTest::isKnownToABroker);
+        assertThat(List.of("write.thread", "jdbc.users", "dynamodb.tables"))
+                .noneMatch(ReleasedNamesTest::isKnownToABroker);
+    }
+
+    private static List<String> released(Path release, String kind) throws IOException {
+        return Files.readAllLines(release.resolve("names.txt")).stream()
+                .filter(name -> name.startsWith(kind))
+                .map(name -> name.substring(kind.length()))
+                .toList();
+    }
+
+    /** Parses a command with at most one option. Values and required options may be missing. */
+    private static boolean isAccepted(String line) {
+        ToolContext nowhere = new ToolContext(
+                List.of(),
+                connection -> {
+                    throw new IllegalStateException("nothing is run");
+                },
+                Clock.systemUTC(),
+                Map.of(),
+                "nobody",
+                false,
+                () -> false);
+        PrintWriter nothing = new PrintWriter(Writer.nullWriter());
+        CommandLine root = Shelfmark.commandLine(nowhere, nothing, nothing);
+        collectErrors(root);
+        return root.parseArgs(line.split(" ")).asCommandLineList().stream()
+                .allMatch(command -> command.getUnmatchedArguments().isEmpty());
+    }
+
+    private static void collectErrors(CommandLine command) {
+        command.getCommandSpec().parser().collectErrors(true);
+        command.getSubcommands().values().forEach(ReleasedNamesTest::collectErrors);
+    }
+
+    /** Configures the plugin with the key. Its value may be refused, but only after the key was found. */
+    private static boolean isKnownToABroker(String key) {
+        Map<String, String> settings = new HashMap<>(Map.of("cluster.id", "cluster", "node.id", "1"));
+        settings.putAll(
+                key.startsWith("dynamodb.")
+                        ? Map.of("store", "dynamodb", "dynamodb.region", "eu-central-1")
+                        : Map.of("store", "jdbc", "jdbc.url", "jdbc:postgresql://db/kafka"));
+        settings.putIfAbsent(key, "1");
+        try {
+            new RlmmConfig(settings, ReleasedNamesTest.class.getClassLoader());
+            return true;
+        } catch (ConfigException e) {
+            return String.valueOf(e.getMessage()).startsWith("Invalid value 1 for configuration " + key);
+        }
     }
 
     private static Set<String> names() throws IOException {

@@ -128,7 +128,7 @@ final class AssessmentPrinter {
                 .forEach(each -> lines.add((each.blocks() ? "error: " : "warning: ") + each.text() + "."));
         if (assessment.obstacles().stream().noneMatch(Obstacle::blocks)) {
             lines.add(
-                    "nothing in Kafka stands in the way. 'shelfmark migrate --check' also tests the database, and the ACLs"
+                    "nothing in Kafka stands in the way. 'shelfmark migrate --dry-run' also tests the database, and the ACLs"
                             + " Write and Delete");
         }
         return lines;

@@ -34,7 +34,7 @@ public final class PluginOptions {
 
     @Option(
             names = "--read-timeout",
-            paramLabel = "AGE",
+            paramLabel = "DURATION",
             defaultValue = "1m",
             description = "How long the storage plugin may take for an index or for 4 MiB, before the read is"
                     + " tried again. The default is ${DEFAULT-VALUE}.")

@@ -1,0 +1,87 @@
+package dev.shelfmark.tool;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The options of the last release that this one spells differently. A command line is translated before it is parsed,
+ * so no command declares an old name, and no help shows one. The next minor release empties the table.
+ */
+final class ReleasedOptions {
+
+    private static final String LAST_USE = "; the old form ends with release 0.4.0";
+
+    private static final Set<String> MIGRATIONS = Set.of("migrate", "rollback");
+
+    private static final List<Alias> TABLE = List.of(
+            new Renamed(MIGRATIONS, "--check", "--dry-run"),
+            new BareNumber(MIGRATIONS, "--deadline", "s"),
+            new BareNumber(MIGRATIONS, "--wait", "m"));
+
+    private ReleasedOptions() {}
+
+    /**
+     * Returns the arguments as this release spells them.
+     *
+     * @param command the command's name without "shelfmark", such as "restore topic"
+     * @param warnings receives one line for each option that was translated
+     */
+    static List<String> translate(String command, List<String> arguments, Consumer<String> warnings) {
+        // What follows "--" is never an option.
+        int end = arguments.contains("--") ? arguments.indexOf("--") : arguments.size();
+        List<String> options = new ArrayList<>(arguments.subList(0, end));
+        for (Alias alias : TABLE) {
+            if (alias.commands().contains(command)) {
+                separateValue(alias.option(), options);
+                int position = options.indexOf(alias.option());
+                if (position >= 0) {
+                    alias.translate(options.subList(position, options.size()), warnings);
+                }
+            }
+        }
+        options.addAll(arguments.subList(end, arguments.size()));
+        return options;
+    }
+
+    /** Turns {@code --option=value} into two arguments. */
+    private static void separateValue(String option, List<String> arguments) {
+        for (int i = 0; i < arguments.size(); i++) {
+            if (arguments.get(i).startsWith(option + "=")) {
+                arguments.add(i + 1, arguments.get(i).substring(option.length() + 1));
+                arguments.set(i, option);
+            }
+        }
+    }
+
+    private sealed interface Alias {
+        Set<String> commands();
+
+        String option();
+
+        /** Changes the arguments in place. The first of them is the option. */
+        void translate(List<String> arguments, Consumer<String> warnings);
+    }
+
+    /** An option that has another name now. */
+    private record Renamed(Set<String> commands, String option, String successor) implements Alias {
+        @Override
+        public void translate(List<String> arguments, Consumer<String> warnings) {
+            arguments.set(0, successor);
+            warnings.accept(option + " is now " + successor + LAST_USE);
+        }
+    }
+
+    /** An option that took a number of a fixed unit, and takes a duration now. */
+    private record BareNumber(Set<String> commands, String option, String unit) implements Alias {
+        @Override
+        public void translate(List<String> arguments, Consumer<String> warnings) {
+            if (arguments.size() > 1 && arguments.get(1).matches("[0-9]+")) {
+                String number = arguments.get(1);
+                arguments.set(1, number + unit);
+                warnings.accept(option + " " + number + " is now " + option + " " + number + unit + LAST_USE);
+            }
+        }
+    }
+}
