@@ -141,16 +141,15 @@ public final class JdbcListing implements CatalogueListing {
         });
     }
 
-    /** Reads the columns of {@link #PARTITIONS} by their positions, because every audit begins with all of these rows. */
     private static Entry<PartitionSummary> partitionEntry(String clusterId, ResultSet row) throws SQLException {
-        UUID topicId = row.getObject(1, UUID.class);
-        int partition = row.getInt(2);
+        UUID topicId = row.getObject("topic_id", UUID.class);
+        int partition = row.getInt("partition");
         Position position = new Position(partition, topicId);
         try {
             PartitionKey key = new PartitionKey(clusterId, topicId, partition);
-            PartitionDeletion deletion = StateCodes.partitionDeletion(row.getObject(6, Integer.class));
-            PartitionSummary summary =
-                    new PartitionSummary(key, row.getString(3), row.getLong(4), row.getLong(5), deletion);
+            PartitionDeletion deletion = StateCodes.partitionDeletion(row.getObject("deletion", Integer.class));
+            PartitionSummary summary = new PartitionSummary(
+                    key, row.getString("topic_name"), row.getLong("version"), row.getLong("live_segments"), deletion);
             return new Entry<>(position, new Found<>(summary));
         } catch (StoreException.Corrupt | IllegalArgumentException e) {
             return Entry.unreadable(position, TextualId.of(topicId) + "-" + partition, e);
@@ -174,7 +173,7 @@ public final class JdbcListing implements CatalogueListing {
     public List<Prefetched> prefetch(List<PartitionKey> keys, Prefetched.Scope scope) {
         return database.run(
                 Request.read("list.segments", keys.get(0).clusterId()),
-                session -> new PartitionPrefetch(session, database.config().schema()).read(keys, scope));
+                session -> PartitionPrefetch.read(session, keys, scope));
     }
 
     @Override

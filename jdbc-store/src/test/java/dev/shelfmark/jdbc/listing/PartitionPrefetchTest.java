@@ -69,7 +69,7 @@ final class PartitionPrefetchTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"plain", "it's \\' <schema> %s :name \"é\" ) to stdout; --"})
+    @ValueSource(strings = {"plain", "it's \\' <schema> %s :name \"é\" ); --"})
     void everyFieldArrivesWhateverTheClusterIsCalled(String clusterId) {
         PartitionKey key = new PartitionKey(clusterId, UUID.randomUUID(), 7);
         LeaderEpochs epochs = LeaderEpochs.of(new int[] {2, 5}, new long[] {10, 15});
@@ -96,7 +96,7 @@ final class PartitionPrefetchTest {
     }
 
     @Test
-    void rangesOfKeysKeepTheirPlacesWhereSomeWereNeverWritten() {
+    void keysKeepTheirPlacesWhereSomeWereNeverWritten() {
         UUID topicId = UUID.randomUUID();
         for (int number : List.of(1, 2, 4, 5, 7, Integer.MAX_VALUE)) {
             Fixtures.commit(
@@ -121,13 +121,13 @@ final class PartitionPrefetchTest {
     @EnumSource(Scope.class)
     void aSetEndsBeforeThePartitionThatItsLimitCuts(Scope scope) {
         List<PartitionKey> keys = Stream.generate(() -> partitionWith(900, COPY_SEGMENT_STARTED))
-                .limit(18)
+                .limit(7)
                 .toList();
 
         assertThat(listing.prefetch(keys, scope))
                 .extracting(Prefetched::live)
                 .containsExactlyElementsOf(
-                        keys.stream().limit(16).map(key -> page(key, Kept.LIVE)).toList());
+                        keys.stream().limit(5).map(key -> page(key, Kept.LIVE)).toList());
     }
 
     @ParameterizedTest
@@ -174,7 +174,7 @@ final class PartitionPrefetchTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1 / state > 0", "pg_terminate_backend(pg_backend_pid())"})
-    void aCopyThatFailsHalfWayIsNoAnswer(String failure) {
+    void aStatementThatFailsHalfWayIsNoAnswer(String failure) {
         List<PartitionKey> keys =
                 List.of(partitionWith(900, COPY_SEGMENT_FINISHED), partitionWith(1, COPY_SEGMENT_STARTED));
         database.execute("alter table shelfmark.segment enable row level security");

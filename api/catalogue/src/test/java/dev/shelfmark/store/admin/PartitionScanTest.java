@@ -2,7 +2,6 @@ package dev.shelfmark.store.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
@@ -13,24 +12,23 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A scan reads ahead, but not far. The store in memory answers for one partition at a time. */
+/** A scan holds one set at a time. The store in memory answers for one partition at a time. */
 final class PartitionScanTest {
 
     private static final List<PartitionKey> KEYS = IntStream.range(0, 2 * CatalogueListing.MAX_PAGE + 1)
             .mapToObj(number -> new PartitionKey("c", new UUID(0, 1), number))
             .toList();
 
-    private final Semaphore requests = new Semaphore(0);
+    private final AtomicInteger requests = new AtomicInteger();
     private final CatalogueListing listing = new InMemoryCatalogueStore(
             new InMemoryCatalogueStore.Database(Clock.systemUTC()), Retention.NONE, new StoreListener() {
                 @Override
                 public void requested(String operation, long rows, long nanos) {
-                    requests.release();
+                    requests.incrementAndGet();
                 }
 
                 @Override
@@ -38,24 +36,19 @@ final class PartitionScanTest {
             });
 
     @Test
-    void twoSetsAreReadWhileTheCallerWorksAndNoneTwice() {
+    void aSetIsReadWhenTheCallerReachesItAndNoneTwice() {
         List<PartitionKey> scanned = new ArrayList<>();
 
         new PartitionScan(listing, () -> {}).readLive(KEYS, partition -> {
-            if (scanned.isEmpty()) {
-                assertDoesNotThrow(() ->
-                        assertThat(requests.tryAcquire(3, 20, TimeUnit.SECONDS)).isTrue());
-                assertThat(requests.availablePermits()).isZero();
-            }
             scanned.add(partition.key());
+            assertThat(requests).hasValue(scanned.size());
         });
 
         assertThat(scanned).isEqualTo(KEYS);
-        assertThat(requests.availablePermits()).isEqualTo(KEYS.size() - 3);
     }
 
     @Test
-    void theFailureOfAReadAheadEndsTheScan() {
+    void aFailedReadEndsTheScan() {
         PartitionScan scan = new PartitionScan(listing, () -> {});
 
         assertThatThrownBy(() -> scan.readLive(KEYS, partition -> listing.close()))

@@ -6,14 +6,12 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.CatalogueListing.Page;
 import dev.shelfmark.store.admin.Prefetched.Scope;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
  * Reads many partitions in sets, so that the number of requests follows the number of rows, not that of partitions.
- * Only three sets are in memory at a time: the caller's, and two that are read meanwhile. All callbacks run on the
- * caller's thread. Methods fail like those of the listing.
+ * One set is in memory at a time. Methods fail like those of the listing.
  */
 public final class PartitionScan {
 
@@ -49,15 +47,22 @@ public final class PartitionScan {
     }
 
     private void read(List<PartitionKey> keys, Scope scope, Consumer<Partition> each) {
-        try (ReadAhead sets = new ReadAhead(listing, keys, scope)) {
-            Iterator<PartitionKey> remaining = keys.iterator();
-            while (remaining.hasNext()) {
-                beforeEachRequest.run();
-                for (Prefetched prefetched : sets.nextSet()) {
-                    each.accept(new Partition(this, remaining.next(), prefetched));
-                }
+        int next = 0;
+        while (next < keys.size()) {
+            beforeEachRequest.run();
+            for (Prefetched prefetched : listing.prefetch(keysOfOneRequest(keys, next), scope)) {
+                each.accept(new Partition(this, keys.get(next++), prefetched));
             }
         }
+    }
+
+    /** Returns up to a page of keys that belong to one cluster. */
+    private static List<PartitionKey> keysOfOneRequest(List<PartitionKey> keys, int first) {
+        String clusterId = keys.get(first).clusterId();
+        return keys.subList(first, keys.size()).stream()
+                .takeWhile(key -> key.clusterId().equals(clusterId))
+                .limit(CatalogueListing.MAX_PAGE)
+                .toList();
     }
 
     /** A partition with what was read ahead of it. The rest is read when it is asked for. */
