@@ -640,8 +640,6 @@
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-options</arg>
               <arg>-XDcompilePolicy=simple</arg>
-              <!-- Text is joined by plain code: the JVM would otherwise make a class for each place that joins some, which shows in a broker's start. -->
-              <arg>-XDstringConcat=inline</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <arg>${compiler.checks}</arg>

@@ -101,7 +101,9 @@ final class DynamoDbFailuresTest {
     void persistentThrottlingIsUnavailableForABroker() {
         StoreContext any = dynamoDb.context(StoreListener.NONE, Map.of());
         store = dynamoDb.store(
-                new StoreContext(any.config(), any.retention(), StoreContext.BROKER + 1, any.listener()), answers);
+                new StoreContext(
+                        any.config(), any.retention(), StoreContext.Role.BROKER, "shelfmark-broker-1", any.listener()),
+                answers);
         for (int i = 0; i < 8; i++) {
             answers.cancel("ThrottlingError", "None", "None");
         }

@@ -42,7 +42,7 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
 
     private static final Duration FOR_EVER = Duration.ofDays(365_000);
 
-    private final StartupChecks.Client client;
+    private final StoreContext.Role role;
     private final Database database;
     private final PartitionDao partitions;
     private final CommitDao commits;
@@ -51,9 +51,7 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
     private final CoordinationDao coordination;
 
     JdbcCatalogueStore(StoreContext context) {
-        this.client = context.applicationName().startsWith(StoreContext.BROKER)
-                ? StartupChecks.Client.BROKER
-                : StartupChecks.Client.COMMAND;
+        this.role = context.role();
         this.database = new Database(JdbcStoreConfig.of(context.config()), context);
         this.partitions = new PartitionDao(database);
         this.commits = new CommitDao(database, millis(context.retention().history()));
@@ -69,7 +67,7 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
 
     @Override
     public void verify() {
-        new StartupChecks(database).requireWritable(client);
+        new StartupChecks(database).requireWritable(role);
     }
 
     @Override

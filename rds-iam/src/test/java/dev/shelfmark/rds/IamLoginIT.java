@@ -60,7 +60,8 @@ final class IamLoginIT {
             try (CatalogueStore store = provider.open(new StoreContext(
                     provider.configDef().parse(settings),
                     Retention.NONE,
-                    StoreContext.BROKER + 1,
+                    StoreContext.Role.BROKER,
+                    "shelfmark-broker-1",
                     StoreListener.NONE))) {
                 store.verify();
             }

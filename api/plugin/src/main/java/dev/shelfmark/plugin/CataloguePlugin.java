@@ -100,7 +100,11 @@ public final class CataloguePlugin {
         this.metrics = new RlmmMetrics(ticker);
         this.store = config.provider()
                 .open(new StoreContext(
-                        config.storeValues(), config.retention(), StoreContext.BROKER + config.brokerId(), metrics));
+                        config.storeValues(),
+                        config.retention(),
+                        StoreContext.Role.BROKER,
+                        "shelfmark-broker-" + config.brokerId(),
+                        metrics));
         this.trust = new StoreTrust(store::serverChanges);
         this.loads = environment.pool(config.brokerId(), "loader", 1, MAX_QUEUED_LOADS);
         this.readers = environment.pool(config.brokerId(), "reader", READERS, Integer.MAX_VALUE);

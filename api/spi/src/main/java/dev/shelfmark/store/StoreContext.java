@@ -7,15 +7,27 @@ import java.util.Map;
  *
  * @param config the validated values of {@link StoreProvider#configDef()}
  * @param retention how long the records of deleted segments and the history are kept
+ * @param role who opens the store
  * @param applicationName names the client in the database's own lists of connections, for example
  *     {@code shelfmark-broker-3}
  * @param listener is notified of every request
  */
 public record StoreContext(
-        Map<String, Object> config, Retention retention, String applicationName, StoreListener listener) {
+        Map<String, Object> config, Retention retention, Role role, String applicationName, StoreListener listener) {
 
-    /** How the {@link #applicationName} of a broker begins. Some advice fits brokers only. */
-    public static final String BROKER = "shelfmark-broker-";
+    /** Who opens a store. The two wait for different times, and an error advises them differently. */
+    public enum Role {
+        /** A broker. Kafka repeats a call that has failed. */
+        BROKER,
+        /** The {@code shelfmark} command, or any other client that has only one try. */
+        COMMAND
+    }
+
+    /** Creates the context of a {@link Role#COMMAND}. */
+    public StoreContext(
+            Map<String, Object> config, Retention retention, String applicationName, StoreListener listener) {
+        this(config, retention, Role.COMMAND, applicationName, listener);
+    }
 
     /** Shows only the names of the settings, because values may be secrets. */
     @Override

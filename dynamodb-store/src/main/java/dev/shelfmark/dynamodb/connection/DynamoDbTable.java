@@ -47,7 +47,7 @@ public final class DynamoDbTable implements AutoCloseable {
     public DynamoDbTable(StoreContext context, ExecutionInterceptor... interceptors) {
         this.listener = context.listener();
         this.config = new DynamoDbStoreConfig(context.config());
-        this.ofBroker = context.applicationName().startsWith(StoreContext.BROKER);
+        this.ofBroker = context.role() == StoreContext.Role.BROKER;
         this.clients = DynamoDbClients.of(config, context.applicationName(), interceptors);
     }
 

@@ -41,13 +41,13 @@ final class ConnectionPool implements AutoCloseable {
     private final HikariDataSource pool;
     private volatile @Nullable ConnectionFailedException lastFailure;
 
-    ConnectionPool(PostgresDataSource source, JdbcStoreConfig config, String applicationName) {
+    ConnectionPool(PostgresDataSource source, JdbcStoreConfig config, StoreContext context) {
         this.source = source;
-        wait = waitLimit(config, applicationName);
+        wait = waitLimit(config, context.role());
         this.config = config;
         servers = new ServerWatch(config.schema(), this::evictAll);
         HikariConfig hikari = new HikariConfig();
-        hikari.setPoolName(applicationName);
+        hikari.setPoolName(context.applicationName());
         hikari.setDataSource(new Connections());
         hikari.setThreadFactory(threads());
         hikari.setInitializationFailTimeout(-1);
@@ -69,9 +69,9 @@ final class ConnectionPool implements AutoCloseable {
      * A broker's request may fail while the driver is still working through the hosts, because the next one finds the
      * connection. A command has only one try, so it also waits for each host that may be silent.
      */
-    private static Duration waitLimit(JdbcStoreConfig config, String applicationName) {
+    private static Duration waitLimit(JdbcStoreConfig config, StoreContext.Role role) {
         Duration configured = config.duration(JdbcStoreConfig.POOL_WAIT);
-        if (applicationName.startsWith(StoreContext.BROKER)) {
+        if (role == StoreContext.Role.BROKER) {
             return configured;
         }
         int otherHosts = config.url().hosts().size() - 1;

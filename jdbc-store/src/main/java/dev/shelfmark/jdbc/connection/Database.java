@@ -4,10 +4,8 @@ import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Causes;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
@@ -15,8 +13,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Handles;
 import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.JdbiException;
+import org.jdbi.v3.core.statement.SqlStatements;
+import org.jdbi.v3.core.statement.StatementExceptions;
 import org.jdbi.v3.core.statement.Update;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
@@ -34,7 +35,7 @@ public final class Database implements AutoCloseable {
     private final ConnectionPool pool;
     private final JdbcStoreConfig config;
     private final StoreContext context;
-    private final CompletableFuture<Jdbi> jdbi;
+    private final Jdbi jdbi;
     private final StampColumn stampColumn = new StampColumn();
     private @Nullable Database longTimeouts;
 
@@ -49,11 +50,21 @@ public final class Database implements AutoCloseable {
 
     /** Creates a connection pool. Does not connect yet. */
     public Database(JdbcStoreConfig config, StoreContext context) {
-        this.jdbi = JdbiFactory.createInBackground(this::borrow, config.schema());
-        this.dataSource = new PostgresDataSource(config, context.applicationName());
-        this.pool = new ConnectionPool(dataSource, config, context.applicationName());
+        this.dataSource = new PostgresDataSource(config, context.role(), context.applicationName());
+        this.pool = new ConnectionPool(dataSource, config, context);
+        this.jdbi = createJdbi(pool, config.schema());
         this.config = config;
         this.context = context;
+    }
+
+    private static Jdbi createJdbi(ConnectionPool pool, SchemaName schema) {
+        Jdbi jdbi = Jdbi.create(pool::borrow).define("schema", schema.quoted()).addCustomizer(new WarningLogger());
+        // The pool rolls back an open transaction. Jdbi's check for one would fail on a broken connection.
+        jdbi.getConfig(Handles.class).setForceEndTransactions(false);
+        // No bound value may reach an error or a recording: a RemoteStorageManager's metadata may contain keys.
+        jdbi.getConfig(SqlStatements.class).setIncludeBindingsInTelemetry(false);
+        jdbi.getConfig(StatementExceptions.class).setMessageRendering(StatementExceptions.MessageRendering.NONE);
+        return jdbi;
     }
 
     /**
@@ -220,7 +231,7 @@ public final class Database implements AutoCloseable {
      * @throws SQLException the driver's own exception, also where Jdbi has wrapped it
      */
     public <T> T withConnection(Session.Work<T> work) throws SQLException {
-        try (Handle handle = jdbi.join().open()) {
+        try (Handle handle = jdbi.open()) {
             try {
                 return work.run(new Session(handle));
             } catch (SQLException | JdbiException e) {
@@ -234,10 +245,6 @@ public final class Database implements AutoCloseable {
             }
             throw cause;
         }
-    }
-
-    private Connection borrow() throws SQLException {
-        return pool.borrow();
     }
 
     private void discardConnectionsIfBroken(Exception failure) {

@@ -2,7 +2,7 @@ package dev.shelfmark.jdbc.connection;
 
 import dev.shelfmark.jdbc.connection.ConnectAdvice.PasswordSource;
 import dev.shelfmark.jdbc.connection.CredentialsProvider.Login;
-import dev.shelfmark.store.StoreContext;
+import dev.shelfmark.store.StoreContext.Role;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -26,26 +26,24 @@ public final class PostgresDataSource extends PGSimpleDataSource {
     private final Properties properties;
     private final PasswordSource passwordSource;
 
-    public PostgresDataSource(JdbcStoreConfig config, String applicationName) {
+    public PostgresDataSource(JdbcStoreConfig config, Role role, String applicationName) {
         this.url = config.url();
         this.connector = new PrimaryConnector(config);
         String user = config.text(JdbcStoreConfig.USER);
         this.defaultUser = user == null ? System.getProperty("user.name", "") : user;
         this.credentials = Logins.of(config);
-        this.passwordSource = passwordSource(config, applicationName);
+        this.passwordSource = passwordSource(config, role);
         this.properties = properties(config, applicationName);
         if (!url.verifiesServer()) {
             PGProperty.REQUIRE_AUTH.set(properties, "!password");
         }
     }
 
-    private static PasswordSource passwordSource(JdbcStoreConfig config, String applicationName) {
+    private static PasswordSource passwordSource(JdbcStoreConfig config, Role role) {
         if (config.text(JdbcStoreConfig.PASSWORD) == null) {
             return PasswordSource.PER_CONNECTION;
         }
-        return applicationName.startsWith(StoreContext.BROKER)
-                ? PasswordSource.BROKER_SETTING
-                : PasswordSource.COMMAND_SETTING;
+        return role == Role.BROKER ? PasswordSource.BROKER_SETTING : PasswordSource.COMMAND_SETTING;
     }
 
     private static Properties properties(JdbcStoreConfig config, String applicationName) {

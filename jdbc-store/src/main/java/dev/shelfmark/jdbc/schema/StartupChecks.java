@@ -5,6 +5,7 @@ import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.connection.SchemaName;
 import dev.shelfmark.jdbc.connection.Session;
+import dev.shelfmark.store.StoreContext.Role;
 import dev.shelfmark.store.StoreException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -55,18 +56,6 @@ public final class StartupChecks {
                               end) as missing,
                    (""" + HIDDEN + ") as hidden";
 
-    /** Who is logged in. It decides the advice for a wrong role. */
-    public enum Client {
-        BROKER("use the broker's role in " + JdbcStoreConfig.USER),
-        COMMAND("log in as the owner (--user)");
-
-        private final String roleAdvice;
-
-        Client(String roleAdvice) {
-            this.roleAdvice = roleAdvice;
-        }
-    }
-
     private final Database database;
     private final SchemaName schema;
 
@@ -110,7 +99,7 @@ public final class StartupChecks {
      * Throws unless the schema's version fits, the server is a primary, and this role has a broker's privileges. Warns
      * about risky settings.
      */
-    public void requireWritable(Client client) {
+    public void requireWritable(Role client) {
         requireVersion();
         database.run(
                 VERIFY,
@@ -143,11 +132,12 @@ public final class StartupChecks {
         }
     }
 
-    private void requirePrivileges(ResultSet server, Client client) throws SQLException {
+    private void requirePrivileges(ResultSet server, Role client) throws SQLException {
         String role = server.getString("role");
         if (server.getBoolean("auditor")) {
             throw new StoreException.AccessDenied(
-                    "the role " + role + " may only read the catalogue, like an auditor: " + client.roleAdvice, null);
+                    "the role " + role + " may only read the catalogue, like an auditor: " + adviceOnLogin(client),
+                    null);
         }
         String missing = server.getString("missing");
         if (missing != null) {
@@ -159,9 +149,15 @@ public final class StartupChecks {
         }
     }
 
-    private void warnAboutRisks(ResultSet server, Client client) throws SQLException {
+    private static String adviceOnLogin(Role client) {
+        return client == Role.BROKER
+                ? "use the broker's role in " + JdbcStoreConfig.USER
+                : "log in as the owner (--user)";
+    }
+
+    private void warnAboutRisks(ResultSet server, Role client) throws SQLException {
         String role = server.getString("role");
-        if (client == Client.BROKER && server.getBoolean("owner")) {
+        if (client == Role.BROKER && server.getBoolean("owner")) {
             LOG.warn(
                     "The role {} has the owner's privileges, so whoever reads this broker's settings can open, close or drop the"
                             + " catalogue: use the broker's role in {}",
@@ -178,7 +174,7 @@ public final class StartupChecks {
                 database.config().duration(JdbcStoreConfig.STATEMENT_TIMEOUT).toMillis();
         long actualMillis = server.getLong("statement_timeout_ms");
         // The roles of commands have a longer limit on purpose.
-        boolean fits = actualMillis == statementTimeoutMillis || (client == Client.COMMAND && actualMillis > 0);
+        boolean fits = actualMillis == statementTimeoutMillis || (client == Role.COMMAND && actualMillis > 0);
         if (statementTimeoutMillis > 0 && !fits) {
             LOG.warn(
                     "{} is {}, but behind a pooler the role's limits apply, and the statement_timeout of {} is {} ms."

@@ -25,7 +25,11 @@ final class BrokerLoginTest {
     private static void start(Map<String, String> settings) {
         JdbcStoreProvider provider = new JdbcStoreProvider();
         StoreContext context = new StoreContext(
-                provider.configDef().parse(settings), Retention.NONE, StoreContext.BROKER + 1, StoreListener.NONE);
+                provider.configDef().parse(settings),
+                Retention.NONE,
+                StoreContext.Role.BROKER,
+                "shelfmark-broker-1",
+                StoreListener.NONE);
         try (CatalogueStore store = provider.open(context)) {
             store.verify();
         }

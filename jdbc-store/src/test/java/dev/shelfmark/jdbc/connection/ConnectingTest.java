@@ -13,6 +13,7 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
+import dev.shelfmark.store.StoreContext.Role;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -145,6 +146,7 @@ final class ConnectingTest {
     private String serverSettings(String... settings) {
         PostgresDataSource dataSource = new PostgresDataSource(
                 JdbcStoreConfig.of(new JdbcStoreProvider().configDef().parse(database.settings("broker", settings))),
+                Role.COMMAND,
                 "named");
         try (var connection = dataSource.getConnection();
                 var statement = connection.createStatement();

@@ -17,6 +17,7 @@ import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
+import dev.shelfmark.store.StoreContext.Role;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -89,7 +90,11 @@ final class PoolerTest {
     private static CatalogueStore open(Map<String, String> settings) {
         JdbcStoreProvider provider = new JdbcStoreProvider();
         return provider.open(new StoreContext(
-                provider.configDef().parse(settings), Retention.NONE, StoreContext.BROKER + 1, StoreListener.NONE));
+                provider.configDef().parse(settings),
+                Retention.NONE,
+                StoreContext.Role.BROKER,
+                "shelfmark-broker-1",
+                StoreListener.NONE));
     }
 
     private static void migrate(Map<String, String> settings) {
@@ -101,7 +106,7 @@ final class PoolerTest {
     private static Connection connect(Map<String, String> settings) throws SQLException {
         JdbcStoreConfig config =
                 JdbcStoreConfig.of(new JdbcStoreProvider().configDef().parse(settings));
-        return new PostgresDataSource(config, "test").getConnection();
+        return new PostgresDataSource(config, Role.COMMAND, "test").getConnection();
     }
 
     private static String ask(Connection connection, String sql) throws SQLException {

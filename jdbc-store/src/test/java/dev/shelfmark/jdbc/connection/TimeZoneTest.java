@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.jdbc.JdbcStoreProvider;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
+import dev.shelfmark.store.StoreContext.Role;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -53,7 +54,9 @@ final class TimeZoneTest {
             JdbcStoreConfig config =
                     JdbcStoreConfig.of(new JdbcStoreProvider().configDef().parse(settings));
             try {
-                new PostgresDataSource(config, "zone").getConnection().close();
+                new PostgresDataSource(config, Role.COMMAND, "zone")
+                        .getConnection()
+                        .close();
                 System.out.println("connected");
             } catch (SQLException e) {
                 System.out.println(e.getMessage());

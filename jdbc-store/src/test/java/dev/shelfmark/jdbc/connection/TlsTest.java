@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.shelfmark.jdbc.JdbcStoreProvider;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.servers.LocalPostgres;
+import dev.shelfmark.store.StoreContext.Role;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import java.io.IOException;
@@ -106,7 +107,7 @@ final class TlsTest {
     private static void connect(Map<String, String> settings) throws SQLException {
         JdbcStoreConfig config =
                 JdbcStoreConfig.of(new JdbcStoreProvider().configDef().parse(settings));
-        new PostgresDataSource(config, "tls").getConnection().close();
+        new PostgresDataSource(config, Role.COMMAND, "tls").getConnection().close();
     }
 
     private static String verifyFull() {

@@ -9,6 +9,7 @@ import dev.shelfmark.jdbc.connection.PostgresDataSource;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
 import dev.shelfmark.jdbc.listing.JdbcListing;
+import dev.shelfmark.store.StoreContext.Role;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -383,7 +384,9 @@ final class QueryPlanTest {
                 CommitDao.COMMIT_ONE,
                 ClusterDao.FIND));
         PostgresDataSource asBroker = new PostgresDataSource(
-                JdbcStoreConfig.of(new JdbcStoreProvider().configDef().parse(empty.settings("broker"))), "plans");
+                JdbcStoreConfig.of(new JdbcStoreProvider().configDef().parse(empty.settings("broker"))),
+                Role.COMMAND,
+                "plans");
         for (String statement : statements) {
             Map<String, String> values = withDefaults(change(
                     "'00000000-0000-0000-0000-000000000001'::uuid",
