@@ -205,7 +205,7 @@ public final class CataloguePlugin {
         metrics.gauge("led-partitions", "partitions that this broker leads", catalogue::ledPartitions);
         metrics.gauge("cached-segments", "segments held in memory", catalogue::cachedSegments);
         metrics.gauge("waiting-writes", "writes in progress", writes::waiting);
-        metrics.gauge("healing-rounds-total", "how often another database server has answered", store::serverChanges);
+        metrics.gauge("server-changes-total", "how often another database server has answered", store::serverChanges);
         failover.addGauges(metrics);
     }
 

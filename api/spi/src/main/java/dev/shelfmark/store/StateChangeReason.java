@@ -8,6 +8,6 @@ public enum StateChangeReason {
     /** The topic was deleted, or its tiering was turned off with {@code remote.log.delete.on.disable}. */
     TOPIC_DELETION,
 
-    /** A failover of the database had lost the change, and a broker has replayed it from its journal. Needs schema version 2. */
+    /** A failover of the database had lost the change, and a broker has replayed it from its journal.  */
     WRITTEN_AGAIN
 }

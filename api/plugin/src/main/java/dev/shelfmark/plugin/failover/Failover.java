@@ -31,7 +31,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** The parts of this package, assembled for one broker. Thread-safe, except where a method says otherwise. */
+/** The journal, its guard and its replay, assembled for one broker. Thread-safe, except where a method says otherwise. */
 public final class Failover {
 
     /** Stands for the catalogue's id while Kafka's metadata topic is the source of truth. */
@@ -51,7 +51,7 @@ public final class Failover {
     private final Journal journal;
     private final JournalWriter writer;
     private final JournalReplay replay;
-    private final Replayer replayer;
+    private final ReplayScheduler scheduler;
 
     private final SegmentCatalogue catalogue;
 
@@ -81,7 +81,7 @@ public final class Failover {
         this.journal = new Journal(directory, clusterId, brokerId, journalThread, environment.clock());
         this.writer = new JournalWriter(journal, reads, environment.clock());
         this.replay = new JournalReplay(reads.store(), reads.trust(), journal, assignments, environment);
-        this.replayer = new Replayer(
+        this.scheduler = new ReplayScheduler(
                 clusterId,
                 journal,
                 replay,
@@ -91,7 +91,7 @@ public final class Failover {
                 this::permission,
                 replayThread,
                 ticker);
-        this.catalogue = catalogue.apply(new WatermarkGuard(journal, writer, locks, replayer::onBehind));
+        this.catalogue = catalogue.apply(new WatermarkGuard(journal, writer, locks, scheduler::onBehind));
         this.nextUpkeep = Deadline.in(Duration.ZERO, ticker);
     }
 
@@ -100,11 +100,11 @@ public final class Failover {
         return catalogue;
     }
 
-    private Replayer.Permission permission() {
+    private ReplayScheduler.Permission permission() {
         if (!mayWrite.getAsBoolean()) {
-            return Replayer.Permission.NONE;
+            return ReplayScheduler.Permission.NONE;
         }
-        return clusterState == ClusterState.READY ? Replayer.Permission.COMMIT : Replayer.Permission.READ;
+        return clusterState == ClusterState.READY ? ReplayScheduler.Permission.COMMIT : ReplayScheduler.Permission.READ;
     }
 
     private void invalidate(PartitionKey key) {
@@ -117,13 +117,13 @@ public final class Failover {
     }
 
     /**
-     * Makes the journal that of a catalogue, and drops what it has of another one. The first call reads its file.
+     * Binds the journal to a catalogue, and drops the entries of any other catalogue. The first call reads its file.
      *
      * @throws IOException if the file cannot be read, or is another broker's
      */
     public void useCatalogue(String catalogueId) throws IOException {
         journal.open(catalogueId);
-        replayer.clear();
+        scheduler.clear();
     }
 
     /** Takes in a poll that has left the broker open, before the database is used. Only the polling thread calls it. */
@@ -132,7 +132,7 @@ public final class Failover {
         clusterState = state;
         locks.adopt(repairLock);
         if (beginsRollback) {
-            replayer.examineSoon(journal.partitionsWith(Kind.UPLOADS));
+            scheduler.examineSoon(journal.partitionsWith(Kind.UPLOADS));
         }
     }
 
@@ -141,7 +141,7 @@ public final class Failover {
      * has lost, and Kafka's own manager would not notice.
      */
     public Optional<String> obstacleToRollback() {
-        if (!replayer.isIdle()) {
+        if (!scheduler.isIdle()) {
             return Optional.of("the comparison of its journal with the catalogue");
         }
         List<PartitionKey> behind = partitionsBehind();
@@ -170,9 +170,9 @@ public final class Failover {
             journal.expire(assignments::isUnassigned);
             journal.file().retry();
             // No read of Kafka's would show that a deletion is lost.
-            replayer.examineSoon(journal.partitionsWith(Kind.DELETIONS));
+            scheduler.examineSoon(journal.partitionsWith(Kind.DELETIONS));
         }
-        replayer.onPoll();
+        scheduler.onPoll();
     }
 
     /** Drops what was read before the database may have failed over. Only the polling thread calls it. */
@@ -184,28 +184,28 @@ public final class Failover {
     /**
      * Returns the highest offset of an epoch once the journal has it.
      *
-     * @throws StoreException if it cannot be journalled; Kafka must not learn it then
+     * @throws StoreException if it cannot be journalled; the answer must not be given then
      */
     public Optional<Long> journalled(PartitionKey key, int epoch, Optional<Long> highestOffset) {
-        highestOffset.ifPresent(offset -> writer.beforeTelling(key, epoch, offset));
+        highestOffset.ifPresent(offset -> writer.beforeAnswering(key, epoch, offset));
         return highestOffset;
     }
 
     /**
      * Returns the segment after which a replica starts its log, once the journal has it. A leader's log never starts so.
      *
-     * @throws StoreException if it cannot be journalled; Kafka must not learn it then
+     * @throws StoreException if it cannot be journalled; the answer must not be given then
      */
     public Optional<SegmentRecord> journalled(PartitionKey key, Optional<SegmentRecord> segment) {
         if (!assignments.isLed(key)) {
-            segment.ifPresent(found -> writer.beforeTelling(key, found));
+            segment.ifPresent(found -> writer.beforeAnswering(key, found));
         }
         return segment;
     }
 
     /** Records one of Kafka's announcements. Both maps have the topic's name for each partition. Never blocks. */
     public void onLeadershipChanges(Map<PartitionKey, String> leaders, Map<PartitionKey, String> followers) {
-        followers.keySet().stream().filter(assignments::isLed).forEach(replayer::onRoleChanged);
+        followers.keySet().stream().filter(assignments::isLed).forEach(scheduler::onRoleChanged);
         assignments.onLeadershipChanges(leaders, followers);
     }
 
@@ -213,7 +213,7 @@ public final class Failover {
     public void onStopPartitions(Set<PartitionKey> partitions) {
         for (PartitionKey key : partitions) {
             assignments.onStopped(key);
-            replayer.onRoleChanged(key);
+            scheduler.onRoleChanged(key);
 
             journal.onStopped(key);
         }
@@ -226,7 +226,7 @@ public final class Failover {
 
     /** Whether Kafka's tasks must leave a partition alone. Those of a follower go on while it is behind. */
     public boolean isQuarantined(PartitionKey key) {
-        return (assignments.isLed(key) && replayer.quarantines().containsKey(key)) || locks.isLocked(key);
+        return (assignments.isLed(key) && scheduler.quarantines().containsKey(key)) || locks.isLocked(key);
     }
 
     /** Returns this broker's partitions that wait for a repair, the most serious cause first. */
@@ -236,7 +236,7 @@ public final class Failover {
                 .filter(assignments::isLed)
                 .forEach(key -> causes.put(key, Quarantine.DAMAGED));
         causes.putAll(locks.all());
-        causes.putAll(replayer.quarantines());
+        causes.putAll(scheduler.quarantines());
         return causes.keySet().stream()
                 .filter(assignments::isAssigned)
                 .map(key -> new QuarantinedPartition(
@@ -257,7 +257,7 @@ public final class Failover {
                 "partitions-behind",
                 "partitions of which the database has lost uploads",
                 () -> partitionsBehind().size());
-        metrics.gauge("changes-written-again-total", "changes of segments that were replayed", replay::changesReplayed);
+        metrics.gauge("replayed-changes-total", "changes of segments that were replayed", replay::changesReplayed);
         metrics.gauge("journal-records", "entries of the journal", journal::size);
         metrics.gauge(
                 "journal-writable",

@@ -61,7 +61,7 @@ final class Journal {
         /** When the catalogue was last seen to have reached the watermark. */
         private volatile long confirmedAtMs;
 
-        /** Whether it had not, the last time. */
+        /** Whether the catalogue was behind the watermark at the last comparison. */
         private volatile boolean isBehind;
 
         private @Nullable Future<?> lastWrite;
@@ -130,7 +130,7 @@ final class Journal {
         }
     }
 
-    /** Synchronized, so that whoever has seen a new watermark also finds its write. */
+    /** Synchronized, so that a thread that has seen a new watermark also finds its write. */
     private synchronized @Nullable Future<?> lastWrite(PartitionKey key) {
         Partition partition = partitions.get(key);
         return partition == null ? null : partition.lastWrite;

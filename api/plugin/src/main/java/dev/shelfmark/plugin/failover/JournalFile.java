@@ -64,7 +64,7 @@ final class JournalFile {
      *
      * @param catalogueId the catalogue that the lines are about
      * @param isDamaged whether a line other than the last could not be read. The last one may be torn: its sync has never
-     *     ended, so Kafka was not told of it
+     *     ended, so it was never acknowledged
      */
     record Content(String catalogueId, List<JournalLine> lines, boolean isDamaged) {}
 

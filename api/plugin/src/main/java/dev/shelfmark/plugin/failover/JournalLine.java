@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
  * An entry as a line of text. It has this form in memory too, where it takes half the heap of its objects.
  *
  * <pre>
- * checksum kind      topic-id partition time-ms  min-version offsets told-at (words of its kind)
+ * checksum kind      topic-id partition time-ms  min-version offsets raised-at (words of its kind)
  * 5e1f03aa UPLOADS   2Yx1o4nJ 7         17983…   0           4:199   17983…  4:99 segment segment …
  * 0c77b2d1 DELETIONS 2Yx1o4nJ 7         17983…   0           -       0       generation first-offset id:state …
  * </pre>
@@ -74,7 +74,7 @@ record JournalLine(Kind kind, long timeMs, String text) {
                         timeMs,
                         mark.minVersion(),
                         encode(mark.offsets()),
-                        mark.toldAtSeconds()));
+                        mark.raisedAtSeconds()));
         String content = join(" ", words);
         return new JournalLine(kind, timeMs, checksum(content) + " " + content);
     }

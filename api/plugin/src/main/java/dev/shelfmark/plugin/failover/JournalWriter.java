@@ -19,15 +19,15 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Journal, sync, then tell. Each method returns once the journal has on disk what Kafka is about to learn. If it throws a
- * {@link StoreException}, Kafka must not learn it. Thread-safe.
+ * Write-ahead logging for the plugin's answers. Each method returns once the journal has the answer's rows on disk. If a method
+ * throws a {@link StoreException}, the answer must not be given. Thread-safe.
  */
 final class JournalWriter {
 
     /** How many rows are taken at the first sight of a partition. A new replica may lead at once, and must replay then. */
     private static final int ROWS_AT_FIRST_SIGHT = 50;
 
-    /** How many rows one entry takes at most, so that a replica that was away for long pushes no others out. */
+    /** How many rows one entry takes at most, so that a replica that was away for long does not evict other partitions' entries. */
     private static final int MAX_ROWS = 1_000;
 
     private final Journal journal;
@@ -41,17 +41,17 @@ final class JournalWriter {
     }
 
     /** Called before Kafka learns that an epoch is tiered up to an offset. */
-    void beforeTelling(PartitionKey key, int epoch, long offset) {
+    void beforeAnswering(PartitionKey key, int epoch, long offset) {
         Watermark current = journal.watermark(key);
         if (!current.covers(epoch, offset)) {
-            journal.append(key, readUploads(key, lastToldUpTo(epoch, current), epoch, offset));
+            journal.append(key, readUploads(key, watermarkUpTo(epoch, current), epoch, offset));
         }
         journal.awaitSync(key);
     }
 
     /** Called before Kafka learns that a segment is in the remote tier. */
-    void beforeTelling(PartitionKey key, SegmentRecord segment) {
-        beforeTelling(key, lastEpochOf(segment), segment.endOffset());
+    void beforeAnswering(PartitionKey key, SegmentRecord segment) {
+        beforeAnswering(key, lastEpochOf(segment), segment.endOffset());
     }
 
     /** Called before Kafka learns that its reports are recorded. */
@@ -68,12 +68,12 @@ final class JournalWriter {
     /** A leader's upload continues its watermark, as a rule, and then no other row lies between. */
     private void journalUpload(PartitionKey key, SegmentRecord upload, PartitionHead head) {
         int epoch = lastEpochOf(upload);
-        Map<Integer, Long> from = lastToldUpTo(epoch, journal.watermark(key));
+        Map<Integer, Long> from = watermarkUpTo(epoch, journal.watermark(key));
         if (upload.holds(offsetOf(from) + 1)) {
             Watermark next = Watermark.of(head.version(), epoch, upload.endOffset(), clock.instant());
             journal.append(key, new JournalEntry.Uploads(next, from, List.of(upload)));
         } else {
-            beforeTelling(key, upload);
+            beforeAnswering(key, upload);
         }
     }
 
@@ -88,20 +88,20 @@ final class JournalWriter {
      * Returns the offset of the watermark from which an epoch continues. Empty if there is none, and if there are several: an
      * unclean election has cut one of them off, and the watermark does not say which.
      */
-    private static Map<Integer, Long> lastToldUpTo(int epoch, Watermark watermark) {
-        Map<Integer, Long> told = watermark.offsets().headMap(epoch, true);
-        return told.size() == 1 ? Map.copyOf(told) : Map.of();
+    private static Map<Integer, Long> watermarkUpTo(int epoch, Watermark watermark) {
+        Map<Integer, Long> candidates = watermark.offsets().headMap(epoch, true);
+        return candidates.size() == 1 ? Map.copyOf(candidates) : Map.of();
     }
 
-    private static long offsetOf(Map<Integer, Long> lastTold) {
-        return lastTold.values().stream().findAny().orElse(-1L);
+    private static long offsetOf(Map<Integer, Long> previous) {
+        return previous.values().stream().findAny().orElse(-1L);
     }
 
     /** Reads the rows between the watermark and an offset. */
-    private JournalEntry.Uploads readUploads(PartitionKey key, Map<Integer, Long> lastTold, int epoch, long offset) {
+    private JournalEntry.Uploads readUploads(PartitionKey key, Map<Integer, Long> previous, int epoch, long offset) {
         // After an unclean election the log continues below the watermark, and that is like a first sight.
-        boolean continues = !lastTold.isEmpty() && offsetOf(lastTold) < offset;
-        long below = continues ? offsetOf(lastTold) : offsetBeforeLatestRows(key, offset);
+        boolean continues = !previous.isEmpty() && offsetOf(previous) < offset;
+        long below = continues ? offsetOf(previous) : offsetBeforeLatestRows(key, offset);
         Map<UUID, SegmentRecord> found = new HashMap<>();
         PartitionHead head =
                 reads.read(key, new Selection.Overlapping(below, offset), row -> found.put(row.segmentId(), row));
@@ -121,7 +121,7 @@ final class JournalWriter {
         return new JournalEntry.Uploads(
                 next,
                 // Without a row at the boundary, retention has deleted all up to there.
-                from.isEmpty() && continues ? lastTold : from,
+                from.isEmpty() && continues ? previous : from,
                 rows.stream()
                         .filter(row -> row.endOffset() > boundary)
                         .sorted(Comparator.comparingLong(SegmentRecord::startOffset))

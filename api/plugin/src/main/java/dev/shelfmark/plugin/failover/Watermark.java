@@ -9,17 +9,17 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * How far this replica's Kafka was told that a partition is tiered. Kafka may have dropped its local copy of all records up
- * to there, so the catalogue must cover them.
+ * The highest tiered offset of a partition that the plugin has acknowledged to this broker. The broker may have dropped its local
+ * copy of all records up to there, so the catalogue must cover them.
  *
- * @param minVersion the first version of the {@linkplain Generations generation} in which Kafka was told
- * @param offsets the last tiered offset of the latest leader epoch that Kafka was told of; empty for none. If an unclean
- *     election has brought an earlier epoch back since, its offset is here too. Unmodifiable
- * @param toldAtSeconds when Kafka was last told, in seconds since 1970, as generations are numbered
+ * @param minVersion the first version of the {@linkplain Generations generation} in which the offset was acknowledged
+ * @param offsets the highest acknowledged offset of the latest leader epoch; empty for none. If an unclean election has brought
+ *     an earlier epoch back since, its offset is here too. Unmodifiable
+ * @param raisedAtSeconds when an offset was last acknowledged, in seconds since 1970, as generations are numbered
  */
-record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long toldAtSeconds) {
+record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long raisedAtSeconds) {
 
-    /** Of a partition about which Kafka was told nothing. Every catalogue has reached it. */
+    /** The watermark of a partition without an acknowledged offset. Every catalogue has reached it. */
     static final Watermark NONE = atVersion(0);
 
     Watermark {
@@ -31,13 +31,13 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long told
         return new Watermark(minVersion, Collections.emptyNavigableMap(), 0);
     }
 
-    /** Returns the watermark of an offset that Kafka is told now, of a partition at this version. */
+    /** Returns the watermark of an offset that is acknowledged now, in a partition at this version. */
     static Watermark of(long version, int epoch, long offset, Instant now) {
         return new Watermark(
                 Generations.firstVersionOf(version), new TreeMap<>(Map.of(epoch, offset)), now.getEpochSecond());
     }
 
-    /** Whether highest offsets are at least as high as the wanted ones, in each epoch of these. */
+    /** Whether, in each epoch of {@code wanted}, the highest offset is at least the wanted offset. */
     static boolean reach(Map<Integer, Long> highestOffsets, Map<Integer, Long> wanted) {
         for (Map.Entry<Integer, Long> offset : wanted.entrySet()) {
             if (highestOffsets.getOrDefault(offset.getKey(), Long.MIN_VALUE) < offset.getValue()) {
@@ -51,24 +51,26 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long told
         return Generations.of(minVersion);
     }
 
-    /** Whether telling Kafka this offset is no news. */
+    /** Whether this offset was acknowledged already. */
     boolean covers(int epoch, long offset) {
         return reach(offsets, Map.of(epoch, offset));
     }
 
     /**
-     * Returns this watermark after Kafka was told another. A later epoch replaces the earlier ones: the catalogue has no hole
+     * Returns the higher of two watermarks. A later epoch replaces the earlier epochs: the catalogue has no hole
      * below it, and after an unclean election an earlier epoch may never reach its old offset again.
      */
-    Watermark raisedTo(Watermark told) {
-        Watermark before = inGenerationOf(told.minVersion);
-        Watermark news = told.inGenerationOf(minVersion);
-        NavigableMap<Integer, Long> merged = new TreeMap<>(news.offsets);
+    Watermark raisedTo(Watermark other) {
+        Watermark before = inGenerationOf(other.minVersion);
+        Watermark added = other.inGenerationOf(minVersion);
+        NavigableMap<Integer, Long> merged = new TreeMap<>(added.offsets);
         if (merged.isEmpty() || before.offsets.ceilingKey(merged.lastKey()) != null) {
             before.offsets.forEach((epoch, offset) -> merged.merge(epoch, offset, Math::max));
         }
         return new Watermark(
-                Math.max(minVersion, told.minVersion), merged, Math.max(before.toldAtSeconds, news.toldAtSeconds));
+                Math.max(minVersion, other.minVersion),
+                merged,
+                Math.max(before.raisedAtSeconds, added.raisedAtSeconds));
     }
 
     private Watermark inGenerationOf(long version) {
@@ -76,8 +78,8 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long told
     }
 
     /**
-     * Whether a repair, or the end of the topic's tiering, has begun a generation since Kafka was told. These may lower offsets
-     * on purpose. One that began earlier does not count: this broker may have gone on uploading through a second primary.
+     * Whether a repair, or the end of the topic's tiering, has begun a generation since the watermark was raised. Both may lower offsets
+     * on purpose. A generation that began earlier does not count: this broker may have gone on uploading through a second primary.
      */
     boolean isVoidAt(long version) {
         return version >= voidingVersion();
@@ -85,11 +87,11 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long told
 
     /** Returns the lowest version at which this watermark is void. */
     long voidingVersion() {
-        return Generations.firstVersion(Math.max(generation(), toldAtSeconds) + 1);
+        return Generations.firstVersion(Math.max(generation(), raisedAtSeconds) + 1);
     }
 
     /**
-     * Whether the catalogue has all that Kafka was told. Otherwise it is <em>behind</em>. Only the watermark's own epochs
+     * Whether the catalogue has all that was acknowledged. Otherwise it is <em>behind</em>. Only the watermark's own epochs
      * count: after an unclean election, another epoch may have higher offsets that are not in this replica's log.
      */
     boolean isReachedBy(PartitionHead head) {

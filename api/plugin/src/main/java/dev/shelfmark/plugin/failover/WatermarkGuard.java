@@ -9,7 +9,7 @@ import dev.shelfmark.store.StoreException;
 
 /**
  * Compares each state of a partition that is about to be used with the partition's {@link Watermark}. While the catalogue is
- * behind, only answers pass that a missing row cannot make wrong. Thread-safe.
+ * behind, the guard refuses every answer that a missing row could make wrong. Thread-safe.
  */
 final class WatermarkGuard implements PartitionGuard {
 

@@ -5,10 +5,10 @@
  * catalogue lacks them, the broker refuses the partition, and replays them when it leads.
  *
  * <ul>
- *   <li>{@code Watermark}: how far Kafka was told that a partition is tiered, and what "behind" means.
- *   <li>{@code JournalWriter}: journal, sync, then tell.
+ *   <li>{@code Watermark}: the highest tiered offset that was acknowledged to Kafka, and what "behind" means.
+ *   <li>{@code JournalWriter}: syncs the journal before each such acknowledgement.
  *   <li>{@code WatermarkGuard}: refuses a partition that is behind.
- *   <li>{@code Replayer}: who replays, and when; it quarantines what stays behind. {@code JournalReplay} makes the commits.
+ *   <li>{@code ReplayScheduler}: who replays, and when; it quarantines what stays behind. {@code JournalReplay} makes the commits.
  *   <li>{@code Journal}: the entries and their bounds. {@code JournalFile} and {@code JournalLine} keep them on disk.
  * </ul>
  *

@@ -26,13 +26,13 @@ final class AdmissionRules {
         /** It is the catalogue that the broker knows. Single partitions may still be behind. */
         record Admit() implements Admission {}
 
-        /** This process stays closed, and says why. It may be a stranger, so no working broker follows it. */
+        /** This process stays closed, and says why. It may not be the registered broker, so the other brokers stay open. */
         record RefuseAlone(Refusal refusal) implements Admission {}
 
-        /** The cluster's own catalogue has lost its id or a state, which no journal has. All of them must stop. */
+        /** The cluster's own catalogue has lost its id or a state, which no journal has. All brokers must close. */
         record CloseCluster(Refusal refusal) implements Admission {}
 
-        /** Another broker refuses the catalogue, and this one follows it. */
+        /** Another broker has closed the cluster, so this broker closes too. */
         record FollowOthers(String reason) implements Admission {}
     }
 
@@ -61,8 +61,9 @@ final class AdmissionRules {
     }
 
     /**
-     * Decides for a process that has started without a checkpoint, and so cannot judge the catalogue. It does not join one
-     * that is disputed. If it came first, it leaves once most brokers dispute the catalogue and have never worked with it.
+     * Decides for a process that has started without a checkpoint, and so cannot judge the catalogue. The process does
+     * not join a catalogue that another broker refuses. If it has joined already, it leaves once most brokers refuse the
+     * catalogue and have never worked with it.
      *
      * @param seen what it has seen since its start, or null
      */
@@ -116,7 +117,8 @@ final class AdmissionRules {
         }
         // Revisions begin again in an accepted catalogue, and in one that is imported again.
         boolean beginsAgain = !isSame && (isAccepted || now.cluster().state() == ClusterState.IMPORTING);
-        // If a lost cutover got further than this broker has seen, it has fenced the topic, and the bridge stops there.
+        // If a lost cutover got further than this broker has seen, the topic has its cutover marker, and the bridge
+        // stops there.
         boolean staysOnTopic = isSame
                 && seen.source() == SourceOfTruth.TOPIC
                 && now.cluster().state().sourceOfTruth() == SourceOfTruth.TOPIC;

@@ -18,7 +18,6 @@ import dev.shelfmark.store.cluster.Refusal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>Is this the catalogue that the broker knows? ({@link AdmissionRules})
- *   <li>Is this process the broker? ({@link DuplicateBrokerGuard})
+ *   <li>Is this process the broker, and not a copy? ({@link IdentityCheck})
  * </ol>
  *
  * <p>Whether the catalogue has lost commits is a question for each partition, and {@link Failover} answers it.
@@ -50,15 +49,11 @@ public final class CatalogueGuard {
     private final Checkpoints checkpoints;
     private final DuplicateBrokerGuard duplicates;
     private final BrokerRecordWriter writer;
-
+    private final IdentityCheck identity;
     private final SilentBrokers silentBrokers;
-    private boolean hasCheckedDisks;
 
     /** The catalogue that the journal is about; null before the first. */
     private @Nullable String journalledCatalogue;
-
-    /** The checkpoint that was found to be an older copy. It stays one, even if a failover lowers the counter again. */
-    private @Nullable CatalogueCheckpoint olderCheckpoint;
 
     private volatile Verdict verdict = new Verdict.Closed("the store has not been reached yet");
 
@@ -84,6 +79,7 @@ public final class CatalogueGuard {
         this.checkpoints = new Checkpoints(broker, environment.stateDirectory(stateDirectory));
         this.duplicates = new DuplicateBrokerGuard(store, broker, failover::hasAssignments, ticker);
         this.writer = new BrokerRecordWriter(store, broker, checkpoints, ticker);
+        this.identity = new IdentityCheck(broker, checkpoints, duplicates);
         this.silentBrokers = new SilentBrokers(ticker);
     }
 
@@ -128,12 +124,15 @@ public final class CatalogueGuard {
         if (!(admission instanceof Admission.Admit)) {
             return refuse(admission, now);
         }
-        Optional<Refusal> notThisBroker = proveIdentity(seen, now);
-        if (notThisBroker.isPresent()) {
-            return refuseAlone(notThisBroker.get(), now);
+        if (!AdmissionRules.isAuthoritative(seen, now)) {
+            useCatalogue(Failover.NO_CATALOGUE);
+            return open(now);
         }
-        useCatalogue(
-                AdmissionRules.isAuthoritative(seen, now) ? now.coordination().catalogueId() : Failover.NO_CATALOGUE);
+        Optional<Refusal> copy = identity.check(seen, now);
+        if (copy.isPresent()) {
+            return refuseAlone(copy.get(), now);
+        }
+        useCatalogue(now.coordination().catalogueId());
         return open(now);
     }
 
@@ -169,13 +168,13 @@ public final class CatalogueGuard {
 
     private Verdict refuseAlone(Refusal refusal, Observation now) {
         trust.revoke();
-        tellOthers(() -> duplicates.publishRefusal(refusal, now));
+        tryToPublish(() -> duplicates.publishRefusal(refusal, now));
         return new Verdict.Closed(refusal.reason());
     }
 
     private Verdict closeCluster(Refusal refusal, Observation now) {
         if (now.coordination().statusOf(broker.brokerId()).closedBecause().isEmpty()) {
-            tellOthers(() -> writeClosure(refusal, now));
+            tryToPublish(() -> writeClosure(refusal, now));
         }
         return new Verdict.Closed(refusal.reason());
     }
@@ -184,82 +183,20 @@ public final class CatalogueGuard {
     private void writeClosure(Refusal refusal, Observation now) {
         CoordinationState coordination = now.coordination();
         if (duplicates.register(checkpoints.directoryId()).isPresent()) {
-            duplicates.publishRefusal(refusal(Refusal.Kind.STRANGER, coordination, refusal.reason()), now);
+            duplicates.publishRefusal(
+                    new Refusal(Refusal.Kind.STRANGER, coordination.catalogueId(), Set.of(), refusal.reason()), now);
         } else if (duplicates.isRegistered()) {
             writer.writeClosure(coordination, refusal);
         }
     }
 
-    /** A refusal stands even if the others cannot learn of it yet. The next poll tries again. */
-    private void tellOthers(Runnable write) {
+    /** A refusal stands even if it cannot be written yet. The next poll tries again. */
+    private void tryToPublish(Runnable write) {
         try {
             write.run();
         } catch (StoreException e) {
             LOG.debug("Cluster {}: this broker's refusal cannot be written yet", broker.clusterId(), e);
         }
-    }
-
-    /** Returns why this process may be a copy of the broker, or may be alone in a copy of the database. */
-    private Optional<Refusal> proveIdentity(@Nullable CatalogueCheckpoint seen, Observation now) {
-        if (!AdmissionRules.isAuthoritative(seen, now)) {
-            return Optional.empty();
-        }
-        CoordinationState coordination = now.coordination();
-        Optional<String> olderDisks = hasCheckedDisks ? Optional.empty() : checkDisks(seen, coordination);
-        if (olderDisks.isPresent()) {
-            return Optional.of(refusal(Refusal.Kind.OLDER_DISKS, coordination, olderDisks.get()));
-        }
-        Optional<String> rival = duplicates.register(checkpoints.directoryId());
-        if (rival.isPresent()) {
-            return Optional.of(refusal(Refusal.Kind.DUPLICATE_BROKER, coordination, rival.get()));
-        }
-        if (seen == null || !seen.isAbout(coordination) || !AdmissionRules.hasOtherAddress(seen, now)) {
-            return Optional.empty();
-        }
-        List<Integer> missing = duplicates.ask(AdmissionRules.brokersToAsk(broker.brokerId(), seen, coordination));
-        if (missing.isEmpty()) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                refusal(
-                        Refusal.Kind.MOVED_ALONE,
-                        coordination,
-                        "this broker was given another database, " + now.address() + " instead of "
-                                + seen.address()
-                                + ", and the brokers " + missing
-                                + " do not answer there. If they use the old one, one of the two"
-                                + " is a copy: configure the same database on all brokers. This broker opens once all of them use it. If they are gone"
-                                + " permanently, run 'shelfmark state forget-broker'. See docs/lifecycle.md#move-the-catalogue"));
-    }
-
-    private Optional<String> checkDisks(@Nullable CatalogueCheckpoint seen, CoordinationState coordination) {
-        int id = broker.brokerId();
-        long stored = coordination.broker(id).counter();
-        if (seen != null && (seen.equals(olderCheckpoint) || AdmissionRules.hasOlderDisks(id, seen, coordination))) {
-            olderCheckpoint = seen;
-            checkpoints.unload();
-            return Optional.of(
-                    "broker " + id + " has committed changes that these disks do not know (its counter is "
-                            + stored + ", and the file " + checkpoints.path() + " says " + seen.counter()
-                            + "): another process runs as broker " + id + " of cluster " + broker.clusterId()
-                            + ", or the disks"
-                            + " are an older copy. If this is a copy for tests, give it a catalogue and a bucket or prefix of its"
-                            + " own (docs/lifecycle.md#copy-a-cluster). If the disks were set back on purpose, remove the file");
-        }
-        if (seen == null && stored > 0) {
-            LOG.warn(
-                    "Cluster {}: the database knows broker {}, but its checkpoint is not in the state directory. That is"
-                            + " normal for new disks. Otherwise check the order of log.dirs, and run 'shelfmark check' with"
-                            + " the brokers and the bucket: this broker may not notice that the database was rolled back",
-                    broker.clusterId(),
-                    id);
-        }
-        hasCheckedDisks = true;
-        return Optional.empty();
-    }
-
-    private static Refusal refusal(Refusal.Kind kind, CoordinationState coordination, String reason) {
-        return new Refusal(kind, coordination.catalogueId(), Set.of(), reason);
     }
 
     private void useCatalogue(String catalogueId) throws UnusableFileException {
@@ -275,6 +212,7 @@ public final class CatalogueGuard {
         journalledCatalogue = catalogueId;
     }
 
+    /** Calls may use the database once the trust is granted, so the checkpoint, the locks and the cache come before it. */
     private Verdict open(Observation now) {
         checkpoints.saveTrusted(now);
         failover.onPoll(now.cluster().state(), now.coordination().repairLock());
@@ -282,8 +220,9 @@ public final class CatalogueGuard {
             failover.onServerChanged();
             trust.grant(now.serverChanges());
         }
+        // Background work needs the trust.
         failover.afterPoll();
-        tellOthers(duplicates::onAdmitted);
+        tryToPublish(duplicates::onAdmitted);
         return new Verdict.Open(now.coordination());
     }
 
@@ -319,11 +258,10 @@ public final class CatalogueGuard {
     /** Takes note of a poll that has failed. The other brokers may not have reached the store either. */
     public void onStoreFailure() {
         duplicates.restartWait();
-
         silentBrokers.reset();
     }
 
-    /** Ends this broker's registration, so that its next process need not ask for this one. */
+    /** Ends this broker's registration, so that its next process may write at once. */
     public void leave() {
         if (mayWrite()) {
             duplicates.leave();
@@ -345,7 +283,7 @@ public final class CatalogueGuard {
         return verdict instanceof Verdict.Open && !trust.isGranted();
     }
 
-    /** Whether another process may be working as this broker, so that this one must not write its heartbeat. */
+    /** Whether another process may be working as this broker, so that this process must not write a heartbeat. */
     public boolean isContested() {
         return duplicates.isContested();
     }

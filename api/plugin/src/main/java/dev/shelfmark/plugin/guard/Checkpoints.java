@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this broker has seen, of the catalogue as a whole, in memory and in a file. If that cannot be written, it warns and
- * remembers until it stops. Only the polling thread calls it.
+ * This broker's {@link CatalogueCheckpoint}, in memory and in a file. If the file cannot be written, the broker warns and
+ * goes on from memory. Only the polling thread calls it.
  */
 final class Checkpoints {
 
@@ -135,7 +135,7 @@ final class Checkpoints {
         return Objects.requireNonNull(seen).counter();
     }
 
-    /** Raises the counter, unless the file cannot be written: with a lower one than the store, it would look like a copy. */
+    /** Raises the counter, unless the file cannot be written: a file with a lower counter than the store looks like a copy. */
     void raiseCounter() {
         CatalogueCheckpoint raised = Objects.requireNonNull(seen).withCounter(counter() + 1);
         write(raised);

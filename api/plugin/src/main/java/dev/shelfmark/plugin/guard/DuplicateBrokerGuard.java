@@ -18,9 +18,12 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Ensures that one process works as this broker, and that the other brokers use the same database. Processes ask each
- * other through their {@link BrokerRegistration}: one that is running removes the question with its next poll. Not
- * thread-safe, except for {@link #isRegistered}.
+ * Ensures that only one process works as this broker, and that the other brokers use the same database.
+ *
+ * <p>Both need a liveness probe, which goes through the database: a process writes a <em>question</em> into a broker's {@link
+ * BrokerRegistration}. If the registered process is running, it answers at its next poll by removing the question.
+ *
+ * <p>Not thread-safe, except for {@link #isRegistered}.
  */
 final class DuplicateBrokerGuard {
 
@@ -51,19 +54,19 @@ final class DuplicateBrokerGuard {
     private boolean hasPublishedRefusal;
     private volatile boolean isRegistered;
 
-    /** What this process knows of another one with the same broker id. */
+    /** What this process knows of a rival: another process with the same broker id. */
     private enum Rivalry {
-        /** None has answered. */
+        /** No rival has answered. */
         NONE,
 
         /**
-         * One answered before Kafka had accepted this process, which may be its replacement. Kafka accepts a replacement
-         * only after the old process has stopped, so it asks again then.
+         * A rival answered before Kafka had accepted this process, which may be its replacement. Kafka accepts a replacement
+         * only after the old process has stopped, so this process asks again then.
          */
         UNTIL_ACCEPTED,
 
         /**
-         * One answered although Kafka has accepted this process, so the two belong to different clusters. This one stays
+         * A rival answered although Kafka has accepted this process, so the two belong to different clusters. This process stays
          * out permanently, or a copy for tests would take over as soon as the original restarts.
          */
         PERMANENT
@@ -84,7 +87,7 @@ final class DuplicateBrokerGuard {
         return isRegistered;
     }
 
-    /** Whether another process may be working as this broker, so that this one must not speak for it. */
+    /** Whether another process may be working as this broker, so that this process must not write in its name. */
     boolean isContested() {
         return isAsking || rivalry != Rivalry.NONE;
     }
@@ -96,12 +99,12 @@ final class DuplicateBrokerGuard {
     }
 
     /**
-     * Registers this process, asks whether the registered one is still running, or answers such a question.
+     * Registers this process, asks whether the registered process is still running, or answers such a question.
      *
-     * <p>The place is free if the last process has stopped, or leaves a question unanswered for two polls. If it answers
+     * <p>The registration is free if the last process has stopped, or leaves a question unanswered for two polls. If it answers
      * twice, it is a rival. So this takes several polls, and {@link #isRegistered} says whether it has succeeded.
      *
-     * @return why a rival keeps the place; empty while none is known
+     * @return why a rival keeps the registration; empty while no rival is known
      */
     Optional<String> register(String directoryId) {
         boolean mayTry =
@@ -109,7 +112,7 @@ final class DuplicateBrokerGuard {
         if (mayTry) {
             boolean isUnanswered = isAsking && registration.isAsked();
             if (!registration.isRunning() || isOwn() || (isUnanswered && answerDeadline.passed())) {
-                takePlace(directoryId);
+                takeRegistration(directoryId);
             } else if (!isUnanswered) {
                 onRivalRegistered();
             }
@@ -132,7 +135,7 @@ final class DuplicateBrokerGuard {
         return registration.process().equals(broker.process());
     }
 
-    private void takePlace(String directoryId) {
+    private void takeRegistration(String directoryId) {
         BrokerRegistration own = BrokerRegistration.running(broker.process(), directoryId);
         write(own.withRefusal(registration.refusal()));
         isAsking = false;
@@ -190,8 +193,8 @@ final class DuplicateBrokerGuard {
     }
 
     /**
-     * Withdraws this process's refusal, now that it uses the catalogue. If another process with its id blames the
-     * catalogue, that one is a stranger, and the command must not close the cluster for it.
+     * Withdraws this process's refusal, now that it uses the catalogue. If another process with its id refuses the
+     * catalogue, marks that refusal as one of an unregistered process, so that the command does not close the cluster for it.
      */
     void onAdmitted() {
         ProcessRefusal notice = registration.refusal();
@@ -222,7 +225,7 @@ final class DuplicateBrokerGuard {
         return missing;
     }
 
-    /** Gives this broker's place back, so that the next process need not ask. */
+    /** Releases the registration, so that the next process need not ask. */
     void leave() {
         if (isRegistered) {
             isRegistered = false;

@@ -36,7 +36,7 @@ public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String
         /** The broker was given another database, and not all other brokers are there. */
         MOVED_ALONE,
 
-        /** A process blamed the catalogue while the real broker of that id was working with it. */
+        /** An unregistered process has refused the catalogue, while the registered broker with its id was using it. */
         STRANGER;
 
         /** Whether the catalogue is at fault if the process is the broker that it claims to be. */

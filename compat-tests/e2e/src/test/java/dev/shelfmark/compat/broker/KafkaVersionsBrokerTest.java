@@ -6,7 +6,9 @@ import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.compat.harness.WriteFault;
 import dev.shelfmark.compat.remote.StoragePoint;
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.broker.BrokerThread;
+import dev.shelfmark.plugin.broker.LocalLogs;
 import dev.shelfmark.servers.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +19,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -60,8 +61,15 @@ final class KafkaVersionsBrokerTest {
                 ledger.verify();
                 tierMore(topic, ledger);
 
-                cluster.restart(broker);
+                TieredTopic both = inBothTiers(cluster, spec);
+                broker.stop();
+                assertFilesAreUnderstood(broker, topic);
+                catalogue.stop();
+                broker.start();
+                cluster.awaitUp(broker);
+                catalogue.resume();
                 ledger.verify();
+                assertNothingCountsTwice(both);
                 tierMore(topic, ledger);
 
                 ledger.commit(60).abort(70).write(200);
@@ -81,36 +89,35 @@ final class KafkaVersionsBrokerTest {
         }
     }
 
-    /** Before 4.4, Kafka counts segments that are in both tiers twice until it begins to copy (KAFKA-20732). */
-    @Test
-    void retentionBySizeDeletesNothingExtraAfterAStartDuringAnOutage() {
-        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
-                TestCluster cluster = TestCluster.builder()
-                        .kafka(release("4.3.1"))
-                        .catalogue(catalogue.brokerProperties())
-                        .startAfter(catalogue::register)) {
-            TieredTopic topic = cluster.create(TopicSpec.named("limited", 1)
-                    .with("local.retention.bytes", "-2")
-                    .with("local.retention.ms", "-2"));
-            try (Ledger ledger = new Ledger(topic, 0)) {
-                ledger.write(600);
-                topic.await(0, "tiered", now -> now.latestTiered() > 500);
-                int segments = topic.remoteSegments(0).size();
-                topic.configure("retention.bytes", Integer.toString(segments * TopicSpec.SEGMENT_BYTES * 3 / 2));
-                topic.configure("remote.log.copy.disable", "true");
-
-                catalogue.stop();
-                cluster.restart(cluster.broker(1));
-                catalogue.resume();
-
-                SingleBroker.stays(
-                        "the log start",
-                        () -> assertThat(topic.offsets(0).start()).isZero());
-                topic.configure("remote.log.copy.disable", "false");
-                topic.configure("retention.bytes", Integer.toString(segments * TopicSpec.SEGMENT_BYTES / 2));
-                topic.await(0, "shortened", now -> now.start() > 0);
-            }
+    /** Returns a topic whose segments are in both tiers, and which exceeds its limit only if they count twice. */
+    private static TieredTopic inBothTiers(TestCluster cluster, TopicSpec spec) {
+        TieredTopic topic = cluster.create(new TopicSpec("both", spec.replicas(), spec.config())
+                .with("local.retention.bytes", "-2")
+                .with("local.retention.ms", "-2"));
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            ledger.write(600);
         }
+        TwoBrokers.eventually(
+                "all closed segments to be tiered",
+                () -> assertThat(topic.remoteSegments(0))
+                        .hasSize(cluster.broker(1)
+                                        .baseOffsets(topic.partition(0))
+                                        .size()
+                                - 1));
+        int bytes = topic.remoteSegments(0).size() * TopicSpec.SEGMENT_BYTES;
+        topic.configure("retention.bytes", Integer.toString(bytes * 3 / 2));
+        topic.configure("remote.log.copy.disable", "true");
+        return topic;
+    }
+
+    /** Before 4.4, a new leader counts segments that are in both tiers twice until it begins to copy (KAFKA-20732). */
+    private static void assertNothingCountsTwice(TieredTopic topic) {
+        SingleBroker.stays(
+                "the log start", () -> assertThat(topic.offsets(0).start()).isZero());
+        int bytes = topic.remoteSegments(0).size() * TopicSpec.SEGMENT_BYTES;
+        topic.configure("remote.log.copy.disable", "false");
+        topic.configure("retention.bytes", Integer.toString(bytes / 2));
+        topic.await(0, "shortened", now -> now.start() > 0);
     }
 
     static TopicSpec suiting(String version, TopicSpec spec) {
@@ -172,6 +179,15 @@ final class KafkaVersionsBrokerTest {
 
         topic.configure("retention.bytes", "1");
         topic.await(0, "shortened again", now -> now.start() > logStart);
+    }
+
+    private static void assertFilesAreUnderstood(Broker broker, TieredTopic topic) throws IOException {
+        long firstLocalOffset = broker.baseOffsets(topic.partition(0)).get(0);
+        assertThat(LocalLogs.tiered(broker.data())).singleElement().satisfies(log -> {
+            assertThat(log.topicId()).isEqualTo(KafkaMapping.uuid(topic.id()));
+            assertThat(log.lastRemoteOffset()).isEqualTo(firstLocalOffset - 1);
+            assertThat(log.epoch()).isPresent();
+        });
     }
 
     /** A single broker starts no thread for followers' polls. */

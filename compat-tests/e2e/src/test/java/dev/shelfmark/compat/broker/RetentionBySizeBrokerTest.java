@@ -7,6 +7,7 @@ import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.compat.remote.StoragePoint;
+import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import java.util.ArrayList;
@@ -92,6 +93,10 @@ final class RetentionBySizeBrokerTest {
                 () -> assertThat(
                                 topic.cluster().broker(2).logLines("Incremented log start offset to " + logStart + " "))
                         .anyMatch(line -> line.contains(topic.partition(0).toString())));
+
+        assertThat(topic.cluster().broker(2).threadNames())
+                .map(BrokerThread::named)
+                .contains(BrokerThread.FOLLOWER);
 
         topic.lead(0, 2, List.of(2, 1));
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Background load: a producer writes small batches, and a consumer repeatedly reads both tiers from offset 0. Records
  * any error, such as a gap or an offset out of range.
  */
-final class Traffic implements AutoCloseable {
+public final class Traffic implements AutoCloseable {
 
     private static final Duration POLL = Duration.ofMillis(500);
     private static final int AT_A_TIME = 30;
@@ -35,7 +35,7 @@ final class Traffic implements AutoCloseable {
     private final AtomicInteger readings = new AtomicInteger();
 
     /** Starts on a topic's only partition. Set {@code reading} only if retention keeps offset 0. */
-    Traffic(TieredTopic topic, boolean reading) {
+    public Traffic(TieredTopic topic, boolean reading) {
         this.topic = topic;
         this.ledger = new Ledger(topic, 0);
         this.reading = reading;
@@ -97,19 +97,19 @@ final class Traffic implements AutoCloseable {
     }
 
     /** Fails if the producer or the consumer has failed. */
-    void check() {
+    public void check() {
         Optional.ofNullable(failure.get()).ifPresent(e -> {
             throw new AssertionError("the traffic of " + topic + " met a failure", e);
         });
     }
 
     /** How many times the consumer has read the whole partition. */
-    int readings() {
+    public int readings() {
         return readings.get();
     }
 
     /** Stops the producer and the consumer, and fails if either has failed. */
-    Ledger stop() {
+    public Ledger stop() {
         end();
         check();
         return ledger;

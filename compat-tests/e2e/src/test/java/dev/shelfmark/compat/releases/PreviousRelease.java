@@ -2,6 +2,8 @@ package dev.shelfmark.compat.releases;
 
 import dev.shelfmark.compat.broker.Checkout;
 import dev.shelfmark.compat.broker.FileTrees;
+import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
+import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.servers.ChildProcess;
 import java.io.IOException;
 import java.net.URL;
@@ -26,13 +28,37 @@ final class PreviousRelease {
 
     /** Returns a class loader that has the release's jars for a store, and shares only a broker's classes with the test. */
     static URLClassLoader load(String store) throws IOException {
-        build();
-        Path directory = SOURCES.resolve(store + "-store/target/shelfmark-" + store + "-" + VERSION);
+        Path directory = pluginDirectory(store);
         List<URL> jars = new ArrayList<>();
         for (String name : FileTrees.names(directory)) {
             jars.add(directory.resolve(name).toUri().toURL());
         }
         return new URLClassLoader(jars.toArray(URL[]::new), new BrokersClasses());
+    }
+
+    /** Returns the directory of the release's jars for a store. */
+    static Path pluginDirectory(String store) throws IOException {
+        build();
+        return SOURCES.resolve(store + "-store/target/shelfmark-" + store + "-" + VERSION);
+    }
+
+    /** Returns a catalogue that the release has written, with one more cluster. */
+    static CatalogueServer catalogue(String store, String clusterId, Path scratch) throws Exception {
+        Path recording = Releases.DIRECTORY.resolve(VERSION).resolve(store);
+        CatalogueServer catalogue = UpgradeTest.emptyServer(recording, scratch);
+        Dumps.load(recording, catalogue);
+        if (catalogue instanceof JdbcCatalogue postgres) {
+            // The recording has no privileges.
+            String role = catalogue.brokerSettings().get("jdbc.user");
+            postgres.server()
+                    .execute(
+                            JdbcCatalogue.DATABASE,
+                            "grant usage on schema shelfmark to " + role
+                                    + "; grant select, insert, update, delete on all tables in schema shelfmark to "
+                                    + role);
+        }
+        catalogue.register(clusterId);
+        return catalogue;
     }
 
     /** Creates a plugin that is not configured yet. */

@@ -207,20 +207,7 @@ class RollingUpgradeTest {
     }
 
     private CatalogueServer releasedCatalogue(String store) throws Exception {
-        Path recording = Releases.DIRECTORY.resolve(PreviousRelease.VERSION).resolve(store);
-        CatalogueServer catalogue = closeLater(UpgradeTest.emptyServer(recording, scratch));
-        Dumps.load(recording, catalogue);
-        if (catalogue instanceof JdbcCatalogue postgres) {
-            // The recording has no privileges.
-            String role = catalogue.brokerSettings().get("jdbc.user");
-            postgres.server()
-                    .execute(
-                            JdbcCatalogue.DATABASE,
-                            "grant usage on schema shelfmark to " + role
-                                    + "; grant select, insert, update, delete on all tables in schema shelfmark to "
-                                    + role);
-        }
-        catalogue.register(CLUSTER);
+        CatalogueServer catalogue = closeLater(PreviousRelease.catalogue(store, CLUSTER, scratch));
         ShelfmarkCommand unused = ShelfmarkCommand.in(scratch, catalogue.ownerSettings(), "");
         return catalogue;
     }

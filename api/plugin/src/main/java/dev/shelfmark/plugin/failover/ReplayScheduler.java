@@ -26,21 +26,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides what is replayed, and does it on a thread of its own.
+ * Decides which partitions {@link JournalReplay} replays, runs it on one thread, and quarantines what stays behind.
  *
  * <ul>
  *   <li>Only the leader replays uploads. A follower would race with a leader that uploads the same offsets again, and
  *       retention would count both copies.
- *   <li>Whoever has deleted a whole partition replays that, because nobody else knows of it.
- *   <li>A leader that stays behind quarantines the partition, until a repair or another leader ends that. So does a
- *       follower that has seen a generation that is lost, because no upload brings that back.
+ *   <li>The broker that has deleted a whole partition replays the deletion, because no other journal has it.
+ *   <li>A leader that stays behind quarantines the partition, until a repair or a leader change. So does a
+ *       follower that has seen a lost generation, because no upload brings a generation back.
  * </ul>
  *
  * <p>Thread-safe.
  */
-final class Replayer {
+final class ReplayScheduler {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Replayer.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ReplayScheduler.class);
 
     /** How long one poll's review of quarantined and locked partitions may take. The next poll continues it. */
     private static final Duration REVIEW_TIME = Duration.ofSeconds(1);
@@ -55,7 +55,7 @@ final class Replayer {
     private final Executor thread;
     private final Ticker ticker;
 
-    /** The partitions that are looked at as soon as possible. */
+    /** The partitions to examine as soon as possible. */
     private final Set<PartitionKey> due = new ConcurrentSkipListSet<>(Failover.KEY_ORDER);
 
     private final Map<PartitionKey, Quarantine> quarantines = new ConcurrentHashMap<>();
@@ -77,7 +77,7 @@ final class Replayer {
     }
 
     /** @param onReplayed called after a replay has changed a partition */
-    Replayer(
+    ReplayScheduler(
             String clusterId,
             Journal journal,
             JournalReplay replay,
@@ -100,7 +100,7 @@ final class Replayer {
 
     /** Takes note of a partition that a read has found behind. Returns whether a replay follows. */
     boolean onBehind(PartitionKey key, Watermark watermark, PartitionHead head) {
-        if (!mustAct(key, watermark, head) || quarantines.containsKey(key)) {
+        if (!isResponsible(key, watermark, head) || quarantines.containsKey(key)) {
             return false;
         }
         if (due.add(key)) {
@@ -109,8 +109,8 @@ final class Replayer {
         return assignments.isLed(key);
     }
 
-    /** Whether waiting for a leader would not help this broker with a partition that is behind. */
-    private boolean mustAct(PartitionKey key, Watermark watermark, PartitionHead head) {
+    /** Whether this broker must replay or quarantine a partition that is behind. Other followers wait for the leader. */
+    private boolean isResponsible(PartitionKey key, Watermark watermark, PartitionHead head) {
         return assignments.isLed(key) || (assignments.isAssigned(key) && head.version() < watermark.minVersion());
     }
 
@@ -191,7 +191,8 @@ final class Replayer {
         try {
             PartitionHead found = replay.readHead(key);
             if (!locks.isLockedAt(key, found)) {
-                conclude(key, watermark, found, allowed == Permission.COMMIT ? replay(key, watermark, found) : found);
+                recordOutcome(
+                        key, watermark, found, allowed == Permission.COMMIT ? replay(key, watermark, found) : found);
             }
         } catch (StoreException.Corrupt | StoreException.Unsupported | StoreException.PartialCommit damaged) {
             quarantine(key, watermark.voidingVersion(), String.valueOf(damaged.getMessage()));
@@ -207,7 +208,7 @@ final class Replayer {
         return assignments.isLed(key) ? replay.replayUploads(key, watermark, head) : head;
     }
 
-    private void conclude(PartitionKey key, Watermark watermark, PartitionHead found, PartitionHead head) {
+    private void recordOutcome(PartitionKey key, Watermark watermark, PartitionHead found, PartitionHead head) {
         if (head.version() != found.version()) {
             onReplayed.accept(key);
             LOG.info(
@@ -221,7 +222,7 @@ final class Replayer {
             journal.onReached(key);
         } else {
             journal.onBehind(key);
-            if (mustAct(key, watermark, head)) {
+            if (isResponsible(key, watermark, head)) {
                 quarantine(
                         key,
                         Math.max(watermark.voidingVersion(), Generations.firstVersionAfter(head.version())),

@@ -1,0 +1,99 @@
+package dev.shelfmark.plugin.guard;
+
+import dev.shelfmark.store.cluster.CoordinationState;
+import dev.shelfmark.store.cluster.Refusal;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps copies out of production. A copy of a broker has the same cluster id and broker id as the original, and a copy of the
+ * database has the same catalogue id. Only the polling thread calls it.
+ */
+final class IdentityCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(IdentityCheck.class);
+
+    private final BrokerIdentity broker;
+    private final Checkpoints checkpoints;
+    private final DuplicateBrokerGuard duplicates;
+    private boolean hasCheckedDisks;
+
+    /** The checkpoint that was found to be an older copy. It stays refused, even if a failover lowers the counter again. */
+    private @Nullable CatalogueCheckpoint olderCheckpoint;
+
+    IdentityCheck(BrokerIdentity broker, Checkpoints checkpoints, DuplicateBrokerGuard duplicates) {
+        this.broker = broker;
+        this.checkpoints = checkpoints;
+        this.duplicates = duplicates;
+    }
+
+    /**
+     * Returns why this process must stay closed; empty if it may open. The disks come first, because the second check registers
+     * the process as the broker.
+     */
+    Optional<Refusal> check(@Nullable CatalogueCheckpoint seen, Observation now) {
+        return olderDisks(seen, now).or(() -> duplicateBroker(now)).or(() -> aloneAtNewAddress(seen, now));
+    }
+
+    /** Checked only until it has passed once: afterwards this process raises the counter itself. */
+    private Optional<Refusal> olderDisks(@Nullable CatalogueCheckpoint seen, Observation now) {
+        if (hasCheckedDisks) {
+            return Optional.empty();
+        }
+        CoordinationState coordination = now.coordination();
+        int id = broker.brokerId();
+        long stored = coordination.broker(id).counter();
+        if (seen != null && (seen.equals(olderCheckpoint) || AdmissionRules.hasOlderDisks(id, seen, coordination))) {
+            olderCheckpoint = seen;
+            checkpoints.unload();
+            String reason = "broker " + id + " has committed changes that these disks do not know (its counter is "
+                    + stored + ", and the file " + checkpoints.path() + " says " + seen.counter() + "): another"
+                    + " process runs as broker " + id + " of cluster " + broker.clusterId() + ", or the disks are an"
+                    + " older copy. If this is a copy for tests, give it a catalogue and a bucket or prefix of its own"
+                    + " (docs/lifecycle.md#copy-a-cluster). If the disks were set back on purpose, remove the file";
+            return Optional.of(refusal(Refusal.Kind.OLDER_DISKS, now, reason));
+        }
+        if (seen == null && stored > 0) {
+            LOG.warn(
+                    "Cluster {}: the database knows broker {}, but its checkpoint is not in the state directory. That is"
+                            + " normal for new disks. Otherwise check the order of log.dirs, and run 'shelfmark check' with"
+                            + " the brokers and the bucket: this broker may not notice that the database was rolled back",
+                    broker.clusterId(),
+                    id);
+        }
+        hasCheckedDisks = true;
+        return Optional.empty();
+    }
+
+    private Optional<Refusal> duplicateBroker(Observation now) {
+        return duplicates
+                .register(checkpoints.directoryId())
+                .map(reason -> refusal(Refusal.Kind.DUPLICATE_BROKER, now, reason));
+    }
+
+    /** A new address may lead to a copy of the database, unless the other brokers answer there too. */
+    private Optional<Refusal> aloneAtNewAddress(@Nullable CatalogueCheckpoint seen, Observation now) {
+        if (seen == null || !seen.isAbout(now.coordination()) || !AdmissionRules.hasOtherAddress(seen, now)) {
+            return Optional.empty();
+        }
+        List<Integer> missing =
+                duplicates.ask(AdmissionRules.brokersToAsk(broker.brokerId(), seen, now.coordination()));
+        if (missing.isEmpty()) {
+            return Optional.empty();
+        }
+        String reason = "this broker was given another database, " + now.address() + " instead of " + seen.address()
+                + ", and the brokers " + missing + " do not answer there. If they use the old database, one of the two"
+                + " is a copy: configure the same database on all brokers. This broker opens once all of them use it."
+                + " If they are gone permanently, run 'shelfmark state forget-broker'. See"
+                + " docs/lifecycle.md#move-the-catalogue";
+        return Optional.of(refusal(Refusal.Kind.MOVED_ALONE, now, reason));
+    }
+
+    private static Refusal refusal(Refusal.Kind kind, Observation now, String reason) {
+        return new Refusal(kind, now.coordination().catalogueId(), Set.of(), reason);
+    }
+}
