@@ -16,7 +16,7 @@ final class LoggedMessagesTest {
     @Test
     void quotesMatchThePluginsMessages() {
         String code = Pages.sources().stream()
-                .filter(file -> Pages.ROOT.relativize(file).toString().matches("(api|\\w+-store)/src/main/.*"))
+                .filter(file -> Pages.ROOT.relativize(file).toString().matches("(api/\\w+|\\w+-store)/src/main/.*"))
                 .map(file -> Pages.read(file).replaceAll("\"\\s*\\+\\s*\"", ""))
                 .collect(Collectors.joining());
         String page = Pages.read(Pages.ROOT.resolve("docs/troubleshooting.md"));

@@ -33,9 +33,8 @@ final class Pages {
 
     /** Every Java file of every module's {@code src}, tests included. */
     static List<Path> sources() {
-        try (Stream<Path> products = Files.list(ROOT);
-                Stream<Path> tests = Files.list(ROOT.resolve("compat-tests"))) {
-            return Stream.concat(products, tests)
+        try (Stream<Path> directories = Files.walk(ROOT, 2)) {
+            return directories
                     .filter(module -> Files.isDirectory(module.resolve("src")))
                     .flatMap(module -> files(ROOT.relativize(module) + "/src", ".java").stream())
                     .toList();
