@@ -3,7 +3,7 @@ package dev.shelfmark.compat.releases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.Checkout;
-import dev.shelfmark.plugin.config.RlmmConfig;
+import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.tool.Shelfmark;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import java.io.IOException;
