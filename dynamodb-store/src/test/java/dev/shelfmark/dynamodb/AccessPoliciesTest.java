@@ -18,7 +18,7 @@ final class AccessPoliciesTest {
     private static final String WRITE = "shelfmark.docs.write";
 
     @Test
-    void thePageShowsTheOwners() throws IOException {
+    void theDocumentedPolicyMatchesTheOwnersPolicy() throws IOException {
         String page = Files.readString(PAGE);
         int begin = page.indexOf(BEGIN) + BEGIN.length();
         int end = page.indexOf(END);
@@ -38,7 +38,7 @@ final class AccessPoliciesTest {
     }
 
     @Test
-    void aBrokerWritesInTransactionsOnlyAndNeverTouchesTheTable() {
+    void aBrokerWritesOnlyInTransactionsAndCannotAlterTheTable() {
         String policy = AccessPolicy.BROKER.json(TABLE);
         assertThat(policy).doesNotContain("CreateTable", "UpdateTable", "DeleteItem", "Scan");
         String write = policy.substring(policy.indexOf("dynamodb:PutItem"));
@@ -47,7 +47,7 @@ final class AccessPoliciesTest {
     }
 
     @Test
-    void onlyTheOwnerWritesAFence() {
+    void onlyTheOwnerWritesTheRepairLock() {
         assertThat(AccessPolicy.BROKER.json(TABLE))
                 .contains("StringNotEquals\": {\"dynamodb:Attributes\": [\"fencePartitions\", \"lockRevision\"]}");
         assertThat(AccessPolicy.OWNER.json(TABLE)).doesNotContain("fence");

@@ -118,7 +118,7 @@ final class DynamoDbAdministrationTest {
 
     /** DynamoDB refuses to enable what is enabled already, also if that was done by an attempt without an answer. */
     @Test
-    void aSettingWhoseAnswerWasLostIsEnabled() {
+    void aSettingIsEnabledDespiteALostResponse() {
         ScriptedAnswers answers = new ScriptedAnswers();
         answers.fail("UpdateTimeToLive", 500, "InternalServerError");
         answers.fail("UpdateTimeToLive", 400, "ValidationException");
@@ -327,7 +327,7 @@ final class DynamoDbAdministrationTest {
     }
 
     @Test
-    void itemsThatAnUpgradeLeftAsTextsKeepTheirMeaning() {
+    void legacyTextItemsKeepTheirMeaningAfterAnUpgrade() {
         String table = newTable();
         dynamoDb.administration(Map.of(DynamoDbStoreConfig.TABLE, table)).migrate();
         CatalogueStore store =
@@ -371,7 +371,7 @@ final class DynamoDbAdministrationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"GetItem", "BatchGetItem", "Query", "TransactWriteItems"})
-    void aMissingRightIsFoundByVerifying(String operation) {
+    void verifyDetectsAMissingPermission(String operation) {
         String table = newTable();
         dynamoDb.administration(Map.of(DynamoDbStoreConfig.TABLE, table)).migrate();
         ScriptedAnswers answers = new ScriptedAnswers();

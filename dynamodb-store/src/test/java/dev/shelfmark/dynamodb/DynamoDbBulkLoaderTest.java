@@ -72,7 +72,7 @@ final class DynamoDbBulkLoaderTest {
     }
 
     @Test
-    void oneHolderAtATime() {
+    void aClaimHasOneHolderAtATime() {
         BulkLoader first = claim("first", TERM);
         LoadClaim.Held held =
                 (LoadClaim.Held) administration.claimLoad(clusterId, ClusterState.IMPORTING, "second", TERM);
@@ -102,7 +102,7 @@ final class DynamoDbBulkLoaderTest {
     }
 
     @Test
-    void aClaimIsForOneState() {
+    void aClaimIsValidForOneClusterState() {
         put(ClusterState.DRAINING_TO_READY, 2);
         try (BulkLoader late = claim("anna", TERM)) {
             assertThat(late.renew()).isEqualTo(LoadResult.NOT_IMPORTING);
@@ -288,7 +288,7 @@ final class DynamoDbBulkLoaderTest {
 
     /** Checks the items in the table. {@link dev.shelfmark.compat.store.LoadingContract} checks the behaviour. */
     @Test
-    void progressThatACheckpointCoversIsDeletedBeforeTheNext() {
+    void checkpointedProgressIsDeletedBeforeTheNextCheckpoint() {
         BulkLoader loader = claim("anna", TERM);
         PartitionKey key = partition();
         for (int round = 1; round <= 12; round++) {
@@ -307,7 +307,7 @@ final class DynamoDbBulkLoaderTest {
     }
 
     @Test
-    void aLoadWhoseAnswerIsLostIsAppliedOnce() {
+    void aLoadWhoseResponseIsLostIsAppliedOnce() {
         BulkLoader loader = claim("anna", TERM);
         PartitionKey key = partition();
         answers.fail("TransactWriteItems", 500, "InternalServerError");

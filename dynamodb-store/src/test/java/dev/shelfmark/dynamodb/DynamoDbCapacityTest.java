@@ -42,7 +42,7 @@ final class DynamoDbCapacityTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void unitsOfASegmentsLife(boolean keepsHistory) {
+    void aSegmentsLifecycleConsumesTheExpectedUnits(boolean keepsHistory) {
         StoreContext context = dynamoDb.context(meter, Map.of());
         CatalogueStore store = dynamoDb.store(
                 keepsHistory
@@ -120,7 +120,7 @@ final class DynamoDbCapacityTest {
     }
 
     @Test
-    void unitsOfReads() {
+    void readsConsumeTheExpectedUnits() {
         PartitionKey key = Commits.partition();
         fill(key, 96);
         meter.take();

@@ -139,7 +139,7 @@ final class DynamoDbFailuresTest {
 
     /** AWS counts an item's copies in local indexes towards its 400 KB, and a finished segment has the most. */
     @Test
-    void aSegmentThatCouldNotBeFinishedIsRefusedBeforeItsUpload() {
+    void aSegmentTooLargeToFinishIsRefusedBeforeItsUpload() {
         assertThatThrownBy(() -> store.commit(key, withMetadata(SegmentState.COPY_SEGMENT_STARTED, 82_000)))
                 .isInstanceOf(StoreException.Unsupported.class)
                 .hasMessageContainingAll("82000 bytes of custom metadata", "400 KB");
@@ -169,7 +169,7 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
-    void appliedWithoutAnAnswerIsCommittedOnce() {
+    void aCommitWhoseResponseIsLostIsAppliedOnce() {
         answers.fail("TransactWriteItems", 500, "InternalServerError");
 
         assertThat(store.commit(key, first)).isEqualTo(COMMITTED);
@@ -214,7 +214,7 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
-    void throttledAfterAnUnclearAttemptIsStillUnknown() {
+    void accessDeniedAfterAnUnknownOutcomeStaysUnknown() {
         answers.fail("TransactWriteItems", 500, "InternalServerError");
         answers.fail("TransactWriteItems", 400, "AccessDeniedException");
 
@@ -223,7 +223,7 @@ final class DynamoDbFailuresTest {
 
     /** If the server ignores the token, the retry's condition fails because the first attempt was applied. */
     @Test
-    void ownFirstAttemptIsRecognisedWithoutTheToken() {
+    void aRetryRecognisesItsFirstAttemptWithoutTheToken() {
         store = store(answers, new TokenDropper());
         answers.fail("TransactWriteItems", 500, "InternalServerError");
 
@@ -232,7 +232,7 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
-    void anotherCommitOnTopOfAnUnclearAttemptIsUnknown() {
+    void anotherCommitAfterAnUnknownOutcomeLeavesItUnknown() {
         store = store(answers, new TokenDropper());
         CatalogueStore other = dynamoDb.store(StoreListener.NONE);
         answers.fail("TransactWriteItems", 500, "InternalServerError");
@@ -242,7 +242,7 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
-    void conflictAfterAnAttemptThatNeverWasAppliedIsAConflict() {
+    void aConflictAfterAnUnappliedAttemptIsAConflict() {
         assertThat(store.commit(key, first)).isEqualTo(COMMITTED);
         answers.cancel("TransactionConflict", "None", "None");
 
@@ -257,7 +257,7 @@ final class DynamoDbFailuresTest {
         "400, MissingAuthenticationTokenException",
         "403, SomethingElse"
     })
-    void refusalsAreAccessDenied(int status, String code) {
+    void authorizationErrorsAreAccessDenied(int status, String code) {
         answers.fail("GetItem", status, code);
 
         assertThatThrownBy(() -> version(store, key))
@@ -280,7 +280,7 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
-    void aSignatureThatHasExpiredByTheServersClockIsMadeAgain() {
+    void anExpiredSignatureIsRenewedWithTheServersClock() {
         answers.fail("GetItem", 400, "InvalidSignatureException");
         assertThatThrownBy(() -> version(store, key)).hasMessageContaining("check the credentials");
 
@@ -308,7 +308,7 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
-    void interruptedIsUnavailableAndKeepsTheFlag() {
+    void anInterruptedCallIsUnavailableAndKeepsTheFlag() {
         Thread.currentThread().interrupt();
         try {
             assertThatThrownBy(() -> version(store, key)).isInstanceOf(StoreException.Unavailable.class);
@@ -318,7 +318,7 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
-    void closedIsUnavailable() {
+    void aClosedStoreIsUnavailable() {
         store.close();
         store.close();
 
@@ -348,7 +348,7 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
-    void tooLargeIsUnsupported() {
+    void anOversizedItemIsUnsupported() {
         PartitionHead head = first.head();
         PartitionCommit huge = new PartitionCommit(
                 0,
@@ -401,7 +401,7 @@ final class DynamoDbFailuresTest {
     /** A proxy may send such a response. */
     @ParameterizedTest
     @ValueSource(strings = {"<html>sign in</html>", "", "null", "[]"})
-    void aForeignResponseIsAFailure(String body) {
+    void aResponseThatIsNotFromDynamoDbIsAFailure(String body) {
         store = dynamoDb.store(
                 dynamoDb.context(StoreListener.NONE, Map.of(DynamoDbStoreConfig.MAX_ATTEMPTS, "1")), answers);
         store.commit(key, Commits.commit(0, 0, Map.of()));
@@ -464,7 +464,7 @@ final class DynamoDbFailuresTest {
     }
 
     @Test
-    void theDateOfAnAnswerTellsHowWrongThisMachinesClockIs() {
+    void theClockOffsetComesFromTheResponsesDateHeader() {
         store = store(new ExecutionInterceptor() {
             @Override
             public SdkHttpResponse modifyHttpResponse(Context.ModifyHttpResponse context, ExecutionAttributes unused) {

@@ -87,7 +87,7 @@ final class DynamoDbListingTest {
     }
 
     @Test
-    void aSegmentWithAnUnknownState() {
+    void aSegmentWithAnUnknownStateIsListedAsUnreadable() {
         CatalogueStore store = dynamoDb.store(StoreListener.NONE);
         PartitionKey key = Commits.partition();
         SegmentRecord spoiled = Commits.segment(1, 0, SegmentState.COPY_SEGMENT_FINISHED, 1);
@@ -113,7 +113,7 @@ final class DynamoDbListingTest {
     }
 
     @Test
-    void aPartitionWithALostOrUnreadableHead() {
+    void aPartitionWithALostOrDamagedHeadIsListedAsUnreadable() {
         CatalogueStore store = dynamoDb.store(StoreListener.NONE);
         String clusterId = "cluster-" + UUID.randomUUID();
         PartitionKey sound = new PartitionKey(clusterId, new UUID(1, 1), 0);
@@ -159,7 +159,7 @@ final class DynamoDbListingTest {
     }
 
     @Test
-    void aCopyOfAHeadIsNotTakenForIt() {
+    void aCopyOfAHeadIsNotMistakenForTheHead() {
         CatalogueStore store = dynamoDb.store(StoreListener.NONE);
         PartitionKey key = Commits.partition();
         store.commit(key, Commits.commit(0, 1, Map.of()));

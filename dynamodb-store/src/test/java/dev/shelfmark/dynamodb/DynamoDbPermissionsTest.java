@@ -95,7 +95,7 @@ final class DynamoDbPermissionsTest {
 
     /** Operators restrict a broker to its own cluster with the keys on that page. */
     @Test
-    void aBrokerTouchesThePartitionKeysThatThePageNames() throws IOException {
+    void aBrokerUsesOnlyTheDocumentedPartitionKeys() throws IOException {
         UsedPartitionKeys used = new UsedPartitionKeys();
         CatalogueStore store = dynamoDb.store(StoreListener.NONE, used);
         PartitionKey key = Commits.partition();

@@ -75,7 +75,7 @@ final class DynamoDbStoreConfigTest {
                 "dynamodb.region=https://dynamodb.eu-central-1.amazonaws.com | dynamodb.region",
                 "dynamodb.request.timeout.ms=0 | dynamodb.request.timeout.ms"
             })
-    void contradictionsAreNamedAndKeepSecrets(String settings, String named) {
+    void conflictingSettingsAreNamedWithoutTheirSecrets(String settings, String named) {
         Map<String, String> map = new HashMap<>(Map.of("dynamodb.region", "eu-central-1"));
         for (String setting : settings.split(";", -1)) {
             map.put(setting.substring(0, setting.indexOf('=')), setting.substring(setting.indexOf('=') + 1));
@@ -87,7 +87,7 @@ final class DynamoDbStoreConfigTest {
     }
 
     @Test
-    void openingConnectsToNothingWhateverTheCredentials() throws IOException {
+    void openingTheStoreMakesNoConnection() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             for (Map<String, String> credentials : List.of(
                     Map.<String, String>of(),

@@ -83,7 +83,7 @@ final class DynamoDbWholeVersionsTest {
 
     @ParameterizedTest
     @MethodSource("selectionsOfSegments")
-    void newHeadAndOldSegmentIsNoAnswer(Selection selection) {
+    void aNewHeadWithAnOldSegmentIsNotReturned(Selection selection) {
         PartitionKey key = started();
         String segment = ItemKeys.segment(STARTED.segmentId());
         Map<String, AttributeValue> old = item(key, segment);
@@ -97,7 +97,7 @@ final class DynamoDbWholeVersionsTest {
 
     @ParameterizedTest
     @MethodSource("selectionsOfSegments")
-    void oldHeadAndNewSegmentIsNoAnswer(Selection selection) {
+    void anOldHeadWithANewSegmentIsNotReturned(Selection selection) {
         PartitionKey key = started();
         if (selection.equals(new Selection.ChangedSince(1))) {
             return;
@@ -113,7 +113,7 @@ final class DynamoDbWholeVersionsTest {
 
     @ParameterizedTest
     @MethodSource("selectionsOfSegments")
-    void newHeadAndASegmentNotYetDeletedIsNoAnswer(Selection selection) {
+    void aNewHeadWithASegmentNotYetDeletedIsNotReturned(Selection selection) {
         PartitionKey key = started();
         commit(key, Commits.commit(1, 1, Map.of(), FINISHED));
         String segment = ItemKeys.segment(STARTED.segmentId());
@@ -146,7 +146,7 @@ final class DynamoDbWholeVersionsTest {
 
     @ParameterizedTest
     @MethodSource("selectionsWithAllHighestOffsets")
-    void newHeadAndOldHighestOffsetsIsNoAnswer(Selection selection) {
+    void aNewHeadWithOldHighestOffsetsIsNotReturned(Selection selection) {
         PartitionKey key = started();
         commit(key, Commits.commit(1, 1, Map.of(4, 49L), FINISHED));
         Map<String, AttributeValue> old = item(key, ItemKeys.highest(0));
@@ -219,7 +219,7 @@ final class DynamoDbWholeVersionsTest {
     }
 
     @Test
-    void aCommitDuringALoadIsPartOfIt() {
+    void aLoadIncludesAConcurrentCommit() {
         PartitionKey key = started();
         ScriptedAnswers answers = new ScriptedAnswers();
         CatalogueStore reader = dynamoDb.store(StoreListener.NONE, answers);

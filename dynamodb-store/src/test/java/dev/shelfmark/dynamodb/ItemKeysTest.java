@@ -76,7 +76,7 @@ final class ItemKeysTest {
     }
 
     @Test
-    void noTwoKeysMeetWhateverTheClusterIsCalled() {
+    void keysNeverCollideForAnyClusterId() {
         Random random = new Random(4);
         String[] pieces = {"a", "/", "#", "-", "0", "7", "partition#", "registry#", "AAAAAAAAAAAAAAAAAAAAAQ", "clusters"
         };

@@ -40,7 +40,7 @@ final class ItemsTest {
 
     @ParameterizedTest
     @EnumSource(SegmentState.class)
-    void segmentThereAndBack(SegmentState state) {
+    void aSegmentRoundTrips(SegmentState state) {
         Random random = new Random(state.name().hashCode());
         for (int i = 0; i < 200; i++) {
             SegmentRecord segment = segment(random, state);
@@ -61,7 +61,7 @@ final class ItemsTest {
     }
 
     @Test
-    void headThereAndBack() {
+    void aHeadRoundTrips() {
         for (Set<UUID> deleted : Set.of(Set.<UUID>of(), Set.of(new UUID(-1, 2), new UUID(3, -4)))) {
             HeadItem head = new HeadItem(
                     new PartitionHead(12, "orders", 9, 999, PartitionDeletion.DELETE_PARTITION_MARKED, new TreeMap<>()),
@@ -75,7 +75,7 @@ final class ItemsTest {
     }
 
     @Test
-    void clusterThereAndBack() {
+    void aClusterRoundTrips() {
         ClusterRecord cluster = new ClusterRecord(
                 "lkc-1 / Ünïcode",
                 ClusterState.RESTORING,
@@ -87,7 +87,7 @@ final class ItemsTest {
     }
 
     @Test
-    void highestOffsetsThereAndBack() {
+    void highestOffsetsRoundTrip() {
         NavigableMap<Integer, Long> raised =
                 new TreeMap<>(Map.of(-65, 1L, -1, 2L, 0, 3L, 63, 4L, 64, 5L, Integer.MAX_VALUE, Long.MAX_VALUE));
         NavigableMap<Integer, Long> read = new TreeMap<>();
@@ -122,7 +122,7 @@ final class ItemsTest {
     }
 
     @Test
-    void contradictionsAreCorrupt() {
+    void inconsistentAttributesAreCorrupt() {
         SegmentRecord segment = segment(new Random(1), SegmentState.COPY_SEGMENT_FINISHED);
         Map<String, AttributeValue> item = SegmentItem.of(PARTITION, segment, 0).attributes();
         item.put("endOffset", AttributeValue.fromN("-1"));

@@ -74,7 +74,7 @@ final class PluginDirectoryIT {
     }
 
     @Test
-    void holdsTheSdkOneHttpClientAndOurs() throws IOException {
+    void containsOnlyTheSdkOneHttpClientAndShelfmark() throws IOException {
         assertThat(jars())
                 .extracting(jar -> jar.getFileName().toString().replaceFirst("-[0-9]+\\..*", ""))
                 .containsExactlyInAnyOrder(
@@ -117,7 +117,7 @@ final class PluginDirectoryIT {
     }
 
     @Test
-    void isNotLargerThanItWas() throws IOException {
+    void staysWithinItsSizeLimit() throws IOException {
         long size = 0;
         for (Path jar : jars()) {
             size += Files.size(jar);
@@ -126,7 +126,7 @@ final class PluginDirectoryIT {
     }
 
     @Test
-    void holdsNoClassThatTheBrokerShares() throws IOException {
+    void containsNoClassThatTheBrokerProvides() throws IOException {
         for (Path jar : jars()) {
             try (JarFile file = new JarFile(jar.toFile())) {
                 assertThat(file.stream().map(ZipEntry::getName))
@@ -141,7 +141,7 @@ final class PluginDirectoryIT {
     }
 
     @Test
-    void namesItsVersion() throws IOException {
+    void everyManifestHasTheVersion() throws IOException {
         for (Path jar : jars()) {
             if (jar.getFileName().toString().startsWith("shelfmark-")) {
                 try (JarFile file = new JarFile(jar.toFile())) {
@@ -154,7 +154,7 @@ final class PluginDirectoryIT {
     }
 
     @Test
-    void isThereAsAnArchiveToo() {
+    void isAlsoPackagedAsAnArchive() {
         assertThat(Path.of(DIRECTORY + ".tar.gz")).isNotEmptyFile();
     }
 

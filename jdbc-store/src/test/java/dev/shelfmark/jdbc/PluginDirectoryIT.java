@@ -26,7 +26,7 @@ final class PluginDirectoryIT {
     }
 
     @Test
-    void holdsTheseJarsAlone() throws IOException {
+    void containsOnlyTheExpectedJars() throws IOException {
         assertThat(jars())
                 .extracting(jar -> jar.getFileName().toString().replaceFirst("-[0-9].*", ""))
                 .containsExactlyInAnyOrder(
@@ -42,7 +42,7 @@ final class PluginDirectoryIT {
     }
 
     @Test
-    void holdsNoClassThatTheBrokerShares() throws IOException {
+    void containsNoClassThatTheBrokerProvides() throws IOException {
         for (Path jar : jars()) {
             try (JarFile file = new JarFile(jar.toFile())) {
                 assertThat(file.stream().map(entry -> entry.getName()))
@@ -56,7 +56,7 @@ final class PluginDirectoryIT {
     }
 
     @Test
-    void namesItsVersion() throws IOException {
+    void everyManifestHasTheVersion() throws IOException {
         for (Path jar : jars()) {
             if (jar.getFileName().toString().startsWith("shelfmark-")) {
                 try (JarFile file = new JarFile(jar.toFile())) {
@@ -69,7 +69,7 @@ final class PluginDirectoryIT {
     }
 
     @Test
-    void isThereAsAnArchiveToo() {
+    void isAlsoPackagedAsAnArchive() {
         assertThat(Path.of(DIRECTORY + ".tar.gz")).isNotEmptyFile();
     }
 

@@ -52,7 +52,7 @@ final class SingleJarIT {
     }
 
     @Test
-    void holdsNoClassThatTheBrokerShares() throws IOException {
+    void containsNoClassThatTheBrokerProvides() throws IOException {
         try (JarFile jar = new JarFile(JAR.toFile())) {
             assertThat(jar.stream().map(ZipEntry::getName).filter(name -> name.endsWith(".class")))
                     .isNotEmpty()

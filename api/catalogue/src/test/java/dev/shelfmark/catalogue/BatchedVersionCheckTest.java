@@ -73,13 +73,13 @@ class BatchedVersionCheckTest {
     }
 
     @Test
-    void one_question_confirms_them_all() {
+    void oneRequestConfirmsAllLedPartitions() {
         assertThat(askedByListingAll()).containsExactly("versions of 5");
         assertThat(askedByListingAll()).isEmpty();
     }
 
     @Test
-    void what_has_changed_is_read_and_nothing_else() {
+    void onlyChangedPartitionsAreReloaded() {
         add(otherBroker, PARTITIONS.get(3), 2);
 
         assertThat(askedByListingAll()).containsExactly("versions of 5", "ChangedSince", "All");
@@ -87,7 +87,7 @@ class BatchedVersionCheckTest {
     }
 
     @Test
-    void a_change_that_comes_after_the_question_is_seen_at_the_next_look() {
+    void aCommitAfterTheBatchedCheckIsSeenAtTheNextCheck() {
         list(PARTITIONS.get(0));
         add(otherBroker, PARTITIONS.get(3), 2);
         leadAnew();
@@ -96,7 +96,7 @@ class BatchedVersionCheckTest {
     }
 
     @Test
-    void one_that_is_not_led_any_more_is_not_asked_for_with_the_others() {
+    void aPartitionThatIsNoLongerLedLeavesTheBatch() {
         broker.onBecomeFollower(Set.of(PARTITIONS.get(4)));
 
         store.asked.clear();
@@ -105,14 +105,14 @@ class BatchedVersionCheckTest {
     }
 
     @Test
-    void nothing_is_answered_when_the_store_can_not_tell_and_memory_may_not() {
+    void aReadFailsWhenTheStoreIsDownAndTheCacheIsUnconfirmed() {
         store.down = true;
 
         assertThatThrownBy(() -> list(PARTITIONS.get(0))).isInstanceOf(StoreException.Unavailable.class);
     }
 
     @Test
-    void lookups_share_the_check_and_see_what_changed() {
+    void lookupsShareTheCheckAndSeeChanges() {
         otherBroker.writer().write(PARTITIONS.get(3), TOPIC, List.of(Segments.finish(1)), Deadline.in(LONG));
         store.asked.clear();
 
@@ -124,7 +124,7 @@ class BatchedVersionCheckTest {
     }
 
     @Test
-    void a_thread_that_must_not_wait_asks_a_failing_store_once_and_then_for_its_partition_alone() {
+    void aLatencySensitiveReaderChecksOnlyItsPartitionAfterAFailedBatch() {
         ReadPolicy hurried = new ReadPolicy(Duration.ofMillis(500), Duration.ZERO, true);
         SegmentCatalogue reader = new SegmentCatalogue(
                 new BoundedReads(store, StoreTrust.unconditional(), Runnable::run, () -> hurried),

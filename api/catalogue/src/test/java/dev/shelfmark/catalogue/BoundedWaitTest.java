@@ -72,7 +72,7 @@ class BoundedWaitTest {
     }
 
     @Test
-    void theThreadThatAsksIsAnsweredFromMemoryWhileTheStoreHangs() {
+    void aLedPartitionIsServedFromTheCacheWhileTheStoreHangs() {
         broker.onBecomeLeader(Set.of(PARTITION));
         broker.list(PARTITION, SegmentRecord::segmentId);
         hang();
@@ -81,7 +81,7 @@ class BoundedWaitTest {
     }
 
     @Test
-    void aPartitionThatIsNotLedFailsWithinItsBoundAndThenAtOnce() {
+    void anUnledPartitionTimesOutOnceAndThenFailsFast() {
         hang();
         assertThatThrownBy(() -> broker.lookup(PARTITION, 0, 5, SegmentRecord::segmentId))
                 .isInstanceOf(StoreException.Unavailable.class)
@@ -98,7 +98,7 @@ class BoundedWaitTest {
 
     /** As at a cold start, when large partitions are loaded. */
     @Test
-    void waitingForAThreadInVainIsNoOutage() throws Exception {
+    void aBusyExecutorDoesNotCountAsAStoreOutage() throws Exception {
         ExecutorService one = Executors.newSingleThreadExecutor();
         try {
             SegmentCatalogue busy = broker(one);
@@ -124,7 +124,7 @@ class BoundedWaitTest {
     }
 
     @Test
-    void aStoreThatAnswersAgainIsAskedAtOnce() {
+    void readsResumeAsSoonAsTheStoreIsAvailable() {
         hang();
         assertThatThrownBy(() -> broker.highestOffset(PARTITION, 0)).isInstanceOf(StoreException.Unavailable.class);
         store.beforeRead = () -> {};
@@ -135,7 +135,7 @@ class BoundedWaitTest {
     }
 
     @Test
-    void oneCallerIsLetThroughToTryAgain() {
+    void oneCallerRetriesTheStoreAfterTheBackoff() {
         store.down = true;
         assertThatThrownBy(() -> broker.highestOffset(PARTITION, 0)).isInstanceOf(StoreException.Unavailable.class);
         store.down = false;

@@ -113,7 +113,7 @@ public class CachedPartitionLincheckTest {
     }
 
     @Test
-    void memoryIsNeverSeenToBeBehind() {
+    void aCachedReadNeverMissesACompletedWrite() {
         new StressOptions()
                 .iterations(10)
                 .invocationsPerIteration(400)

@@ -61,7 +61,7 @@ class FollowedPartitionsTest {
 
     @ParameterizedTest
     @CsvSource({"100, 10", "2500, 25"})
-    void one_statement_answers_a_thousand_polls(int count, int statements) {
+    void oneStatementServesAThousandPolls(int count, int statements) {
         SegmentCatalogue follower = catalogue(batching);
         poll(follower, partitions(count), 1);
         batching.asked.clear();
@@ -72,7 +72,7 @@ class FollowedPartitionsTest {
     }
 
     @Test
-    void a_change_shows_at_most_one_poll_late_and_costs_one_read() {
+    void aChangeIsSeenAtMostOnePollLateAndCostsOneRead() {
         SegmentCatalogue follower = catalogue(batching);
         List<PartitionKey> partitions = partitions(5);
         poll(follower, partitions, 1);
@@ -87,7 +87,7 @@ class FollowedPartitionsTest {
     }
 
     @Test
-    void without_shared_checks_an_idle_partition_is_read_at_every_eighth_poll() {
+    void withoutBatchedChecksAnIdlePartitionIsReadAtEveryEighthPoll() {
         SegmentCatalogue follower = catalogue(single);
         poll(follower, List.of(PARTITION), 8);
         single.asked.clear();
@@ -102,7 +102,7 @@ class FollowedPartitionsTest {
     }
 
     @Test
-    void an_answer_is_not_repeated_after_five_minutes() {
+    void aCachedPollResultExpiresAfterFiveMinutes() {
         SegmentCatalogue follower = catalogue(single);
         poll(follower, List.of(PARTITION), 8);
         upload(PARTITION, 7);
@@ -111,7 +111,7 @@ class FollowedPartitionsTest {
     }
 
     @Test
-    void a_poll_notices_that_other_commits_have_reached_a_lost_version() {
+    void aPollDetectsALostVersionThatOtherCommitsHaveReused() {
         SegmentCatalogue follower = catalogue(batching);
         upload(PARTITION, 7);
         poll(follower, partitions(5), 2);

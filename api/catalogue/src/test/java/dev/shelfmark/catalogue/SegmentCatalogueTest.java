@@ -100,7 +100,7 @@ class SegmentCatalogueTest {
     }
 
     @Nested
-    class A_led_partition {
+    class LedPartition {
 
         @BeforeEach
         void onBecomeLeader() {
@@ -109,7 +109,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_read_once_and_then_answered_from_memory() {
+        void isLoadedOnceAndThenServedFromTheCache() {
             assertThat(askedBy(() -> list(broker))).containsExactly("All");
 
             assertThat(askedBy(() -> {
@@ -128,14 +128,14 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void answers_its_first_lookup_without_waiting_for_the_whole() {
+        void servesItsFirstLookupWithoutWaitingForTheFullLoad() {
             assertThat(askedBy(() -> assertThat(lookup(broker, 0, 5)).contains(id(1))))
                     .containsExactly("Holding", "All");
             assertThat(askedBy(() -> lookup(broker, 0, 5))).isEmpty();
         }
 
         @Test
-        void is_not_read_ahead_of_need_when_it_would_push_others_out() {
+        void isNotPreloadedIfItWouldEvictOtherPartitions() {
             SegmentCatalogue small =
                     catalogue(store, new CatalogueSettings(1, LONG, Duration.ZERO, LONG, Duration.ofSeconds(10)));
             small.onBecomeLeader(Set.of(PARTITION));
@@ -146,7 +146,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_answered_although_nothing_can_be_done_in_the_background() {
+        void isServedEvenIfABackgroundTaskCannotStart() {
             AtomicBoolean ends = new AtomicBoolean();
             SegmentCatalogue hurried = new SegmentCatalogue(
                     store,
@@ -177,7 +177,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_not_answered_from_memory_once_it_is_followed_stopped_or_forgotten() {
+        void isNotServedFromTheCacheOnceFollowedStoppedOrInvalidated() {
             for (Runnable change : List.<Runnable>of(
                     () -> broker.onBecomeFollower(Set.of(PARTITION)),
                     () -> broker.onStopPartitions(Set.of(PARTITION)),
@@ -193,7 +193,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void shows_its_own_writes_at_once_without_reading() {
+        void showsItsOwnWritesWithoutReadingTheStore() {
             list(broker);
 
             assertThat(askedBy(() -> write(broker, finish(2)))).containsExactly("commit of 1");
@@ -205,7 +205,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_loaded_again_after_a_commit_of_another_broker() {
+        void isReloadedAfterAnotherBrokersCommit() {
             SegmentCatalogue strict = strict();
 
             write(otherBroker, finish(2));
@@ -218,7 +218,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_loaded_again_when_other_commits_have_reached_a_lost_version() {
+        void isReloadedWhenOtherCommitsHaveReusedALostVersion() {
             SegmentCatalogue strict = strict();
             replaceHistoryByOneOfTheSameLength();
 
@@ -226,7 +226,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void takes_no_commit_that_was_decided_on_a_lost_version() {
+        void rejectsAWriteBasedOnALostVersion() {
             list(broker);
             replaceHistoryByOneOfTheSameLength();
 
@@ -239,7 +239,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_not_loaded_again_when_a_reader_finds_its_own_commit_before_the_answer_arrives() {
+        void isNotReloadedWhenAReaderSeesALocalCommitBeforeItsResponse() {
             SegmentCatalogue strict = strict();
             store.afterCommit = () -> assertThat(lookup(strict, 0, 15)).contains(id(2));
 
@@ -247,7 +247,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_looked_at_anew_when_it_is_led_again() {
+        void isCheckedAgainAfterAReelection() {
             list(broker);
             write(otherBroker, finish(2));
 
@@ -258,7 +258,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_read_anew_when_a_deletion_came_and_was_purged_between_two_looks() {
+        void isReloadedWhenASegmentWasDeletedAndPurgedBetweenTwoChecks() {
             WatchedStore forgetful = new WatchedStore(database, Duration.ofMillis(-1));
             list(broker);
             deletion(1).forEach(event -> write(otherBroker, event));
@@ -271,7 +271,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_not_pieced_together_from_a_load_that_was_cut_short() {
+        void discardsAPartialLoad() {
             WatchedStore forgetful = new WatchedStore(database, Duration.ofMillis(-1));
             write(broker, add(3, 20, 29));
             list(broker);
@@ -295,7 +295,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void goes_on_from_memory_while_the_store_is_down() {
+        void isServedFromTheCacheWhileTheStoreIsDown() {
             list(broker);
             SegmentCatalogue hasty = strict();
             store.down = true;
@@ -305,7 +305,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_looked_at_although_another_one_can_not_be_read() {
+        void staysFreshWhenAnotherPartitionIsUnreadable() {
             PartitionKey damaged = new PartitionKey(PARTITION.clusterId(), PARTITION.topicId(), 99);
             otherBroker
                     .writer()
@@ -331,7 +331,7 @@ class SegmentCatalogueTest {
 
         /** As when its last commit is only partly visible, or its key is throttled. */
         @Test
-        void is_looked_at_although_another_one_is_not_available() {
+        void staysFreshWhenAnotherPartitionIsThrottled() {
             PartitionKey hot = new PartitionKey(PARTITION.clusterId(), PARTITION.topicId(), 99);
             AtomicBoolean throttled = new AtomicBoolean();
             WatchedStore half = new WatchedStore(database, LONG) {
@@ -355,7 +355,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_looked_at_although_another_one_is_read_slowly() throws Exception {
+        void staysFreshWhenAnotherPartitionLoadsSlowly() throws Exception {
             PartitionKey large = new PartitionKey(PARTITION.clusterId(), PARTITION.topicId(), 99);
             AtomicBoolean slow = new AtomicBoolean();
             CountDownLatch reading = new CountDownLatch(1);
@@ -388,7 +388,7 @@ class SegmentCatalogueTest {
 
         /** As in a network that swallows everything: the first to find out spares the others the wait. */
         @Test
-        void is_answered_from_memory_at_once_when_another_one_has_found_that_the_store_is_silent() throws Exception {
+        void isServedFromTheCacheWithoutWaitingOnceAnotherReadHasTimedOut() throws Exception {
             PartitionKey other = new PartitionKey(PARTITION.clusterId(), PARTITION.topicId(), 99);
             CountDownLatch reading = new CountDownLatch(1);
             CountDownLatch end = new CountDownLatch(1);
@@ -434,7 +434,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_looked_at_although_a_reader_of_another_one_was_interrupted() throws Exception {
+        void staysFreshWhenAnotherPartitionsReaderIsInterrupted() throws Exception {
             PartitionKey other = new PartitionKey(PARTITION.clusterId(), PARTITION.topicId(), 99);
             SegmentCatalogue fresh = catalogue(store, STRICT);
             fresh.onBecomeLeader(Set.of(PARTITION, other));
@@ -453,7 +453,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_not_answered_from_memory_beyond_the_limit_of_an_outage() {
+        void isNotServedFromTheCacheBeyondTheOutageLimit() {
             SegmentCatalogue strict = catalogue(
                     store,
                     new CatalogueSettings(1_000, Duration.ZERO, Duration.ZERO, Duration.ZERO, Duration.ofSeconds(10)));
@@ -465,7 +465,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_not_answered_from_what_was_read_before_it_was_led() {
+        void isNotServedFromACacheLoadedBeforeTheElection() {
             list(broker);
             broker.onBecomeLeader(Set.of(PARTITION));
             store.down = true;
@@ -474,7 +474,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_not_answered_from_memory_after_a_commit_whose_outcome_is_unknown() {
+        void isNotServedFromTheCacheAfterACommitWithAnUnknownOutcome() {
             list(broker);
             store.fates.add(Fate.ANSWER_LOST);
             store.beforeCommit = () -> store.beforeRead = () -> store.down = true;
@@ -486,7 +486,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_not_answered_from_memory_after_a_commit_that_failed_for_no_reason_of_the_stores() {
+        void isNotServedFromTheCacheAfterACommitThrowsAnError() {
             list(broker);
             store.afterCommit = () -> {
                 throw new LinkageError("nothing that the store knows of");
@@ -500,7 +500,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void shows_what_is_found_done_although_it_was_being_read_when_the_lost_commit_arrived() throws Exception {
+        void showsACommitWhoseResponseWasLostDuringALoad() throws Exception {
             CountDownLatch half = new CountDownLatch(1);
             CountDownLatch goOn = new CountDownLatch(1);
             store.beforeNextSegment = () -> {
@@ -531,7 +531,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_read_anew_when_what_others_changed_could_not_be_brought_in() throws Exception {
+        void isReloadedAfterIndexingAnotherBrokersCommitFails() throws Exception {
             LeaderEpochs epochs = LeaderEpochs.of(0, 20L);
             list(broker);
             write(otherBroker, new MetadataEvent.AddSegment(Segments.segment(3, 20, 29, epochs)));
@@ -545,7 +545,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_read_anew_when_its_own_commit_could_not_be_brought_in() throws Exception {
+        void isReloadedAfterIndexingItsOwnCommitFails() throws Exception {
             LeaderEpochs epochs = LeaderEpochs.of(0, 20L);
             list(broker);
             failsBecauseOf(
@@ -568,7 +568,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_answered_from_memory_while_a_copy_may_have_begun_or_not() {
+        void isServedFromTheCacheWhenOnlyACopyStartHasAnUnknownOutcome() {
             list(broker);
             store.fates.add(Fate.ANSWER_LOST);
             store.beforeCommit = () -> store.beforeRead = () -> store.down = true;
@@ -580,7 +580,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void shows_a_copy_that_began_although_the_answer_was_lost() {
+        void showsACopyStartWhoseResponseWasLost() {
             list(broker);
             store.fates.add(Fate.ANSWER_LOST);
 
@@ -589,7 +589,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_not_answered_from_memory_when_that_copy_may_have_finished_too() {
+        void isNotServedFromTheCacheWhenACopyFinishHasAnUnknownOutcome() {
             list(broker);
             store.fates.add(Fate.ANSWER_LOST);
             store.beforeCommit = () -> store.beforeRead = () -> store.down = true;
@@ -605,7 +605,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void takes_a_new_segment_without_a_look_and_finds_out_that_it_was_deleted() {
+        void addsASegmentWithoutReadingAndStillDetectsItsTombstone() {
             write(
                     broker,
                     finish(2),
@@ -624,10 +624,10 @@ class SegmentCatalogueTest {
     }
 
     @Nested
-    class A_partition_that_is_not_led {
+    class UnledPartition {
 
         @Test
-        void is_answered_from_the_store_each_time_without_reading_the_whole() {
+        void isServedFromTheStoreWithoutAFullLoad() {
             write(otherBroker, add(1, 0, 9), finish(1));
 
             assertThat(askedBy(() -> {
@@ -640,7 +640,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_looked_up_without_reading_failed_uploads() {
+        void isLookedUpWithoutReadingFailedUploads() {
             write(otherBroker, add(1, 0, 9), add(2, 0, 9), add(3, 0, 9), finish(3));
             store.beforeNextSegment = () -> {
                 throw new AssertionError("more than one segment was read");
@@ -651,7 +651,7 @@ class SegmentCatalogueTest {
 
         /** "No segment" would make a consumer skip the records, or begin again. */
         @Test
-        void is_refused_if_the_record_of_a_tiered_segment_is_lost() {
+        void failsALookupIfATieredSegmentsRecordIsLost() {
             write(otherBroker, add(1, 0, 9), finish(1), add(2, 10, 19), finish(2), add(3, 20, 29), finish(3));
             store.lost = Set.of(id(2));
 
@@ -665,7 +665,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void shows_what_another_broker_committed_at_once_even_with_the_index_in_memory() {
+        void showsAnotherBrokersCommitAtOnceEvenWhenCached() {
             write(otherBroker, add(1, 0, 9), finish(1));
             list(broker);
 
@@ -677,7 +677,7 @@ class SegmentCatalogueTest {
 
         @ParameterizedTest
         @ValueSource(booleans = {false, true})
-        void is_never_answered_while_the_store_is_down(boolean held) {
+        void isNeverServedWhileTheStoreIsDown(boolean held) {
             write(broker, add(1, 0, 9), finish(1));
             if (held) {
                 list(broker);
@@ -688,7 +688,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void finds_a_transaction_index_beyond_many_segments_without_one_in_few_pages() {
+        void findsADistantTransactionIndexInFewPages() {
             List<MetadataEvent> events = new ArrayList<>();
             for (int i = 0; i < 300; i++) {
                 events.add(add(i, i * 10L, i * 10L + 9, Map.of(i < 299 ? 0 : 1, i * 10L)));
@@ -705,7 +705,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void is_not_walked_to_its_end_for_a_transaction_index_of_an_epoch_that_ends_early() {
+        void stopsSearchingForATransactionIndexWhereTheEpochEnds() {
             List<MetadataEvent> events = new ArrayList<>();
             for (int i = 0; i < 1_000; i++) {
                 int epoch = i < 10 ? 0 : 2;
@@ -730,10 +730,10 @@ class SegmentCatalogueTest {
     }
 
     @Nested
-    class A_write {
+    class Write {
 
         @Test
-        void is_applied_once_whatever_becomes_of_the_answer() {
+        void isAppliedOnceWhetherTheRequestOrTheResponseIsLost() {
             for (Fate fate : Fate.values()) {
                 for (boolean held : new boolean[] {false, true}) {
                     PartitionKey key = new PartitionKey("cluster-" + fate, new UUID(7, 7), held ? 1 : 0);
@@ -760,7 +760,7 @@ class SegmentCatalogueTest {
 
         @ParameterizedTest
         @ValueSource(booleans = {false, true})
-        void of_several_steps_of_a_segment_is_found_done_when_its_answer_was_lost(boolean held) {
+        void confirmsSeveralSegmentTransitionsAfterALostResponse(boolean held) {
             if (held) {
                 broker.onBecomeLeader(Set.of(PARTITION));
                 list(broker);
@@ -775,7 +775,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void of_several_steps_of_a_partitions_deletion_is_found_done_when_its_answer_was_lost() {
+        void confirmsSeveralPartitionDeletionStepsAfterALostResponse() {
             store.fates.add(Fate.ANSWER_LOST);
 
             assertThat(write(
@@ -791,7 +791,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void decides_again_when_another_broker_was_first() {
+        void isValidatedAgainAfterAVersionConflict() {
             write(broker, add(1, 0, 9));
             broker.onBecomeLeader(Set.of(PARTITION));
             list(broker);
@@ -805,7 +805,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void that_memory_would_refuse_is_decided_on_what_the_store_says() {
+        void isValidatedAgainstTheStoreBeforeAStaleCacheRefusesIt() {
             broker.onBecomeLeader(Set.of(PARTITION));
             list(broker);
             write(otherBroker, add(1, 0, 9));
@@ -815,7 +815,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void of_many_events_goes_in_few_commits_and_keeps_their_order() {
+        void groupsManyEventsIntoFewCommitsInOrder() {
             List<MetadataEvent> events = new ArrayList<>();
             for (int i = 0; i < 150; i++) {
                 events.add(add(i, 0, 9));
@@ -829,7 +829,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void reads_the_record_of_a_new_segment_only_if_the_store_turns_out_to_have_one() {
+        void readsANewSegmentsRecordOnlyAfterAConflict() {
             write(otherBroker, add(1, 0, 9), finish(1));
 
             assertThat(askedBy(() -> assertThat(write(broker, add(1, 0, 9), add(2, 10, 19)))
@@ -843,7 +843,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void assumes_nothing_where_an_event_is_refused() {
+        void readsTheStoredSegmentWhenItsAddIsRefused() {
             write(otherBroker, add(1, 0, 9), finish(1), deletePartition(PartitionDeletion.DELETE_PARTITION_MARKED));
             write(otherBroker, deletePartition(PartitionDeletion.DELETE_PARTITION_STARTED));
             write(otherBroker, deletePartition(PartitionDeletion.DELETE_PARTITION_FINISHED));
@@ -855,7 +855,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void reads_the_records_of_the_segments_that_it_only_updates() {
+        void readsOnlyTheSegmentsThatItUpdates() {
             write(otherBroker, add(1, 0, 9));
 
             assertThat(askedBy(() -> assertThat(write(broker, add(2, 10, 19), finish(1), finish(2)))
@@ -864,7 +864,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void never_brings_a_deleted_segment_back() {
+        void neverResurrectsADeletedSegment() {
             write(broker, add(1, 0, 9), finish(1));
             deletion(1).forEach(event -> write(broker, event));
             broker.onBecomeLeader(Set.of(PARTITION));
@@ -878,7 +878,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void gives_up_at_its_deadline() {
+        void failsAtItsDeadline() {
             store.down = true;
 
             assertThatThrownBy(() -> broker.writer()
@@ -888,10 +888,10 @@ class SegmentCatalogueTest {
     }
 
     @Nested
-    class Highest_offsets {
+    class HighestOffsets {
 
         @Test
-        void count_each_epoch_to_its_end_and_survive_deletion() {
+        void coverEachEpochToItsEndAndSurviveDeletion() {
             write(broker, add(1, 0, 100, Map.of(0, 0L, 1, 50L, 2, 80L)));
             assertThat(broker.highestOffset(PARTITION, 2)).isEmpty();
 
@@ -905,7 +905,7 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void are_never_lowered() {
+        void areNeverLowered() {
             write(broker, add(1, 0, 100), finish(1), add(2, 0, 50), finish(2));
 
             assertThat(broker.highestOffset(PARTITION, 0)).contains(100L);
@@ -913,11 +913,11 @@ class SegmentCatalogueTest {
     }
 
     @Nested
-    class The_deletion_of_a_partition {
+    class DeletionOfAPartition {
 
         @ParameterizedTest
         @ValueSource(booleans = {false, true})
-        void ends_all_answers_when_it_is_finished_and_not_before(boolean led) {
+        void failsReadsOnlyOnceItHasFinished(boolean led) {
             write(broker, add(1, 0, 9), finish(1));
             if (led) {
                 broker.onBecomeLeader(Set.of(PARTITION));
@@ -936,14 +936,14 @@ class SegmentCatalogueTest {
 
         @ParameterizedTest
         @EnumSource(names = {"DELETE_PARTITION_STARTED", "DELETE_PARTITION_FINISHED"})
-        void goes_step_by_step(PartitionDeletion skipping) {
+        void cannotSkipAState(PartitionDeletion skipping) {
             assertThat(write(broker, new MetadataEvent.DeletePartition(skipping, 1, 1_000)))
                     .hasOnlyElementsOfType(WriteOutcome.Refused.class);
         }
     }
 
     @Test
-    void fifty_readers_load_a_partition_once() throws Exception {
+    void fiftyReadersLoadAPartitionOnce() throws Exception {
         write(broker, add(1, 0, 9), finish(1));
         broker.onBecomeLeader(Set.of(PARTITION));
         CountDownLatch loading = new CountDownLatch(1);
@@ -975,7 +975,7 @@ class SegmentCatalogueTest {
     }
 
     @Test
-    void a_reader_is_not_kept_waiting_for_ever_by_another() throws Exception {
+    void aReaderTimesOutWaitingForAnotherReader() throws Exception {
         write(broker, add(1, 0, 9), finish(1));
         SegmentCatalogue impatient = catalogue(
                 store,
@@ -1000,7 +1000,7 @@ class SegmentCatalogueTest {
     }
 
     @Test
-    void what_is_held_stays_within_its_bound() {
+    void theCacheStaysWithinItsLimit() {
         SegmentCatalogue small =
                 catalogue(store, new CatalogueSettings(1_000, LONG, Duration.ZERO, LONG, Duration.ofSeconds(10)));
         for (int partition = 0; partition < 20; partition++) {

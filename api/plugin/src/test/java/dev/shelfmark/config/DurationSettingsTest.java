@@ -49,14 +49,14 @@ class DurationSettingsTest {
 
     @ParameterizedTest
     @MethodSource("durations")
-    void of_the_highest_number_is_refused_by_name(String key) {
+    void theLargestLongIsRefusedByName(String key) {
         assertThatThrownBy(() -> configure(Map.of(key, Long.toString(Long.MAX_VALUE))))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(key);
     }
 
     @Test
-    void of_a_hundred_years_do_no_harm() {
+    void aHundredYearsDoNotOverflow() {
         TopicIdPartition partition = new TopicIdPartition(Uuid.randomUuid(), 0, "orders");
         SwitchableProvider.server("durations")
                 .database

@@ -10,7 +10,7 @@ final class BackoffTest {
     private final Backoff backoff = new Backoff(Duration.ofMillis(20), Duration.ofMillis(100));
 
     @Test
-    void theLimitDoublesUpToTheLongest() {
+    void theLimitDoublesUpToTheMaximum() {
         assertThat(backoff.limit(1)).isEqualTo(Duration.ofMillis(20));
         assertThat(backoff.limit(2)).isEqualTo(Duration.ofMillis(40));
         assertThat(backoff.limit(3)).isEqualTo(Duration.ofMillis(80));
@@ -19,7 +19,7 @@ final class BackoffTest {
     }
 
     @Test
-    void aPauseIsARandomPartOfTheLimit() {
+    void aPauseIsPositiveAndWithinTheLimit() {
         for (int attempt = 1; attempt < 100; attempt++) {
             assertThat(backoff.pause(attempt)).isPositive().isLessThanOrEqualTo(backoff.limit(attempt));
         }

@@ -14,7 +14,7 @@ final class KeysTest {
     private static final UUID TOPIC = new UUID(1, 2);
 
     @Test
-    void partitions_are_the_same_when_cluster_topic_and_number_are() {
+    void partitionKeysAreEqualByClusterTopicAndPartition() {
         PartitionKey key = new PartitionKey("cluster", TOPIC, 3);
         PartitionKey same = new PartitionKey(new String("cluster"), new UUID(1, 2), 3);
         assertThat(key).isEqualTo(same).hasSameHashCodeAs(same);
@@ -27,7 +27,7 @@ final class KeysTest {
     }
 
     @Test
-    void ids_are_ordered_as_unsigned_numbers_the_high_half_first() {
+    void idsAreOrderedAsUnsignedNumbers() {
         List<UUID> ascending = Stream.of(
                         new UUID(0, 1), new UUID(0, -1), new UUID(1, 0), new UUID(-1, 0), new UUID(-1, -1))
                 .toList();
@@ -41,7 +41,7 @@ final class KeysTest {
     }
 
     @Test
-    void positions_are_ordered_by_offset_and_then_by_id() {
+    void positionsAreOrderedByOffsetAndThenById() {
         assertThat(new Position(1, new UUID(-1, 0))).isLessThan(new Position(2, new UUID(0, 0)));
         assertThat(new Position(2, new UUID(0, 0))).isLessThan(new Position(2, new UUID(-1, 0)));
         assertThat(new Position(2, TOPIC)).isEqualByComparingTo(new Position(2, TOPIC));

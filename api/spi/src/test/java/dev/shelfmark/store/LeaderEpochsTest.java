@@ -28,7 +28,7 @@ final class LeaderEpochsTest {
     }
 
     @Test
-    void bothEndsAreHeld() {
+    void anEpochHoldsItsFirstAndLastOffset() {
         LeaderEpochs epochs = LeaderEpochs.of(new int[] {1, 4}, new long[] {10, 50});
 
         assertThat(epochs.holds(0, 9, SEGMENT_END)).isFalse();
@@ -42,7 +42,7 @@ final class LeaderEpochsTest {
 
     /** As Kafka answers from its topic; only what is said to be held is cut off. */
     @Test
-    void epochsThatGoBeyondTheSegmentsEndAreCutOffOnlyInWhatIsHeld() {
+    void onlyHeldEndOffsetIsClampedToTheSegmentsEnd() {
         LeaderEpochs epochs = LeaderEpochs.of(new int[] {1, 2}, new long[] {0, 200});
 
         assertThat(epochs.endOffset(0, SEGMENT_END)).isEqualTo(199);

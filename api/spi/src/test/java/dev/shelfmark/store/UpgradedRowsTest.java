@@ -28,12 +28,13 @@ final class UpgradedRowsTest {
             RESTORING | 2 | a move                                | ORDINARY
             IMPORTING | 4 | [REPAIR_UNFINISHED] by hand           | REPAIR_UNFINISHED
             """)
-    void aNoteGivesItsCondition(ClusterState state, long revision, String note, CatalogueCondition condition) {
+    void theConditionIsDerivedFromTheNote(
+            ClusterState state, long revision, String note, CatalogueCondition condition) {
         assertThat(UpgradedRows.condition(state, revision, note)).isEqualTo(condition);
     }
 
     @Test
-    void noRefusalOfAStoppedBrokerIsForgotten() {
+    void aStoppedBrokersRefusalsSurviveTheUpgrade() {
         assertThat(UpgradedRows.status("c", "first", "a b", "why")
                         .about("first")
                         .closedBecause())

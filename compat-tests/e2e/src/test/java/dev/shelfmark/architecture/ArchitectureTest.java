@@ -85,7 +85,7 @@ final class ArchitectureTest {
             Set.of("list", "open", "folders", "close"));
 
     @Test
-    void allModulesAreSeen() {
+    void allModulesAreImported() {
         assertThat(PRODUCT.stream().map(JavaClass::getPackageName))
                 .contains(
                         "dev.shelfmark",
@@ -150,7 +150,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void noBrokerGetsAClientOfAnObjectStorage() {
+    void noPluginDirectoryContainsAnObjectStorageClient() {
         for (String store : List.of("jdbc", "dynamodb")) {
             assertThat(Checkout.built(store + "-store", "shelfmark-" + store + "-"))
                     .isDirectoryContaining("glob:**/shelfmark-*.jar")

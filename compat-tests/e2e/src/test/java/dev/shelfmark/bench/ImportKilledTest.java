@@ -51,7 +51,7 @@ final class ImportKilledTest {
     }
 
     @Test
-    void killedWhileItLoadsItEndsAsOneThatWasNot() throws Exception {
+    void aKilledImportResumesToTheSameResult() throws Exception {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
                         // The broker itself keeps out of it.

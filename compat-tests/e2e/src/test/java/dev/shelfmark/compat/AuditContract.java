@@ -159,7 +159,7 @@ abstract class AuditContract extends StoreContract {
 
     @Test
     @DisplayName("Every check finds each planted fault once, and does not report work in flight")
-    void plantedAndBusy() throws Exception {
+    void reportsPlantedFaultsButNotWorkInFlight() throws Exception {
         String clusterId = newCluster();
         Map<String, FindingType> expected = plant(clusterId);
         AtomicInteger working = new AtomicInteger(BUSY_PARTITIONS);

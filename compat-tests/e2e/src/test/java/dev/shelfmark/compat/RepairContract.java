@@ -254,7 +254,7 @@ abstract class RepairContract extends StoreContract {
     }
 
     @Test
-    void lostAnswersAreReadBackAndLargePartitionsTakeSeveralCommits() throws IOException {
+    void lostResponsesAreReadBackAndLargePartitionsTakeSeveralCommits() throws IOException {
         beheaded();
         int segments = store().maxSegmentsPerCommit() + 3;
         for (int i = 3; i < segments; i++) {
@@ -270,7 +270,7 @@ abstract class RepairContract extends StoreContract {
     }
 
     @Test
-    void aRetiredRowComesBackAndIsNotPurged() throws IOException {
+    void aRetiredRowIsRestoredAndNotPurged() throws IOException {
         SegmentRecord lost = row(segment(0));
         row(upload(segment(100)));
         repair(0);

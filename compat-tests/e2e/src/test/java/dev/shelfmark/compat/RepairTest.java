@@ -21,17 +21,17 @@ final class RepairTest {
     final class Postgres extends RepairContract {
 
         @Test
-        void wrongRows() throws IOException {
+        void wrongRowsAreRewritten() throws IOException {
             rewritesWrongRows();
         }
 
         @Test
-        void unreadableHeads() throws IOException {
+        void unreadableHeadsAreRewritten() throws IOException {
             rewritesUnreadableHeads();
         }
 
         @Test
-        void aCommitThatWasCutInHalf() throws IOException {
+        void aPartialCommitIsRepaired() throws IOException {
             repairsACommitThatWasCutInHalf();
         }
     }
@@ -42,18 +42,18 @@ final class RepairTest {
 
         @Test
         @Tag("long")
-        void wrongRows() throws IOException {
+        void wrongRowsAreRewritten() throws IOException {
             rewritesWrongRows();
         }
 
         @Test
-        void unreadableHeads() throws IOException {
+        void unreadableHeadsAreRewritten() throws IOException {
             rewritesUnreadableHeads();
         }
 
         @Test
         @Tag("long")
-        void aCommitThatWasCutInHalf() throws IOException {
+        void aPartialCommitIsRepaired() throws IOException {
             repairsACommitThatWasCutInHalf();
         }
     }

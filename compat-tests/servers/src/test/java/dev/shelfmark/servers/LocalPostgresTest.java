@@ -27,7 +27,7 @@ final class LocalPostgresTest {
     }
 
     @Test
-    void mavensProgramsWorkToo() {
+    void theServerBinariesFromMavenWork() {
         System.setProperty(
                 PostgresPrograms.DIRECTORY, PostgresPrograms.unpacked().toString());
         try (LocalPostgres server = LocalPostgres.startTemporary()) {
@@ -38,7 +38,7 @@ final class LocalPostgresTest {
     }
 
     @Test
-    void aLoginNeedsThePasswordWhichOthersCannotRead() throws Exception {
+    void aLoginNeedsThePasswordWhichOnlyItsOwnerCanRead() throws Exception {
         try (LocalPostgres server = LocalPostgres.startTemporary()) {
             assertThatThrownBy(() -> DriverManager.getConnection(server.url("postgres"), "postgres", "guess"))
                     .hasMessageContaining("password authentication failed");
@@ -50,7 +50,7 @@ final class LocalPostgresTest {
     }
 
     @Test
-    void aServerAndATiedProcessEndWithTheirJvm() throws Exception {
+    void aServerAndAChildProcessEndWithTheirJvm() throws Exception {
         Process jvm = new ProcessBuilder(
                         ProcessHandle.current().info().command().orElseThrow(),
                         "-cp",

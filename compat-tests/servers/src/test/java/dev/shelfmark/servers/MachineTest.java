@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MachineTest {
 
     @Test
-    void aRegistryThatDoesNotAnswerIsOneErrorWithTheChoices(@TempDir Path cache) throws Exception {
+    void anUnresponsiveRegistryGivesOneErrorWithTheAlternatives(@TempDir Path cache) throws Exception {
         Path output = cache.resolve("output");
         ProcessBuilder step = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

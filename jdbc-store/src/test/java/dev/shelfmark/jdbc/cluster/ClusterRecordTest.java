@@ -32,7 +32,7 @@ final class ClusterRecordTest {
     }
 
     @Test
-    void areRevisedOneByOne() {
+    void revisionsRiseByOne() {
         try (StoreAdministration administration = database.administration();
                 CatalogueStore store = database.store()) {
             assertThat(administration.putCluster(record(ClusterState.IMPORTING, 2)))
@@ -52,7 +52,7 @@ final class ClusterRecordTest {
     }
 
     @Test
-    void ofSeveralWithOneRevisionOneWins() {
+    void oneConcurrentWriterOfARevisionWins() {
         try (StoreAdministration administration = database.administration()) {
             for (long revision = 1; revision < 10; revision++) {
                 ClusterRecord next = record(ClusterState.READY, revision);
@@ -66,7 +66,7 @@ final class ClusterRecordTest {
     }
 
     @Test
-    void areDatedAlikeInEveryTimeZone() {
+    void timestampsDoNotDependOnTheTimeZone() {
         try (StoreAdministration administration = database.administration()) {
             administration.putCluster(record(ClusterState.READY, 1));
         }
@@ -76,7 +76,7 @@ final class ClusterRecordTest {
     }
 
     @Test
-    void anUnknownStateIsNotGuessedAt() {
+    void anUnknownStateIsCorrupt() {
         database.execute("insert into shelfmark.cluster values ('newer', 'levitating', 1, now(), 'me', '')");
         try (CatalogueStore store = database.store()) {
             assertThatThrownBy(() -> store.cluster("newer"))
@@ -86,7 +86,7 @@ final class ClusterRecordTest {
     }
 
     @Test
-    void sortBytewise() {
+    void clusterIdsSortBytewise() {
         try (StoreAdministration administration = database.administration()) {
             for (String id : List.of("b", "B", "a", "Z", "_", "ä")) {
                 administration.putCluster(new ClusterRecord(id, ClusterState.READY, 1, now, "me", ""));
@@ -98,7 +98,7 @@ final class ClusterRecordTest {
     }
 
     @Test
-    void aReadTellsHowWrongThisMachinesClockIs() {
+    void aReadMeasuresTheClockOffset() {
         database.execute("insert into shelfmark.cluster values ('c', 'ready', 1, now(), 'me', '')");
         StoreContext context =
                 TestDatabase.context(database.settings("broker"), Duration.ofDays(1), StoreListener.NONE);

@@ -36,7 +36,7 @@ final class BrokerLoginTest {
     }
 
     @Test
-    void aRefusedPasswordIsExplainedByWhereItCameFrom(@TempDir Path directory) throws IOException {
+    void aRejectedPasswordIsExplainedByItsSource(@TempDir Path directory) throws IOException {
         Map<String, String> settings = database.settings("broker", "jdbc.password", "hunter2");
         assertThatThrownBy(() -> start(settings))
                 .hasMessageContainingAll("once, at its start", "jdbc.password.file", "write \\ as \\\\");
@@ -53,7 +53,7 @@ final class BrokerLoginTest {
     }
 
     @Test
-    void theOtherRolesLeadToTheBrokers() {
+    void theAuditorAndOwnerRolesAreAdvisedToUseTheBrokerRole() {
         assertThatThrownBy(() -> start(database.settings("auditor")))
                 .message()
                 .contains("use the broker's role")

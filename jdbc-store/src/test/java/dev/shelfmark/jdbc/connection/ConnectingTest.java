@@ -72,7 +72,7 @@ final class ConnectingTest {
     }
 
     @Test
-    void openingConnectsNobody() {
+    void openingTheStoreMakesNoConnection() {
         try (CatalogueStore store = database.store()) {
             assertThat(connections()).isZero();
             store.verify();
@@ -103,7 +103,7 @@ final class ConnectingTest {
     }
 
     @Test
-    void closingLeavesNothingBehind() {
+    void closeReleasesConnectionsAndThreads() {
         Set<Thread> ofOtherTests = poolThreads();
         CatalogueStore store = database.store();
         store.verify();
@@ -121,7 +121,7 @@ final class ConnectingTest {
     }
 
     @Test
-    void theServerKnowsOurNameAndLimits() {
+    void sessionsHaveTheApplicationNameAndTimeouts() {
         try (CatalogueStore store =
                 database.store(JdbcStoreConfig.STATEMENT_TIMEOUT, "1234", JdbcStoreConfig.LOCK_TIMEOUT, "567")) {
             Fixtures.commit(store, Fixtures.partition(), 0, Fixtures.segment(0, SegmentState.COPY_SEGMENT_STARTED, 1));
@@ -132,7 +132,7 @@ final class ConnectingTest {
     }
 
     @Test
-    void limitsOfZeroAreLeftToTheServer() {
+    void zeroTimeoutsKeepTheServersDefaults() {
         assertThat(serverSettings(
                         JdbcStoreConfig.STATEMENT_TIMEOUT,
                         "0",
@@ -163,7 +163,7 @@ final class ConnectingTest {
     }
 
     @Test
-    void whoGivesNoPasswordIsToldToGiveOne() {
+    void aMissingPasswordNamesItsSettings() {
         Map<String, String> settings = database.settings("broker");
         settings.remove(JdbcStoreConfig.PASSWORD);
         try (CatalogueStore store =
@@ -178,7 +178,7 @@ final class ConnectingTest {
     }
 
     @Test
-    void whoWantsEncryptionThatTheServerLacksIsToldWhereItIsSet() {
+    void aServerWithoutTlsNamesSslmode() {
         Map<String, String> settings = database.settings("broker");
         settings.merge(JdbcStoreConfig.URL, "?sslmode=require", String::concat);
         try (CatalogueStore store =
@@ -192,7 +192,7 @@ final class ConnectingTest {
     }
 
     @Test
-    void aWrongPasswordIsRefusedAndNeverSaid() {
+    void aWrongPasswordIsRefusedAndNeverPrinted() {
         try (CatalogueStore store =
                 database.store(JdbcStoreConfig.PASSWORD, SECRET, JdbcStoreConfig.POOL_WAIT, "1000")) {
             Throwable failure = refusal(store);
@@ -222,7 +222,7 @@ final class ConnectingTest {
     }
 
     @Test
-    void aServerThatIsNotThereIsUnavailableForAdministration() throws IOException {
+    void anUnreachableServerIsUnavailableForAdministration() throws IOException {
         try (StoreAdministration administration = database.administration(JdbcStoreConfig.URL, nobodysUrl())) {
             assertThatThrownBy(administration::migrate)
                     .isInstanceOf(StoreException.Unavailable.class)
@@ -237,7 +237,7 @@ final class ConnectingTest {
     }
 
     @Test
-    void aHostThatNobodyKnowsIsNamed() {
+    void anUnknownHostIsNamed() {
         try (StoreAdministration administration =
                 database.administration(JdbcStoreConfig.URL, "jdbc:postgresql://nowhere.invalid/none")) {
             assertThatThrownBy(administration::clusters)
@@ -247,7 +247,7 @@ final class ConnectingTest {
     }
 
     @Test
-    void aServerThatIsNotThereIsUnavailableForReadsAndCommits() throws IOException {
+    void anUnreachableServerIsUnavailableForReadsAndCommits() throws IOException {
         try (CatalogueStore store =
                 database.store(JdbcStoreConfig.URL, nobodysUrl(), JdbcStoreConfig.POOL_WAIT, "500")) {
             assertThat(refusal(store))
@@ -275,7 +275,7 @@ final class ConnectingTest {
     }
 
     @Test
-    void aServerThatHangsIsNotTakenForAStandby() throws IOException {
+    void aHangingServerIsNotMistakenForAStandby() throws IOException {
         try (ServerSocket mute = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 StoreAdministration administration = database.administration(
                         JdbcStoreConfig.URL,
@@ -291,7 +291,7 @@ final class ConnectingTest {
 
     /** Without a certificate that proves the server, it may be anybody's. */
     @Test
-    void aServerThatAsksForThePasswordItselfDoesNotGetIt() throws Exception {
+    void anUnverifiedServerGetsNoClearTextPassword() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             CompletableFuture<Integer> answered = CompletableFuture.supplyAsync(() -> {
                 try (Socket client = server.accept()) {
@@ -323,7 +323,7 @@ final class ConnectingTest {
     }
 
     @Test
-    void aReadOnlyDatabaseIsNotTakenForAPrimary() {
+    void aReadOnlyDatabaseIsNotMistakenForAPrimary() {
         database.execute("alter database " + database.name() + " set default_transaction_read_only = on");
         try (CatalogueStore store = database.store(JdbcStoreConfig.POOL_WAIT, "1000")) {
             assertThat(refusal(store)).isInstanceOf(StoreException.Unavailable.class);
@@ -333,7 +333,7 @@ final class ConnectingTest {
     }
 
     @Test
-    void noSecretInWhatIsPrinted() {
+    void toStringShowsNoSecret() {
         StoreContext context = TestDatabase.context(
                 database.settings("broker", JdbcStoreConfig.PASSWORD, SECRET, JdbcStoreConfig.SSL_PASSWORD, SECRET),
                 Duration.ZERO,

@@ -69,7 +69,7 @@ final class CredentialsTest {
     }
 
     @Test
-    void aPasswordFileThatIsMissingIsNamed() {
+    void aMissingPasswordFileIsNamed() {
         Path missing = directory.resolve("missing");
         try (CatalogueStore store =
                 store("broker", JdbcStoreConfig.PASSWORD_FILE, missing.toString(), JdbcStoreConfig.POOL_WAIT, "500")) {
@@ -81,7 +81,7 @@ final class CredentialsTest {
     }
 
     @Test
-    void aProviderThatIsNamedIsAskedForEachConnection() {
+    void aConfiguredProviderIsCalledForEachConnection() {
         try (CatalogueStore store = store(
                 "nobody",
                 JdbcStoreConfig.PROVIDER_CLASS,
@@ -97,7 +97,7 @@ final class CredentialsTest {
     }
 
     @Test
-    void aProviderThatCannotBeMadeIsRefusedWithTheReason() {
+    void aProviderThatCannotBeCreatedIsRefusedWithTheReason() {
         assertThatThrownBy(() -> store("broker", JdbcStoreConfig.PROVIDER_CLASS, "com.example.None"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("there is no such class in the plugin's directory");
@@ -115,7 +115,7 @@ final class CredentialsTest {
     }
 
     @Test
-    void noPasswordInALoginsText() {
+    void aLoginsToStringShowsNoPassword() {
         assertThat(new Login("broker", SECRET).toString())
                 .doesNotContain(SECRET)
                 .contains("broker");

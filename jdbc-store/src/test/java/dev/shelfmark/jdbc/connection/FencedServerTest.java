@@ -112,7 +112,7 @@ final class FencedServerTest {
     }
 
     @Test
-    void noReadIsAnsweredByIt() throws Throwable {
+    void readsMoveToTheNewPrimary() throws Throwable {
         assumePostgres14();
         for (Selection selection : List.of(
                 new Selection.HeadOnly(),
@@ -132,7 +132,7 @@ final class FencedServerTest {
     }
 
     @Test
-    void noVersionsAndNoListingsAreReadFromIt() throws Throwable {
+    void versionChecksAndListingsMoveToTheNewPrimary() throws Throwable {
         assumePostgres14();
         StoreContext context = TestDatabase.context(
                 old.settings("auditor", JdbcStoreConfig.URL, url()), Duration.ZERO, StoreListener.NONE);
@@ -154,7 +154,7 @@ final class FencedServerTest {
     }
 
     @Test
-    void aChangeThatItRefusesIsTheLastThatItIsAskedFor() throws Throwable {
+    void commitsMoveToTheNewPrimaryAfterOneRejection() throws Throwable {
         try (CatalogueStore store = store()) {
             store.verify();
             fence(old, "on");

@@ -42,7 +42,7 @@ final class JdbcStoreConfigTest {
     }
 
     @Test
-    void everySettingIsNamedAndExplained() {
+    void everySettingHasThePrefixAndADescription() {
         for (ConfigDef.ConfigKey key : JdbcStoreConfig.definition().configKeys().values()) {
             assertThat(key.name).startsWith("jdbc.");
             assertThat(key.documentation).as(key.name).isNotBlank();
@@ -50,7 +50,7 @@ final class JdbcStoreConfigTest {
     }
 
     @Test
-    void aUrlIsNeeded() {
+    void theUrlIsRequired() {
         assertThatThrownBy(() -> JdbcStoreConfig.definition().parse(Map.of()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("jdbc.url");
@@ -73,7 +73,7 @@ final class JdbcStoreConfigTest {
         "channelBinding=required, channelBinding=required is none of",
         "targetServerType=any, primary"
     })
-    void whatHasASettingDoesNotBelongIntoTheUrl(String parameters, String instead) {
+    void aUrlParameterThatHasItsOwnSettingIsRefused(String parameters, String instead) {
         assertThatThrownBy(() -> parse(JdbcStoreConfig.URL, PLAIN + "?" + parameters))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("jdbc.url")
@@ -109,7 +109,7 @@ final class JdbcStoreConfigTest {
                 "jdbc:postgresql://ann:hun/hunter2@one:5432,two:5432/test",
                 "jdbc:postgresql://ann@localhost/test"
             })
-    void aLoginBeforeTheHostIsRefusedAndNotTold(String url) {
+    void credentialsBeforeTheHostAreRefusedAndNotLogged(String url) {
         List<String> logged = new ArrayList<>();
         Handler handler = new Handler() {
             @Override
@@ -149,7 +149,7 @@ final class JdbcStoreConfigTest {
                 "jdbc:postgresql://host/x;password=hunter2?sslmode=require",
                 "jdbc:postgresql:x&password=hunter2"
             })
-    void whatIsNoUrlIsRefused(String url) {
+    void aMalformedUrlIsRefused(String url) {
         assertThatThrownBy(() -> parse(JdbcStoreConfig.URL, url))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("jdbc:postgresql://host:port/database")
@@ -166,18 +166,18 @@ final class JdbcStoreConfigTest {
                 "jdbc:postgresql://one/db?authenticationPluginClassName=org.acme.Iam&acmeRegion=north",
                 "jdbc:postgresql://[::1]:5432/db?prepareThreshold=0&sslrootcert=/x/ca.pem"
             })
-    void otherParametersPass(String url) {
+    void otherUrlParametersAreAccepted(String url) {
         assertThat(parse(JdbcStoreConfig.URL, url).url().text()).isEqualTo(url);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "Tiers", "1tiers", "tiers x", "tiers\"", "pg_tiers", "tiers;drop", "schéma"})
-    void schemaNamesArePlain(String name) {
+    void anInvalidSchemaNameIsRefused(String name) {
         assertThatThrownBy(() -> parse(JdbcStoreConfig.SCHEMA, name)).isInstanceOf(ConfigException.class);
     }
 
     @Test
-    void migrationsHaveTheirOwnLimitsUnlessTheServerIsToldNone() {
+    void migrationsHaveTheirOwnTimeouts() {
         JdbcStoreConfig limited =
                 parse(JdbcStoreConfig.MIGRATION_TIMEOUT, "90000").forMigrations();
         assertThat(limited.duration(JdbcStoreConfig.STATEMENT_TIMEOUT)).hasSeconds(90);
@@ -188,7 +188,7 @@ final class JdbcStoreConfigTest {
     /** As after a comma too many. */
     @ParameterizedTest
     @ValueSource(strings = {"shelfmark_broker,", ", ", "one,,two"})
-    void anEmptyNameOfARoleIsRefused(String roles) {
+    void anEmptyRoleNameIsRefused(String roles) {
         for (String setting : List.of(JdbcStoreConfig.GRANT_BROKER, JdbcStoreConfig.GRANT_AUDITOR)) {
             assertThatThrownBy(() -> parse(setting, roles))
                     .isInstanceOf(ConfigException.class)
@@ -197,7 +197,7 @@ final class JdbcStoreConfigTest {
     }
 
     @Test
-    void theServerGivesUpBeforeTheClient() {
+    void theSocketTimeoutMustExceedTheStatementTimeout() {
         assertThatThrownBy(() ->
                         parse(JdbcStoreConfig.SOCKET_TIMEOUT, "20000", JdbcStoreConfig.STATEMENT_TIMEOUT, "20000"))
                 .isInstanceOf(ConfigException.class)

@@ -88,7 +88,7 @@ final class LostConnectionsTest {
     }
 
     @Test
-    void connectionsThatDiedIdleAreReplacedUnseen() throws Exception {
+    void deadIdleConnectionsAreReplacedWithoutAFailure() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         try (CapturedLog log = new CapturedLog();
                 CatalogueStore store = database.store()) {

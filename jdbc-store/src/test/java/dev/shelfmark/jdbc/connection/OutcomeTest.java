@@ -84,7 +84,7 @@ final class OutcomeTest {
     }
 
     @Test
-    void aStatementThatRunsTooLongChangesNothing() throws Throwable {
+    void aStatementTimeoutChangesNothing() throws Throwable {
         try (CatalogueStore store = database.store(JdbcStoreConfig.STATEMENT_TIMEOUT, "300")) {
             whileLocked(() -> assertThatThrownBy(() -> Fixtures.commit(store, key, 1))
                     .isInstanceOf(StoreException.Unavailable.class)
@@ -97,7 +97,7 @@ final class OutcomeTest {
     }
 
     @Test
-    void aLockThatIsHeldTooLongChangesNothing() throws Throwable {
+    void aLockTimeoutChangesNothing() throws Throwable {
         try (CatalogueStore store = database.store(JdbcStoreConfig.LOCK_TIMEOUT, "300")) {
             whileLocked(() -> assertThatThrownBy(() -> Fixtures.commit(store, key, 1))
                     .isInstanceOf(StoreException.Unavailable.class)
@@ -138,7 +138,7 @@ final class OutcomeTest {
     }
 
     @Test
-    void aConnectionLostBeforeTheAnswerLeavesAnAppliedCommitUnknown() {
+    void aConnectionLostBeforeTheResponseLeavesAnAppliedCommitUnknown() {
         try (FaultProxy proxy = new FaultProxy(
                         database.server().host(), database.server().port());
                 CatalogueStore store = through(proxy)) {
@@ -164,7 +164,7 @@ final class OutcomeTest {
     }
 
     @Test
-    void aSilentServerIsGivenUp() {
+    void aSilentServerTimesOut() {
         try (FaultProxy proxy = new FaultProxy(
                         database.server().host(), database.server().port());
                 CatalogueStore store = through(
@@ -186,7 +186,7 @@ final class OutcomeTest {
     }
 
     @Test
-    void aDeadlockIsTriedAgain() throws Exception {
+    void aDeadlockIsRetried() throws Exception {
         RecordingListener listener = new RecordingListener();
         SegmentRecord segment = Fixtures.segment(0, SegmentState.COPY_SEGMENT_STARTED, 2);
         try (CatalogueStore store = database.store(Duration.ZERO, listener);
@@ -274,7 +274,7 @@ final class OutcomeTest {
     }
 
     @Test
-    void whatPostgresCanNotHoldIsRefused() {
+    void aKeyThatPostgresCannotStoreIsUnsupported() {
         try (CatalogueStore store = database.store()) {
             PartitionKey endless = new PartitionKey(
                     new java.util.Random(1)
@@ -290,7 +290,7 @@ final class OutcomeTest {
     }
 
     @Test
-    void whatIsNotUnderstoodIsNotGuessedAt() {
+    void anUnreadableRowFailsAReadAsCorrupt() {
         try (CatalogueStore store = database.store()) {
             Fixtures.commit(store, key, 1, Fixtures.segment(0, SegmentState.COPY_SEGMENT_STARTED, 2));
             for (String damage : List.of(
@@ -310,7 +310,7 @@ final class OutcomeTest {
     }
 
     @Test
-    void whatIsNotUnderstoodEndsNoListing() {
+    void anUnreadableRowDoesNotEndAListing() {
         try (CatalogueStore store = database.store();
                 CatalogueListing listing = database.listing("auditor")) {
             Fixtures.commit(
@@ -336,7 +336,7 @@ final class OutcomeTest {
 
     /** The driver has codes of its own for what befalls it while an answer comes, and they are those of the server. */
     @Test
-    void whatTheDriverMissesOfAnAnswerLeavesAChangeUnknown() {
+    void aResponseThatTheDriverCannotReadLeavesAWriteUnknown() {
         SQLException missed = new PSQLException("Ran out of memory retrieving query results.", PSQLState.OUT_OF_MEMORY);
         assertThat(SqlErrors.translate(
                         Request.change("commit", key), missed, "here", JdbcStoreConfig.STATEMENT_TIMEOUT))
@@ -347,7 +347,7 @@ final class OutcomeTest {
     }
 
     @Test
-    void aConsumersOwnFailureIsItsOwn() {
+    void aConsumersExceptionPropagatesUnchanged() {
         try (CatalogueStore store = database.store()) {
             Fixtures.commit(store, key, 1, Fixtures.segment(0, SegmentState.COPY_SEGMENT_STARTED, 2));
             for (Selection selection : List.of(new Selection.All(), new Selection.ChangedSince(0))) {
@@ -362,7 +362,7 @@ final class OutcomeTest {
     }
 
     @Test
-    void everyRequestIsToldWithItsRows() {
+    void everyRequestIsReportedWithItsRows() {
         RecordingListener listener = new RecordingListener();
         try (CatalogueStore store = database.store(Duration.ofDays(1), listener)) {
             Fixtures.commit(store, key, 1, Fixtures.segment(0, SegmentState.COPY_SEGMENT_STARTED, 2));

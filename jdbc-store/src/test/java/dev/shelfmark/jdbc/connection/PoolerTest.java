@@ -142,7 +142,7 @@ final class PoolerTest {
     }
 
     @Test
-    void clientsOfOneServerConnectionGetTheirOwnAnswers() throws Exception {
+    void clientsSharingAServerConnectionGetTheirOwnResults() throws Exception {
         TestDatabase database = install("shared");
         try (PgBouncer pooler = pooler(PgBouncer.Mode.TRANSACTION, "default_pool_size = 1");
                 Connection first = connect(through(pooler, database, BROKER));
@@ -155,7 +155,7 @@ final class PoolerTest {
     }
 
     @Test
-    void rolesWithoutLimitsAreNamedAndCuredByTheScriptWhichKeepsWhatWasSetByHand() throws Exception {
+    void rolesWithoutTimeoutsAreLoggedAndTheScriptAddsOnlyMissingSettings() throws Exception {
         TestDatabase database = install("earlier");
         migrate(database.settings(OWNER, JdbcStoreConfig.GRANT_BROKER, BROKER));
         database.execute("alter role %1$s reset all; alter role %1$s set lock_timeout = '3s'".formatted(BROKER));

@@ -36,7 +36,7 @@ final class ReplicationTest {
     private final PartitionKey key = Fixtures.partition();
 
     @Test
-    void aCommitThatNoStandbyHasDoesNotCountUntilOneHasIt() throws Exception {
+    void aCommitIsUnconfirmedUntilAStandbyHasIt() throws Exception {
         try (TestServer server = new TestServer()) {
             TestDatabase database = server.database();
             // This would hide the warning, which is the only sign of a cancelled wait.
@@ -65,7 +65,7 @@ final class ReplicationTest {
     }
 
     @Test
-    void theSameHoldsForProgressForImportsAndForASessionThatIsTerminated() throws Exception {
+    void brokerRecordsImportsAndTerminatedSessionsAlsoNeedTheStandby() throws Exception {
         try (TestServer server = new TestServer()) {
             TestDatabase database = server.database();
             String cluster = key.clusterId();
@@ -93,7 +93,7 @@ final class ReplicationTest {
     }
 
     @Test
-    void sessionsDoNotPileUpWhileTheStandbyIsAway() {
+    void sessionsDoNotPileUpWhileTheStandbyIsDown() {
         try (TestServer server = new TestServer()) {
             TestDatabase database = server.database();
             try (CatalogueStore store = database.store(

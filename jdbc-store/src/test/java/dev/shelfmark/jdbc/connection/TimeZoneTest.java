@@ -22,7 +22,7 @@ final class TimeZoneTest {
     private final TestDatabase database = TestServer.shared().database();
 
     @Test
-    void anUnknownZoneIsRefusedWithTheOptionThatHelps() throws IOException, InterruptedException {
+    void anUnknownTimeZoneIsRefusedWithTheJvmOption() throws IOException, InterruptedException {
         assertThat(connect("IST"))
                 .contains("cannot connect to PostgreSQL at ", "\"TimeZone\": \"IST\"", "-Duser.timezone=UTC");
         assertThat(connect("UTC")).contains("connected");

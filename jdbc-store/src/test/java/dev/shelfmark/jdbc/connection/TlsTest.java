@@ -115,7 +115,7 @@ final class TlsTest {
     }
 
     @Test
-    void eachCauseIsToldAsItIs() throws Exception {
+    void eachCertificateProblemHasItsOwnMessage() throws Exception {
         connect(settings("postgres", verifyFull()));
         refused(
                 "sslmode=verify-full&sslrootcert=" + directory.resolve("other.pem"),
@@ -131,7 +131,7 @@ final class TlsTest {
     }
 
     @Test
-    void aClientCertificateIsALogin() throws SQLException {
+    void aClientCertificateAuthenticates() throws SQLException {
         String with = verifyFull() + "&sslcert=" + directory.resolve("client.crt") + "&sslkey="
                 + directory.resolve("client.pk8");
         connect(settings("client", with));

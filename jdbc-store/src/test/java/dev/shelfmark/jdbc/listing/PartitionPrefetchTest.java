@@ -148,7 +148,7 @@ final class PartitionPrefetchTest {
     }
 
     @Test
-    void aHeadWithoutSegmentsAndOffsetsArrives() {
+    void aHeadWithoutSegmentsAndOffsetsIsRead() {
         PartitionKey key = partitionWith(1, COPY_SEGMENT_FINISHED);
         database.execute("delete from shelfmark.segment; delete from shelfmark.epoch_highest_offset");
 

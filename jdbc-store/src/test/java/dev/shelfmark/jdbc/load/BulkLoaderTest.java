@@ -138,7 +138,7 @@ class BulkLoaderTest {
     }
 
     @Test
-    void replacesAndRemoves() {
+    void aLoadReplacesAndRemovesSegments() {
         PartitionKey key = Fixtures.partition();
         SegmentRecord a = segment(0, SegmentState.COPY_SEGMENT_FINISHED, 1);
         SegmentRecord b = segment(100, SegmentState.COPY_SEGMENT_FINISHED, 1);
@@ -197,7 +197,7 @@ class BulkLoaderTest {
     }
 
     @Test
-    void aStatementThatRunsTooLongNamesTheSettingForImports() throws SQLException {
+    void aStatementTimeoutNamesTheSettingForImports() throws SQLException {
         loader.close();
         try (Connection other = database.connect();
                 Statement statement = other.createStatement();
@@ -222,7 +222,7 @@ class BulkLoaderTest {
     }
 
     @Test
-    void oneLoaderAtATime() {
+    void aClaimHasOneHolderAtATime() {
         StoreAdministration loading = administration;
         assertThat(loading.claimLoad(CLUSTER, ClusterState.IMPORTING, "eve", TERM))
                 .isInstanceOfSatisfying(
@@ -243,14 +243,14 @@ class BulkLoaderTest {
     }
 
     @Test
-    void aClosedLoaderLeavesTheClaimToTheNext() {
+    void closingALoaderReleasesItsClaim() {
         loader.close();
         claim(CLUSTER, "eve");
         assertThatThrownBy(loader::renew).isInstanceOf(StoreException.Unavailable.class);
     }
 
     @Test
-    void aClaimIsForOneState() {
+    void aClaimIsValidForOneClusterState() {
         loader.checkpoint(5, new Checkpoint("topic", 1));
         loader.close();
         put(ClusterState.DRAINING_TO_READY, 2);

@@ -77,7 +77,7 @@ final class HistoryTest {
     }
 
     @Test
-    void aCommitOfSeveralLeavesOneRow() {
+    void aCommitOfSeveralChangesWritesOneRow() {
         try (CatalogueStore store = database.store()) {
             change(store, key, 0, 3);
             change(store, key, 3, 1);
@@ -113,7 +113,7 @@ final class HistoryTest {
     }
 
     @Test
-    void theListenerIsToldOfRowsAndStatementsAsTheyAre() {
+    void theListenerGetsTheActualRowAndStatementCounts() {
         RecordingListener listener = new RecordingListener();
         try (CatalogueStore store = database.store(Duration.ofDays(7), listener)) {
             change(store, key, 0, 1);
@@ -125,7 +125,7 @@ final class HistoryTest {
     }
 
     @Test
-    void whatIsOverIsShownNoMoreBeforeItIsPurged() {
+    void expiredChangesAreHiddenBeforeTheyArePurged() {
         try (CatalogueStore store = database.store();
                 CatalogueListing listing = database.listing("auditor")) {
             change(store, key, 0, 1);
@@ -143,7 +143,7 @@ final class HistoryTest {
     }
 
     @Test
-    void aRowThatSomeoneElseHoldsIsPassedOver() throws SQLException {
+    void aPurgeSkipsLockedRows() throws SQLException {
         try (CatalogueStore store = database.store()) {
             for (long i = 0; i < 3; i++) {
                 change(store, key, 3 * i, 1);
@@ -165,7 +165,7 @@ final class HistoryTest {
     }
 
     @Test
-    void manyAtOnceShareTheWork() {
+    void concurrentPurgesShareTheWork() {
         try (CatalogueStore store = database.store()) {
             for (long i = 0; i < 100; i++) {
                 change(store, key, 3 * i, 1);
@@ -200,7 +200,7 @@ final class HistoryTest {
 
     /** Likewise of commits as large as can be. */
     @Test
-    void aChangeAmongManyTakesAbout50Bytes() {
+    void aGroupedChangeTakesAbout50Bytes() {
         try (CatalogueStore store = database.store()) {
             for (long i = 0; i < 200; i++) {
                 change(store, key, 500 * i, 500);
@@ -214,7 +214,7 @@ final class HistoryTest {
     }
 
     @Test
-    void aStateOfANewerBuildIsNamedAndEndsNothing() {
+    void anUnknownStateIsListedAsUnreadable() {
         try (CatalogueStore store = database.store();
                 CatalogueListing listing = database.listing("auditor")) {
             change(store, key, 0, 1);

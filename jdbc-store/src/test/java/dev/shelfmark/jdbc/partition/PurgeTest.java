@@ -59,7 +59,7 @@ final class PurgeTest {
     }
 
     @Test
-    void afterTheirTimeOnly() {
+    void tombstonesArePurgedOnlyAfterTheirRetention() {
         List<SegmentRecord> live = put(key, SegmentState.DELETE_SEGMENT_STARTED, 2);
         List<SegmentRecord> deleted = put(key, SegmentState.DELETE_SEGMENT_FINISHED, 3);
         PartitionHead head = store.read(key, new Selection.HeadOnly(), unused -> {});
@@ -78,7 +78,7 @@ final class PurgeTest {
     }
 
     @Test
-    void theTimeCountsFromTheFirstDeletion() {
+    void retentionCountsFromTheFirstDeletion() {
         SegmentRecord deleted =
                 put(key, SegmentState.DELETE_SEGMENT_FINISHED, 1).get(0);
         age("8 days");
@@ -87,7 +87,7 @@ final class PurgeTest {
     }
 
     @Test
-    void whatLivesAgainStays() {
+    void aRestoredSegmentIsNotPurged() {
         SegmentRecord deleted =
                 put(key, SegmentState.DELETE_SEGMENT_FINISHED, 1).get(0);
         age("8 days");
@@ -97,7 +97,7 @@ final class PurgeTest {
     }
 
     @Test
-    void ofOneClusterOnly() {
+    void aPurgeAffectsOnlyItsCluster() {
         PartitionKey theirs = new PartitionKey("cluster-b", UUID.randomUUID(), 0);
         put(key, SegmentState.DELETE_SEGMENT_FINISHED, 2);
         put(theirs, SegmentState.DELETE_SEGMENT_FINISHED, 3);
@@ -108,7 +108,7 @@ final class PurgeTest {
     }
 
     @Test
-    void aRowThatSomeoneElseHoldsIsPassedOver() throws SQLException {
+    void aPurgeSkipsLockedRows() throws SQLException {
         put(key, SegmentState.DELETE_SEGMENT_FINISHED, 3);
         age("8 days");
         try (Connection other = database.connect();
@@ -122,7 +122,7 @@ final class PurgeTest {
     }
 
     @Test
-    void manyAtOnceShareTheWork() {
+    void concurrentPurgesShareTheWork() {
         put(key, SegmentState.DELETE_SEGMENT_FINISHED, 400);
         age("8 days");
         int purged = IntStream.range(0, 8)
@@ -134,7 +134,7 @@ final class PurgeTest {
     }
 
     @Test
-    void keptForEverIsKept() {
+    void anUnlimitedRetentionPurgesNothing() {
         put(key, SegmentState.DELETE_SEGMENT_FINISHED, 1);
         age("100 years");
         try (CatalogueStore patient = database.store(Duration.ofSeconds(Long.MAX_VALUE), StoreListener.NONE)) {
@@ -143,7 +143,7 @@ final class PurgeTest {
     }
 
     @Test
-    void aRowBelowAllOffsetsIsFoundAndDiscarded() {
+    void aRowWithANegativeOffsetIsDiscarded() {
         List<SegmentRecord> live = put(key, SegmentState.COPY_SEGMENT_FINISHED, 2);
         database.execute("update shelfmark.segment set start_offset = -7 where start_offset = 100");
 

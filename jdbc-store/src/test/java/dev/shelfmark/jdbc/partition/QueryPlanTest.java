@@ -144,14 +144,14 @@ final class QueryPlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void nothingChanged(boolean generic) {
+    void checkingAnUnchangedPartitionReadsFewPages(boolean generic) {
         Explained explained = explain(PartitionDao.CHANGES, generic, "since", "99999::bigint");
         assertThat(explained.pages()).as(explained.toString()).isLessThanOrEqualTo(4);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aLittleChanged(boolean generic) {
+    void readingAFewChangesUsesTheVersionIndex(boolean generic) {
         Explained explained = explain(PartitionDao.CHANGES, generic, "since", "99989::bigint");
         assertThat(explained.toString()).contains("segment_version");
         assertThat(explained.pages()).as(explained.toString()).isLessThan(20);
@@ -159,13 +159,13 @@ final class QueryPlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void head(boolean generic) {
+    void readingAHeadReadsFewPages(boolean generic) {
         assertThat(explain(PartitionDao.HEAD, generic).pages()).isLessThan(10);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void versionsOfManyPartitions(boolean generic) {
+    void checkingManyVersionsReadsFewPages(boolean generic) {
         String topicIds = IntStream.rangeClosed(1, 100)
                 .mapToObj(topic -> "'" + new UUID(0, topic) + "'")
                 .collect(Collectors.joining(",", "array[", "]::uuid[]"));
@@ -176,7 +176,7 @@ final class QueryPlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void byId(boolean generic) {
+    void readingByIdReadsFewPages(boolean generic) {
         Explained explained = explain(
                 PartitionDao.BY_ID,
                 generic,
@@ -187,7 +187,7 @@ final class QueryPlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void holding(boolean generic) {
+    void anOffsetLookupUsesTheIndexOfFinishedSegments(boolean generic) {
         Explained explained = explain(PartitionDao.FINISHED_HOLDING, generic, "offset", "2500050::bigint");
         assertThat(explained.toString()).contains("segment_finished_start");
         assertThat(explained.pages()).as(explained.toString()).isLessThan(20);
@@ -195,7 +195,7 @@ final class QueryPlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void lookupAmongFailedUploads(boolean generic) {
+    void aLookupSkipsFailedUploads(boolean generic) {
         TestDatabase failing = TestServer.shared().database();
         failing.execute("""
                 insert into shelfmark.topic_partition
@@ -219,7 +219,7 @@ final class QueryPlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void withTransactionIndex(boolean generic) {
+    void aTransactionIndexSearchUsesItsIndex(boolean generic) {
         for (String offset : new String[] {"0", "2500050", "4999999"}) {
             Explained explained = explain(
                     PartitionDao.WITH_TXN_INDEX,
@@ -239,7 +239,7 @@ final class QueryPlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void purge(boolean generic) {
+    void aPurgeReadsOnlyExpiredRows(boolean generic) {
         Explained explained =
                 explain(PurgeDao.PURGE, generic, "retentionMillis", "864000000::bigint", "limit", "100::int");
         assertThat(explained.toString()).contains("segment_deleted", "segment_pkey on segment");
@@ -252,7 +252,7 @@ final class QueryPlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void purgeOfTheHistory(boolean generic) {
+    void aHistoryPurgeUsesTheExpiryIndexes(boolean generic) {
         Explained changes = explain(PurgeDao.PURGE_CHANGES, generic, "limit", "100::int");
         assertThat(changes.toString()).contains("state_change_expiry", "state_change_pkey on state_change");
         assertThat(changes.pages()).as(changes.toString()).isLessThan(1000);
@@ -264,7 +264,7 @@ final class QueryPlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void pagesOfAHistory(boolean generic) {
+    void aHistoryPageUsesThePrimaryKeys(boolean generic) {
         for (String after : new String[] {"1000", "15000", "29999", "61234", "89990"}) {
             Explained explained =
                     explain(JdbcListing.HISTORY, generic, "afterVersion", after + "::bigint", "limit", "101::int");
@@ -275,7 +275,7 @@ final class QueryPlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void allOfASmallPartitionBesideALargeOne(boolean generic) {
+    void loadingASmallPartitionBesideALargeOneReadsFewPages(boolean generic) {
         Explained explained =
                 explain(PartitionDao.ALL, generic, "topicId", "'00000000-0000-0000-0000-000000000003'::uuid");
         assertThat(explained.toString()).contains("segment_finished_start", "segment_unfinished_start");
@@ -284,7 +284,7 @@ final class QueryPlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void commitsToTheLargestPartition(boolean generic) {
+    void aCommitToTheLargestPartitionReadsFewPages(boolean generic) {
         String known = "'00000000-0000-0000-0000-000000000001'::uuid";
         for (String segment : new String[] {"gen_random_uuid()", known()}) {
             Explained one = explain(CommitDao.COMMIT_ONE, generic, change(known, 99_999, segment, false));
@@ -305,7 +305,7 @@ final class QueryPlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aPageTakesNoMoreGroupsApartThanItShows(boolean generic) {
+    void aHistoryPageUnnestsOnlyTheGroupsThatItReturns(boolean generic) {
         Explained explained = explain(
                 JdbcListing.HISTORY,
                 generic,
@@ -320,7 +320,7 @@ final class QueryPlanTest {
 
     /** Who asks the view for one topic's reads no other's, but the partitions': there is no index on the topic's name. */
     @Test
-    void theHistoryOfATopicAsAView() {
+    void theHistoryViewOfOneTopicReadsFewPages() {
         Explained explained = Explained.of(
                 database,
                 "select * from shelfmark_audit.history where topic = :topic and partition = :partition order by topic_id, version",
@@ -367,7 +367,7 @@ final class QueryPlanTest {
 
     /** Plans that were made when there was nothing yet are kept until the tables are analysed. */
     @Test
-    void brokersReadNoTableWholeInAnEmptyCatalogueEither() throws SQLException {
+    void brokersUseNoSequentialScanEvenInAnEmptyCatalogue() throws SQLException {
         TestDatabase empty = TestServer.shared().database();
         List<String> statements = new ArrayList<>(List.of(
                 PartitionDao.HEAD,
@@ -451,7 +451,7 @@ final class QueryPlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void pagesOfAListing(boolean generic) {
+    void aListingPageReadsFewPages(boolean generic) {
         for (String kept : List.of("finished", "unfinished", "deleted")) {
             for (String offset : new String[] {"-1", "2500000", "4999000"}) {
                 Explained explained = explain(

@@ -63,7 +63,7 @@ final class RoundTripTest {
     }
 
     @Test
-    void versionsOfManyPartitionsAtOnce() {
+    void versionsOfManyPartitionsAreReadAtOnce() {
         PartitionKey first = Fixtures.partition();
         PartitionKey second = Fixtures.partition();
         PartitionKey unheard = Fixtures.partition();
@@ -80,7 +80,7 @@ final class RoundTripTest {
     }
 
     @Test
-    void everyFieldOfASegment() {
+    void everyFieldOfASegmentRoundTrips() {
         PartitionKey key = Fixtures.partition();
         SegmentRecord plain = Fixtures.segment(0, SegmentState.COPY_SEGMENT_STARTED, 1);
         SegmentRecord extreme = extreme(2);
@@ -95,7 +95,7 @@ final class RoundTripTest {
 
     @ParameterizedTest
     @EnumSource(SegmentState.class)
-    void everyState(SegmentState state) {
+    void everyStateRoundTrips(SegmentState state) {
         PartitionKey key = Fixtures.partition();
         SegmentRecord segment = Fixtures.segment(0, state, 1);
         Fixtures.commit(store, key, 0, segment);
@@ -105,7 +105,7 @@ final class RoundTripTest {
 
     @ParameterizedTest
     @EnumSource(PartitionDeletion.class)
-    void everyFieldOfAHead(PartitionDeletion deletion) {
+    void everyFieldOfAHeadRoundTrips(PartitionDeletion deletion) {
         PartitionKey key = new PartitionKey("cluster-a", UUID.randomUUID(), Integer.MAX_VALUE);
         PartitionHead head = new PartitionHead(
                 Long.MAX_VALUE,
@@ -122,7 +122,7 @@ final class RoundTripTest {
     @ValueSource(
             strings = {"", "заказы", "注文-🛒", "it's \"quoted\" \\ {a,b} :name <schema> ?", "Ä\u0301", "ORDERS", "orders"
             })
-    void namesOfTopicsAndClusters(String name) {
+    void unusualTopicAndClusterNamesRoundTrip(String name) {
         PartitionKey key = new PartitionKey("cluster " + name, UUID.randomUUID(), 0);
         PartitionHead head = new PartitionHead(1, name, 0, 0, PartitionDeletion.NONE, new TreeMap<>());
         store.commit(key, new PartitionCommit(0, head, List.of(), List.of()));
@@ -153,7 +153,7 @@ final class RoundTripTest {
 
     /** Many that continue update rows that are there; nothing may be lost, or half done, where one is not. */
     @Test
-    void aRowThatSomebodyTookAwayIsPutAgainWhole() {
+    void anUpdateRecreatesARowThatWasDeletedByHand() {
         PartitionKey key = Fixtures.partition();
         List<SegmentRecord> began = LongStream.range(0, 3)
                 .mapToObj(i -> Fixtures.segment(100 * i, SegmentState.COPY_SEGMENT_STARTED, i + 1))
@@ -198,7 +198,7 @@ final class RoundTripTest {
     }
 
     @Test
-    void ofSeveralCommitsWithOneVersionOneWins() {
+    void oneConcurrentCommitOfAVersionWins() {
         PartitionKey key = Fixtures.partition();
         for (long version = 0; version < 20; version++) {
             long expected = version;
@@ -218,7 +218,7 @@ final class RoundTripTest {
     }
 
     @Test
-    void aVersionAheadIsAsWrongAsOneBehind() {
+    void bothANewerAndAnOlderExpectedVersionConflict() {
         PartitionKey key = Fixtures.partition();
         Fixtures.commit(store, key, 0);
         Fixtures.commit(store, key, 1);
@@ -232,7 +232,7 @@ final class RoundTripTest {
     }
 
     @Test
-    void aFullBatch() {
+    void theLargestCommitRoundTrips() {
         PartitionKey key = Fixtures.partition();
         int size = store.maxSegmentsPerCommit();
         List<SegmentRecord> segments = LongStream.range(0, size)
@@ -276,7 +276,7 @@ final class RoundTripTest {
     }
 
     @Test
-    void whichSegmentsHoldAnOffset() {
+    void holdingSelectsTheSegmentsThatContainAnOffset() {
         PartitionKey key = Fixtures.partition();
         SegmentRecord low = Fixtures.segment(0, SegmentState.COPY_SEGMENT_FINISHED, 1);
         SegmentRecord high = Fixtures.segment(99, SegmentState.COPY_SEGMENT_STARTED, 2);

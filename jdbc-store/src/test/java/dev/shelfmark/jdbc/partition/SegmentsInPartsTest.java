@@ -80,7 +80,7 @@ final class SegmentsInPartsTest {
 
     /** With one row missing, one too many would not be noticed. */
     @Test
-    void updatesTouchNoOthersRows() {
+    void updatesDoNotTouchOtherPartitionsRows() {
         Began first = began.get(0);
         database.execute("delete from shelfmark.segment where segment_id = '"
                 + first.segments().get(1).segmentId() + "'");
@@ -94,7 +94,7 @@ final class SegmentsInPartsTest {
     }
 
     @Test
-    void thePurgeRemovesOnlyWhatIsDue() {
+    void aPurgeRemovesOnlyExpiredRows() {
         Began first = began.get(0);
         assertThat(store.commit(first.key(), first.deleted())).isEqualTo(new CommitResult.Committed());
         database.execute(

@@ -65,7 +65,7 @@ final class AuditViewsTest {
 
     /** As of a producer that takes nanoseconds for milliseconds, and of one that takes what it gets. */
     @Test
-    void aTimeThatPostgresDoesNotHaveEndsNoQuery() {
+    void aTimestampOutOfPostgresRangeFailsNoQuery() {
         TestDatabase other = TestServer.shared().database();
         try (CatalogueStore there = other.store()) {
             AuditFixture.of(there, UUID.randomUUID(), 0, "odd").put(AuditFixture.finished(1, 0, 99));
@@ -168,7 +168,7 @@ final class AuditViewsTest {
     }
 
     @Test
-    void anomaliesAreWhatWasPlanted() {
+    void theAnomaliesViewShowsExactlyThePlantedFaults() {
         TestDatabase other = TestServer.shared().database();
         try (CatalogueStore planted = other.store()) {
             healthy(planted, "HEALTHY");

@@ -106,7 +106,7 @@ final class MigrationTest {
     }
 
     @Test
-    void rowsThatAnUpgradeLeftAsTextsKeepTheirMeaningUntilTheyAreWritten() {
+    void legacyTextRowsKeepTheirMeaningUntilTheyAreRewritten() {
         TestDatabase database = TestServer.shared().emptyDatabase();
         database.migrate();
         database.execute("""
@@ -131,7 +131,7 @@ final class MigrationTest {
     }
 
     @Test
-    void severalAtOnceWaitForEachOther() throws Exception {
+    void concurrentMigrationsWaitForEachOther() throws Exception {
         for (int round = 0; round < 3; round++) {
             TestDatabase database = TestServer.shared().emptyDatabase();
             ExecutorService threads = Executors.newFixedThreadPool(4);
@@ -150,7 +150,7 @@ final class MigrationTest {
     }
 
     @Test
-    void aSchemaMadeByTheOwnersAdministratorWillDo() {
+    void aSchemaCreatedByAnAdministratorIsAccepted() {
         TestDatabase database = TestServer.shared().emptyDatabase();
         database.execute("revoke create on database " + database.name() + " from owner");
         assertThatThrownBy(database::migrate).isInstanceOf(StoreException.AccessDenied.class);
@@ -166,7 +166,7 @@ final class MigrationTest {
     }
 
     @Test
-    void aSchemaOfSomeoneElseIsRefused() {
+    void aSchemaWithForeignTablesIsRefused() {
         TestDatabase database = TestServer.shared().emptyDatabase();
         database.execute("create schema shelfmark authorization owner");
         database.execute("create table shelfmark.invoices (id int)");
@@ -258,7 +258,7 @@ final class MigrationTest {
     }
 
     @Test
-    void aMigrationThatTakesTooLongNamesItsOwnLimit() throws Exception {
+    void aMigrationTimeoutNamesItsSetting() throws Exception {
         TestDatabase database = TestServer.shared().database();
         database.execute("update shelfmark.schema_history set checksum = 1 where description = 'audit views'");
         try (Connection other = database.connect();
@@ -281,7 +281,7 @@ final class MigrationTest {
     }
 
     @Test
-    void aPartitionThatHadFinishedSegmentsCantBeDeletedByHand() {
+    void aPartitionThatHadFinishedSegmentsCannotBeDeletedByHand() {
         TestDatabase database = TestServer.shared().database();
         database.execute("""
                 insert into shelfmark.topic_partition (cluster_id, topic_id, partition, topic_name, version, live_segments, max_offset_span)
@@ -314,7 +314,7 @@ final class MigrationTest {
     }
 
     @Test
-    void aDroppedTableLeadsToItsPage() {
+    void aDroppedTableIsReportedWithALinkToTheDocumentation() {
         TestDatabase database = TestServer.shared().database();
         assertThat(
                         database.query(
@@ -331,7 +331,7 @@ final class MigrationTest {
     }
 
     @Test
-    void noSequenceCanBeSetBackAndASubqueryMeansWhatItSays() {
+    void theSchemaHasNoSequenceAndNoAmbiguousPartitionIdColumn() {
         TestDatabase database = TestServer.shared().database();
         assertThat(database.query("select sequencename from pg_sequences")).isEmpty();
         try (CatalogueStore store = database.store()) {
@@ -359,7 +359,7 @@ final class MigrationTest {
     }
 
     @Test
-    void twoCataloguesInOneDatabase() {
+    void twoCataloguesInOneDatabaseAreIndependent() {
         TestDatabase database = TestServer.shared().database();
         Instant now = Instant.ofEpochSecond(1_700_000_000, 123_456_000);
         ClusterRecord record = new ClusterRecord("cluster-a", ClusterState.READY, 1, now, "me", "");

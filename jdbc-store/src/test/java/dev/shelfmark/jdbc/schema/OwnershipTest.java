@@ -54,7 +54,7 @@ final class OwnershipTest {
     }
 
     @Test
-    void anUpgradeCuresACatalogueThatBelongsToAMember() {
+    void anUpgradeTransfersAMembersCatalogueToTheOwner() {
         migrateAs(database, "owner");
         database.execute("reassign owned by owner to \"%s\"".formatted(member));
         database.execute("alter schema shelfmark owner to owner");

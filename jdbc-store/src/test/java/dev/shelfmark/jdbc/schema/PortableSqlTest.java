@@ -59,7 +59,7 @@ final class PortableSqlTest {
     }
 
     @Test
-    void nothingThatOthersLack() {
+    void noStatementUsesUnportableSql() {
         assertThat(sources().count()).isGreaterThan(30);
         assertThat(sources().flatMap(file -> unportable(file).stream())).isEmpty();
     }

@@ -59,7 +59,7 @@ final class PrivilegesTest {
     }
 
     @Test
-    void ofABroker() {
+    void aBrokerHasExactlyTheExpectedPrivileges() {
         assertThat(privileges("broker"))
                 .containsExactly(
                         "broker_heartbeat insert select update",
@@ -77,7 +77,7 @@ final class PrivilegesTest {
     }
 
     @Test
-    void ofAnAuditor() {
+    void anAuditorHasExactlyTheExpectedPrivileges() {
         assertThat(privileges("auditor"))
                 .containsExactly(
                         "broker_heartbeat select",
@@ -132,7 +132,7 @@ final class PrivilegesTest {
                 "create function shelfmark.planted() returns int language sql as 'select 1'",
                 "select * from shelfmark.import_claim"
             })
-    void whatABrokersLoginMayNotDo(String statement) throws SQLException {
+    void aBrokerIsDeniedDestructiveStatements(String statement) throws SQLException {
         try (Connection broker = DriverManager.getConnection(database.url(), "broker", "broker");
                 Statement hostile = broker.createStatement()) {
             assertThatThrownBy(() -> hostile.execute(statement)).hasMessageContaining("permission denied");
@@ -140,7 +140,7 @@ final class PrivilegesTest {
     }
 
     @Test
-    void aBrokersLoginCanNotFillTheMemoryOfThoseWhoReadTheCatalogue() {
+    void aBrokerCannotStoreMetadataThatExhaustsAReadersMemory() {
         try (CatalogueStore store = database.store()) {
             SegmentRecord huge = Fixtures.segment(0, SegmentState.COPY_SEGMENT_STARTED, 1).toBuilder()
                     .customMetadata(CustomMetadata.of(new byte[60_000_000]))
@@ -152,7 +152,7 @@ final class PrivilegesTest {
 
     /** As docs/postgresql.md grants them. */
     @Test
-    void whoMayReadTheViewsOnlySeesNoCustomMetadata() throws SQLException {
+    void aRoleWithOnlyTheViewsSeesNoCustomMetadata() throws SQLException {
         database.execute("create role readers login password 'readers'");
         database.execute("grant usage on schema shelfmark_audit to readers");
         database.execute("grant select on all tables in schema shelfmark_audit to readers");
@@ -185,7 +185,7 @@ final class PrivilegesTest {
     }
 
     @Test
-    void whoDoesTheOwnersWorkIsToldToBeTheOwner() {
+    void administrationWithAnotherRoleAsksForTheOwner() {
         for (String role : List.of("auditor", "broker")) {
             try (StoreAdministration administration =
                     database.administration(JdbcStoreConfig.USER, role, JdbcStoreConfig.PASSWORD, role)) {
@@ -231,7 +231,7 @@ final class PrivilegesTest {
     }
 
     @Test
-    void aRightThatIsMissingIsNamed() {
+    void aMissingPrivilegeIsNamed() {
         database.execute("revoke delete on shelfmark.segment from broker");
         try (CatalogueStore store = database.store()) {
             assertThatThrownBy(store::verify)
@@ -241,7 +241,7 @@ final class PrivilegesTest {
     }
 
     @Test
-    void everyRightThatABrokerIsGivenIsCheckedAtItsStart() {
+    void everyBrokerPrivilegeIsCheckedAtStartup() {
         List<String> granted = database.query("""
                 select lower(privilege_type) || ' on shelfmark.' || table_name
                 from information_schema.role_table_grants
@@ -266,7 +266,7 @@ final class PrivilegesTest {
 
     /** A policy that hides rows hides them without a word, and what is hidden would be taken for what is not there. */
     @Test
-    void rowsThatAreHiddenAreNotTakenForNone() {
+    void rowsHiddenByRowLevelSecurityFailTheRead() {
         for (String table : List.of("segment", "topic_partition", "epoch_highest_offset", "cluster")) {
             TestDatabase hiding = TestServer.shared().database();
             PartitionKey key = Fixtures.partition();
@@ -308,7 +308,7 @@ final class PrivilegesTest {
 
     /** As through a pooler, which is told nothing by the connection. */
     @Test
-    void rowsThatAreHiddenAreFoundWithoutOptionsToo() {
+    void rowLevelSecurityIsDetectedWithoutSessionOptions() {
         TestDatabase hiding = TestServer.shared().database();
         hiding.execute("alter table shelfmark.segment enable row level security");
         try (CatalogueStore store = hiding.store(
@@ -334,7 +334,7 @@ final class PrivilegesTest {
      * one whose parameters fit better, wherever it is. What a login plants there must never run as somebody else.
      */
     @Test
-    void whatALoginPlantsInThePublicSchemaIsNotRunByOthers() throws SQLException {
+    void functionsPlantedInThePublicSchemaAreNeverRun() throws SQLException {
         TestDatabase old = TestServer.shared().database();
         old.execute("grant create on schema public to public");
         try (Connection auditor = DriverManager.getConnection(old.url(), "auditor", "auditor");
@@ -413,7 +413,7 @@ final class PrivilegesTest {
     }
 
     @Test
-    void whatWasGrantedIsNotGrantedAgain() {
+    void existingPrivilegesAreNotGrantedAgain() {
         assertThat(database.migrate()).isEmpty();
         database.execute("revoke update on shelfmark.segment from broker");
         assertThat(database.migrate()).containsExactly("privileges of a broker: broker");
@@ -421,7 +421,7 @@ final class PrivilegesTest {
     }
 
     @Test
-    void whoMayNotGrantIsToldSo() {
+    void grantingWithAnotherRoleAsksForTheOwner() {
         for (String role : List.of("auditor", "broker")) {
             try (StoreAdministration administration = database.administration(
                     JdbcStoreConfig.USER,
@@ -448,7 +448,7 @@ final class PrivilegesTest {
     /** Before an administrator has run roles.sql, or with a misspelt name. */
     @ParameterizedTest
     @ValueSource(strings = {JdbcStoreConfig.GRANT_BROKER, JdbcStoreConfig.GRANT_AUDITOR})
-    void aRoleThatIsNotThereIsToldWithTheSettingThatNamesIt(String setting) {
+    void aMissingRoleIsReportedWithItsSetting(String setting) {
         try (StoreAdministration administration = database.administration(setting, "shelfmark_broke")) {
             assertThatThrownBy(administration::migrate)
                     .isInstanceOf(StoreException.AccessDenied.class)
@@ -460,7 +460,7 @@ final class PrivilegesTest {
     }
 
     @Test
-    void theDocumentationAltersRolesThatTheScriptMakes() throws IOException {
+    void theDocumentationAltersOnlyRolesThatTheScriptCreates() throws IOException {
         String script = Files.readString(Path.of("src/main/resources/dev/shelfmark/jdbc/schema/roles.sql"));
         assertThat(Files.readAllLines(Path.of("..", "docs", "postgresql.md")))
                 .filteredOn(line -> line.strip().startsWith("alter role "))

@@ -13,7 +13,7 @@ final class ServerVersionTest {
 
     @Test
     @EnabledIfSystemProperty(named = EXPECTED, matches = ".+")
-    void theServerHasTheVersionThatTheRunIsFor() {
+    void theServerHasTheExpectedVersion() {
         assertThat(TestServer.shared().database().query("show server_version"))
                 .singleElement()
                 .asString()

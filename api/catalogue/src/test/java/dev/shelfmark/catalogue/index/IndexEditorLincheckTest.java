@@ -67,7 +67,7 @@ public class IndexEditorLincheckTest {
     }
 
     @Test
-    void anIndexThatWasHandedOutStaysAsItIs() {
+    void aPublishedIndexNeverChanges() {
         new ModelCheckingOptions()
                 .iterations(5)
                 .invocationsPerIteration(30)

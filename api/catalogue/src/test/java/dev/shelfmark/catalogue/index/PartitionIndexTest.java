@@ -35,7 +35,7 @@ class PartitionIndexTest {
 
     @ParameterizedTest
     @ValueSource(ints = {5_000, 20_000})
-    void deleting_all_segments_in_the_order_of_the_list_searches_few_chunks_for_each(int segments) {
+    void deletingAllSegmentsInListOrderScansFewChunksEach(int segments) {
         IndexEditor editor = new IndexEditor();
         for (int number = 0; number < segments; number++) {
             editor.put(Segments.segment(number, number, number, Map.of(0, (long) number)));
@@ -62,7 +62,7 @@ class PartitionIndexTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void answers_as_a_plain_list_would(long seed) {
+    void matchesANaiveImplementation(long seed) {
         Random random = new Random(seed);
         IndexEditor editor = new IndexEditor();
         Map<UUID, SegmentRecord> plain = new HashMap<>();
@@ -110,7 +110,7 @@ class PartitionIndexTest {
 
     /** No broker reports epochs beyond its segment; whatever else was brought in must not have two answers, or none that ends. */
     @Test
-    void answers_only_within_a_segment_whose_epochs_go_beyond_it() {
+    void aLookupStaysWithinASegmentWhoseEpochsExceedIt() {
         PartitionIndex index = index(finished(1, 10, 19, 1, Map.of(0, 5L, 1, 30L)));
         Function<SegmentRecord, UUID> reader = SegmentRecord::segmentId;
         assertThat(index.lookup(0, 25, reader)).isEmpty();
@@ -124,7 +124,7 @@ class PartitionIndexTest {
 
     /** The broker asks for what comes after the end of what it got, and would do so forever. */
     @Test
-    void tells_of_no_transaction_index_of_a_segment_that_ends_before_the_offset() {
+    void skipsTheTransactionIndexOfASegmentThatEndsBeforeTheOffset() {
         SegmentRecord segment = Segments.segment(1, 10, 19, Map.of(0, 10L, 1, 30L));
         PartitionIndex index = index(
                 segment.toBuilder()

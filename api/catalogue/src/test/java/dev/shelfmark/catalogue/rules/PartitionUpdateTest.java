@@ -40,7 +40,7 @@ final class PartitionUpdateTest {
     }
 
     @Test
-    void everyVersionThatIsRaisedHasItsStepAlsoTwoOfOneSegment() {
+    void eachVersionHasAStateChangeEvenTwoOfOneSegment() {
         PartitionCommit commit = commitOf(add(1, 0, 9), add(2, 10, 19), finish(1));
         assertThat(commit.segments()).hasSize(2);
         assertThat(commit.head().version()).isEqualTo(43);
@@ -52,7 +52,7 @@ final class PartitionUpdateTest {
     }
 
     @Test
-    void aStepBeginsAtWhatIsStored() {
+    void aStateChangeStartsFromTheStoredState() {
         stored.put(id(1), segment(1, 0, 9, Map.of(0, 0L)));
         PartitionCommit commit = commitOf(new MetadataEvent.UpdateSegment(id(1), DELETE_SEGMENT_STARTED, null, 7, 123));
         assertThat(commit.changes())
@@ -61,7 +61,7 @@ final class PartitionUpdateTest {
     }
 
     @Test
-    void whatIsRefusedIgnoredOrAlreadySoIsNoStep() {
+    void refusedIgnoredAndDuplicateEventsRecordNoStateChange() {
         PartitionCommit commit = commitOf(
                 add(1, 0, 9), // one step
                 add(1, 0, 9), // already so
@@ -74,7 +74,7 @@ final class PartitionUpdateTest {
     }
 
     @Test
-    void theDeletionOfThePartitionIsAStepOfItsOwn() {
+    void aPartitionDeletionRecordsItsOwnStateChange() {
         PartitionCommit commit = commitOf(
                 new MetadataEvent.DeletePartition(DELETE_PARTITION_MARKED, 7, 123),
                 new MetadataEvent.DeletePartition(DELETE_PARTITION_MARKED, 8, 124));

@@ -27,7 +27,7 @@ class SegmentLifecycleTest {
 
     @ParameterizedTest
     @EnumSource(SegmentState.class)
-    void the_table_of_transitions_is_kafkas(SegmentState to) {
+    void segmentTransitionsMatchKafka(SegmentState to) {
         assertThat(SegmentLifecycle.isValidTransition(null, to))
                 .isEqualTo(RemoteLogSegmentState.isValidTransition(null, KafkaMapping.state(to)));
         for (SegmentState from : SegmentState.values()) {
@@ -40,7 +40,7 @@ class SegmentLifecycleTest {
 
     @ParameterizedTest
     @EnumSource(RemotePartitionDeleteState.class)
-    void the_table_of_partition_deletions_is_kafkas(RemotePartitionDeleteState to) {
+    void partitionDeletionTransitionsMatchKafka(RemotePartitionDeleteState to) {
         PartitionDeletion ours = KafkaMapping.state(to);
         assertThat(SegmentLifecycle.isValidTransition(PartitionDeletion.NONE, ours))
                 .isEqualTo(RemotePartitionDeleteState.isValidTransition(null, to));
@@ -52,7 +52,7 @@ class SegmentLifecycleTest {
     }
 
     @Test
-    void codes_are_kafkas() {
+    void stateCodesMatchKafka() {
         for (SegmentState state : SegmentState.values()) {
             assertThat(state.code()).isEqualTo(KafkaMapping.state(state).id());
             assertThat(SegmentState.ofCode(state.code())).isEqualTo(state);
@@ -78,7 +78,7 @@ class SegmentLifecycleTest {
 
     @ParameterizedTest
     @MethodSource("unappliedUpdates")
-    void an_update_that_changes_nothing_reports_what_the_broker_may_do_next(
+    void anInapplicableUpdateIsIgnoredOrRefusedWithAReason(
             @Nullable SegmentState from, SegmentState to, Class<?> outcome) {
         Decision decision = SegmentLifecycle.decide(
                 from == null ? null : in(from), new UpdateSegment(id(1), to, null, 9, 9_999), 7);
@@ -92,7 +92,7 @@ class SegmentLifecycleTest {
     }
 
     @Test
-    void an_update_replaces_four_fields_and_keeps_the_rest() {
+    void anUpdateReplacesFourFieldsAndKeepsTheRest() {
         SegmentRecord started = withCustom(in(SegmentState.COPY_SEGMENT_STARTED), new byte[] {1, 2});
 
         SegmentRecord finished = put(SegmentLifecycle.decide(
@@ -112,7 +112,7 @@ class SegmentLifecycleTest {
     }
 
     @Test
-    void an_update_without_custom_metadata_clears_it() {
+    void anUpdateWithoutCustomMetadataClearsIt() {
         SegmentRecord started = withCustom(in(SegmentState.COPY_SEGMENT_STARTED), new byte[] {1});
 
         assertThat(put(SegmentLifecycle.decide(
@@ -122,7 +122,7 @@ class SegmentLifecycleTest {
     }
 
     @Test
-    void a_repeat_wins_with_its_fields_but_keeps_its_place_among_the_finished() {
+    void aRepeatedFinishUpdatesTheFieldsButKeepsTheFinishedVersion() {
         SegmentRecord finished = put(SegmentLifecycle.decide(
                 in(SegmentState.COPY_SEGMENT_STARTED),
                 new UpdateSegment(id(1), SegmentState.COPY_SEGMENT_FINISHED, null, 1, 10),
@@ -138,7 +138,7 @@ class SegmentLifecycleTest {
     }
 
     @Test
-    void an_identical_repeat_changes_nothing() {
+    void anIdenticalRepeatChangesNothing() {
         UpdateSegment update = new UpdateSegment(id(1), SegmentState.COPY_SEGMENT_FINISHED, null, 1, 10);
         SegmentRecord finished = put(SegmentLifecycle.decide(in(SegmentState.COPY_SEGMENT_STARTED), update, 7));
 
@@ -149,7 +149,7 @@ class SegmentLifecycleTest {
     }
 
     @Test
-    void a_segment_is_added_again_only_while_its_upload_goes_on() {
+    void aSegmentCanBeAddedAgainOnlyWhileItsCopyIsUnfinished() {
         AddSegment again = new AddSegment(Segments.segment(1, 0, 20, Map.of(0, 0L)));
 
         assertThat(put(SegmentLifecycle.decide(in(SegmentState.COPY_SEGMENT_STARTED), again, 7))

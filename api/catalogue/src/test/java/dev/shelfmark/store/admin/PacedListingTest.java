@@ -32,7 +32,7 @@ final class PacedListingTest {
             new InMemoryCatalogueStore(database, Retention.NONE, StoreListener.NONE), 1_000, now::get, now::addAndGet);
 
     @Test
-    void pagesAreSpacedAndAPauseIsNotSavedUp() {
+    void pagesAreSpacedAndIdleTimeAllowsNoBurst() {
         long start = now.get();
         listing.partitions("c", null, 1);
         assertThat(now.get() - start).isZero();
@@ -50,7 +50,7 @@ final class PacedListingTest {
     }
 
     @Test
-    void aPageIsChargedForWhatItHolds() {
+    void aPageIsChargedByItsRows() {
         for (int i = 0; i < 500; i++) {
             store.commit(
                     new PartitionKey("c", new UUID(1, i), 0),
@@ -69,7 +69,7 @@ final class PacedListingTest {
     }
 
     @Test
-    void anInterruptEndsTheWaitAndStaysSet() {
+    void anInterruptEndsTheWaitAndKeepsTheFlag() {
         listing.partitions("c", null, 1);
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> listing.partitions("c", null, 1)).isInstanceOf(StoreException.Unavailable.class);
@@ -77,7 +77,7 @@ final class PacedListingTest {
     }
 
     @Test
-    void aPaceOfNothingIsRefused() {
+    void aNonPositiveRateIsRefused() {
         for (double wrong : new double[] {0, -1, Double.NaN}) {
             assertThatThrownBy(() -> PacedListing.of(listing, wrong)).isInstanceOf(IllegalArgumentException.class);
         }

@@ -85,7 +85,7 @@ class BackgroundWorkTest {
 
     /** Kafka does not ask again after it has heard that nothing is tiered. */
     @Test
-    void retention_runs_for_a_partition_that_this_leader_began_to_tier() throws Exception {
+    void retentionRunsForAPartitionThatThisLeaderStartedToTier() throws Exception {
         start();
         awaitReady();
         broker.onPartitionLeadershipChanges(Set.of(partition), Set.of());
@@ -103,7 +103,7 @@ class BackgroundWorkTest {
 
     /** Such as the first use of a class of a damaged jar, or a moment without memory. */
     @Test
-    void an_error_ends_one_look_and_not_all_of_them() {
+    void pollingContinuesAfterAnError() {
         AtomicInteger polls = new AtomicInteger();
         server.beforeLook = () -> {
             if (polls.incrementAndGet() == 1) {
@@ -117,7 +117,7 @@ class BackgroundWorkTest {
     }
 
     @Test
-    void an_error_ends_one_purge_and_not_all_of_them() {
+    void purgingContinuesAfterAnError() {
         AtomicInteger purges = new AtomicInteger();
         server.beforePurge = () -> {
             if (purges.incrementAndGet() == 1) {
@@ -141,7 +141,7 @@ class BackgroundWorkTest {
     }
 
     @Test
-    void a_failure_that_can_not_be_told_ends_one_purge_and_not_all_of_them() {
+    void purgingContinuesAfterAnUnprintableError() {
         AtomicInteger purges = new AtomicInteger();
         server.beforePurge = () -> {
             if (purges.incrementAndGet() == 1) {
@@ -155,7 +155,7 @@ class BackgroundWorkTest {
     }
 
     @Test
-    void a_failure_that_can_not_be_told_ends_one_look_and_not_all_of_them() {
+    void pollingContinuesAfterAnUnprintableError() {
         AtomicInteger polls = new AtomicInteger();
         server.beforeLook = () -> {
             if (polls.incrementAndGet() == 1) {
@@ -175,7 +175,7 @@ class BackgroundWorkTest {
     }
 
     @Test
-    void a_store_that_can_not_be_closed_leaves_no_beans_behind() throws Exception {
+    void mBeansAreUnregisteredEvenIfClosingTheStoreFails() throws Exception {
         start("broker.id", "7171");
         Awaitility.await().atMost(SOON).until(BackgroundWorkTest::beans);
         server.beforeClose = () -> {
@@ -194,7 +194,7 @@ class BackgroundWorkTest {
     /** The gate stands open from one poll to the next, also when nothing may be answered from memory in an outage. */
     @ParameterizedTest
     @ValueSource(ints = {0, 300})
-    void between_two_looks_the_catalogue_stays_ready(int lookTakesMs) {
+    void thePluginStaysReadyBetweenPolls(int lookTakesMs) {
         start("cache.outage.max.staleness.ms", "0");
         awaitReady();
         AtomicInteger polls = new AtomicInteger();
@@ -211,7 +211,7 @@ class BackgroundWorkTest {
 
     /** The database would refuse a login that nobody has, for as long as the broker runs. */
     @Test
-    void a_placeholder_that_no_config_provider_has_replaced_is_refused_by_name() {
+    void anUnresolvedConfigProviderPlaceholderIsRefusedByName() {
         assertThatThrownBy(() -> start("switchable.server", "${file:/run/secrets/shelfmark:password}"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("rlmm.config.switchable.server")
@@ -221,7 +221,7 @@ class BackgroundWorkTest {
 
     /** Such as a class that a damaged jar lacks. */
     @Test
-    void an_error_of_every_look_is_told_once() {
+    void aRepeatedPollErrorIsLoggedOnce() {
         AtomicInteger polls = new AtomicInteger();
         server.beforeLook = () -> {
             polls.incrementAndGet();
@@ -239,7 +239,7 @@ class BackgroundWorkTest {
     /** A pool says how long it waited, which is never the same, and now and then has the driver's own word. */
     @ParameterizedTest
     @ValueSource(strings = {"none", "bridge"})
-    void an_outage_at_the_start_is_told_once_however_long_each_attempt_took(String mode) {
+    void anOutageAtStartupIsLoggedOnceEvenIfItsDurationsDiffer(String mode) {
         AtomicInteger polls = new AtomicInteger();
         server.beforeLook = () -> {
             int poll = polls.incrementAndGet();
@@ -273,7 +273,7 @@ class BackgroundWorkTest {
 
     /** Else failures would be more than calls. */
     @Test
-    void a_call_that_is_not_answered_is_counted_as_a_call_too() {
+    void aFailedCallAlsoCountsAsACall() {
         server.down = true;
         start();
 
@@ -297,7 +297,7 @@ class BackgroundWorkTest {
     }
 
     @Test
-    void aBrokerWhoseClockIsBehindDatesItsHeartbeatAndItsRefusalByTheStore() {
+    void heartbeatsAndRefusalsUseTheStoresClock() {
         server.clockOffset = Duration.ofHours(1);
         Instant storeTime = Instant.now().plus(server.clockOffset);
         start();
@@ -325,7 +325,7 @@ class BackgroundWorkTest {
 
     /** Without the bridge a closed broker writes no heartbeat, and so counts as silent. */
     @Test
-    void theHeartbeatOfAClosedBrokerInBridgeModeSaysWhy() {
+    void aClosedBrokerInBridgeModeGivesTheReasonInItsHeartbeat() {
         start("migration.mode", "bridge", BOOTSTRAP, "localhost:1");
         Awaitility.await()
                 .atMost(SOON)
@@ -345,7 +345,7 @@ class BackgroundWorkTest {
     }
 
     @Test
-    void aBrokerThatHasOpenedDoesNotLookSilentUntilItsNextPoll() {
+    void aBrokerSendsAHeartbeatAsSoonAsItOpens() {
         start("cluster.state.poll.ms", "30000");
 
         Awaitility.await()

@@ -35,7 +35,7 @@ class BrokerThreadTest {
         "kafka-scheduler-2, OTHER",
         "main, OTHER"
     })
-    void aThreadIsKnownByItsName(String name, BrokerThread expected) {
+    void aThreadIsRecognisedByItsName(String name, BrokerThread expected) {
         assertThat(BrokerThread.named(name)).isEqualTo(expected);
     }
 
@@ -47,14 +47,14 @@ class BrokerThreadTest {
         "RETENTION, 15000, 5000",
         "OTHER, 500, 5000"
     })
-    void noThreadWaitsForTheStoreForLonger(BrokerThread thread, long silence, long retryAfter) {
+    void eachThreadHasItsReadPolicy(BrokerThread thread, long silence, long retryAfter) {
         assertThat(thread.readPolicy())
                 .isEqualTo(new ReadPolicy(
                         Duration.ofMillis(silence), Duration.ofMillis(retryAfter), !thread.mayRunRetention()));
     }
 
     @Test
-    void theTableSaysTheSame() throws IOException {
+    void theDocumentedTimeoutsMatchTheCode() throws IOException {
         assertThat(row("`remote-log-reader-N`"))
                 .contains(ms(BrokerThread.REMOTE_READER) + " for the store")
                 .contains("delayed by " + BrokerThread.FAILURE_DELAY.toMillis() + " ms")

@@ -22,7 +22,7 @@ class RetentionGuardTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"3.9.2", "4.0.2", "4.3.1", "7.9.0-ccs", "8.0.0-ce", "unknown", ""})
-    void waitsForTheHighestOffsetInEachTermOfALeader(String version) {
+    void retentionWaitsForTheHighestOffsetAfterEachElection(String version) {
         RetentionGuard retention = new RetentionGuard(version, Ticker.SYSTEM);
         for (int term = 0; term < 2; term++) {
             retention.onBecomeLeader(Set.of(PARTITION));
@@ -39,7 +39,7 @@ class RetentionGuardTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"4.4.0", "4.5.0-SNAPSHOT", "4.10.1", "5.0.0"})
-    void doesNotWaitWhereKafkaCountsRight(String version) {
+    void retentionDoesNotWaitOnUnaffectedKafkaVersions(String version) {
         RetentionGuard retention = new RetentionGuard(version, Ticker.SYSTEM);
         retention.onBecomeLeader(Set.of(PARTITION));
         assertThatCode(() -> retention.check(PARTITION, () -> TIERED)).doesNotThrowAnyException();

@@ -93,7 +93,7 @@ final class RetentionPassesTest {
     }
 
     @Test
-    void rowsThatComeBackAreRemovedAndCostNoRecord() {
+    void resurrectedRowsAreRemovedWithoutDeletingExtraRecords() {
         assertThat(run(2)).isEqualTo(4);
         rows.addAll(deleted);
 
@@ -102,7 +102,7 @@ final class RetentionPassesTest {
     }
 
     @Test
-    void rowsThatComeBackDuringAPassCostNoRecord() {
+    void rowsResurrectedDuringAPassDeleteNoExtraRecords() {
         run(2);
         add(10, COPY_SEGMENT_FINISHED);
         afterFirstList = () -> rows.addAll(deleted);
@@ -111,7 +111,7 @@ final class RetentionPassesTest {
     }
 
     @Test
-    void rowsThatComeBackToAnEmptiedPartitionCostNoRecord() {
+    void rowsResurrectedInAnEmptiedPartitionDeleteNoExtraRecords() {
         tooOldBelow = 10;
         run(2);
         rows.addAll(deleted);
@@ -121,7 +121,7 @@ final class RetentionPassesTest {
     }
 
     @Test
-    void aNewLeaderFinishesTheBatchOfAnother() {
+    void aNewLeaderFinishesItsPredecessorsBatch() {
         limit = 10 * BYTES;
         run(2);
         passes.onResignation(Set.of(ORDERS));
@@ -134,7 +134,7 @@ final class RetentionPassesTest {
     }
 
     @Test
-    void aSegmentWithinADeletedOneCostsNoRecord() {
+    void aSegmentInsideADeletedSegmentDeletesNoExtraRecords() {
         // It holds the offsets 0 to 2, and has the size of any other.
         RemoteLogSegmentMetadata outer = new RemoteLogSegmentMetadata(
                 RemoteLogSegmentId.generateNew(ORDERS),
@@ -157,7 +157,7 @@ final class RetentionPassesTest {
     }
 
     @Test
-    void failingDeletionsCostNoRecord() {
+    void failedDeletionsDeleteNoExtraRecords() {
         deletionsUntilFailure = 1;
         assertThat(run(5)).isEqualTo(4);
 

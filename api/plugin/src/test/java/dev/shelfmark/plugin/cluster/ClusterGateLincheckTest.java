@@ -38,7 +38,7 @@ public class ClusterGateLincheckTest {
     }
 
     @Test
-    void everyAnswerIsOneOfBeforeOrAfter() {
+    void concurrentReadsSeeTheStateBeforeOrAfterAPoll() {
         new ModelCheckingOptions()
                 .iterations(5)
                 .invocationsPerIteration(100)

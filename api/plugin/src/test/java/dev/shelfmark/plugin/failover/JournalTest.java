@@ -144,7 +144,7 @@ class JournalTest {
     }
 
     @Test
-    void aTornLastLineIsIgnoredAndDamagesNoLaterOne() throws IOException {
+    void aTornLastLineIsIgnoredAndDamagesNoLaterLine() throws IOException {
         start().append(ORDERS, upload(10));
         Files.write(file(), new byte[] {'0', 'a', ' ', 'U', 0, -1, -2}, StandardOpenOption.APPEND);
 
@@ -154,7 +154,7 @@ class JournalTest {
     }
 
     @Test
-    void aDamagedLineCostsNoOther() throws IOException {
+    void aDamagedLineDoesNotAffectOtherLines() throws IOException {
         Journal journal = start();
         journal.append(ORDERS, upload(10));
         journal.append(ORDERS, upload(20));
@@ -164,7 +164,7 @@ class JournalTest {
     }
 
     @Test
-    void whoeverTellsKafkaWaitsForTheSync() throws IOException {
+    void awaitSyncBlocksUntilTheEntryIsOnDisk() throws IOException {
         Deque<Runnable> writes = new ArrayDeque<>();
         Journal journal = start("catalogue-1", writes::add);
         journal.append(ORDERS, upload(10));
@@ -182,7 +182,7 @@ class JournalTest {
     }
 
     @Test
-    void linesThatComeDuringASyncShareTheNext() throws IOException {
+    void linesAppendedDuringASyncShareTheNextSync() throws IOException {
         Deque<Runnable> writes = new ArrayDeque<>();
         Journal journal = start("catalogue-1", writes::add);
         writes.remove().run();
@@ -196,7 +196,7 @@ class JournalTest {
     }
 
     @Test
-    void onAFullDiskItGoesOnFromMemoryAndCatchesUpLater() throws IOException {
+    void aFullDiskKeepsEntriesInMemoryUntilARetrySucceeds() throws IOException {
         Journal journal = start();
         Files.delete(file());
         Files.createSymbolicLink(file(), Path.of("/dev/full"));
@@ -213,7 +213,7 @@ class JournalTest {
     }
 
     @Test
-    void anEntryExpiresOnlyOnceTheCatalogueWasSeenToHaveItAtThatAge() throws IOException {
+    void anEntryExpiresOnlyAfterTheCatalogueConfirmsItPastTheHorizon() throws IOException {
         Journal journal = start();
         journal.append(ORDERS, upload(10));
         journal.onReached(ORDERS);
@@ -267,7 +267,7 @@ class JournalTest {
     }
 
     @Test
-    void withoutAFileKafkasOwnFilesGiveTheWatermark() throws IOException {
+    void withoutAJournalTheWatermarkComesFromKafkasLogDirectory() throws IOException {
         Path log = Files.createDirectory(directory.resolve("orders-0"));
         Files.write(directory.resolve("log-start-offset-checkpoint"), List.of("0", "1", "orders 0 100"));
         Files.write(
@@ -281,7 +281,7 @@ class JournalTest {
     }
 
     @Test
-    void theVersionsAndQuarantinesOfTheLastReleaseKeepTheirForce() throws IOException {
+    void versionsAndQuarantinesOfThePreviousReleaseStillApply() throws IOException {
         String topic = TextualId.of(ORDERS.topicId());
         Files.write(
                 directory.resolve("shelfmark-partitions-checkpoint"),

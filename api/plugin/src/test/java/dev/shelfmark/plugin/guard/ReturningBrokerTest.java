@@ -71,7 +71,7 @@ class ReturningBrokerTest {
     }
 
     @Test
-    void aBrokerWithoutACheckpointLeavesACatalogueThatTheOthersHaveNeverSeen(@TempDir Path directory) {
+    void aBrokerWithoutACheckpointClosesWhenAnotherBrokerReportsADifferentCatalogue(@TempDir Path directory) {
         CatalogueGuard guard = guard(store, directory);
         assertThat(guard.check(READY, 0)).isInstanceOf(Verdict.Open.class);
 
@@ -83,7 +83,7 @@ class ReturningBrokerTest {
     }
 
     @Test
-    void brokersThatArriveTogetherDoNotAnswerForEachOthersPredecessors() {
+    void brokersStartingTogetherDoNotRespondForEachOthersPredecessors() {
         store.putRegistration("c", 1, BrokerRegistration.running("old-1", ""));
         DuplicateBrokerGuard first = new DuplicateBrokerGuard(store, broker(1), () -> true, Ticker.SYSTEM);
         DuplicateBrokerGuard second = new DuplicateBrokerGuard(store, broker(2), () -> true, Ticker.SYSTEM);
@@ -97,7 +97,7 @@ class ReturningBrokerTest {
     }
 
     @Test
-    void aCheckpointThatIsMissingIsNoticed(@TempDir Path anotherDirectory) {
+    void aMissingCheckpointIsLogged(@TempDir Path anotherDirectory) {
         store.putBrokerRecord("c", new BrokerRecord(1, 1, BrokerStatus.NONE));
         PrintStream before = System.err;
         ByteArrayOutputStream log = new ByteArrayOutputStream();

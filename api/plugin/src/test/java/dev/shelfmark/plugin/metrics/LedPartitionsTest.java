@@ -21,7 +21,7 @@ final class LedPartitionsTest {
     private final LedPartitions metrics = new LedPartitions(() -> TimeUnit.SECONDS.toNanos(seconds));
 
     @Test
-    void aPartitionCountsWithItsFinishedSegmentsWhileItIsLed() {
+    void remoteBytesCountFinishedSegmentsOfLedPartitionsOnly() {
         TopicIdPartition moved = led("orders", 100);
         led("orders", 30);
         assertThat(metrics.getRemoteBytes()).isEqualTo(Map.of("orders", 130L));

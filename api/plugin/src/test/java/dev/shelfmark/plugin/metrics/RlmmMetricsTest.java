@@ -14,7 +14,7 @@ final class RlmmMetricsTest {
 
     /** As the broker's own metrics do once they are closed. */
     @Test
-    void aPublisherThatTakesNoMoreFailsNobody() {
+    void aFailingPublisherAffectsNeitherCallersNorOtherPublishers() {
         List<String> taken = new ArrayList<>();
         metrics.publishTo((metric, gauge) -> {
             throw new IllegalStateException("closed");
@@ -29,7 +29,7 @@ final class RlmmMetricsTest {
 
     /** Nobody would take it back. */
     @Test
-    void nothingIsPublishedAfterTheEnd() {
+    void nothingIsPublishedAfterClose() {
         List<String> taken = new ArrayList<>();
         metrics.publishTo((metric, gauge) -> taken.add(metric.name()));
         metrics.close();
@@ -41,7 +41,7 @@ final class RlmmMetricsTest {
 
     /** As the operators' documentation lists them. */
     @Test
-    void loadsOfPartitionsHaveNoTags() {
+    void partitionLoadMetricsHaveNoTags() {
         List<RlmmMetrics.Metric> taken = new ArrayList<>();
         metrics.publishTo((metric, gauge) -> taken.add(metric));
 

@@ -95,7 +95,7 @@ public class WriteQueuesLincheckTest {
     }
 
     @Test
-    void reportsThatAreWrittenTogetherCountAsOneAfterTheOther() {
+    void batchedWritesAreLinearizable() {
         new StressOptions()
                 .iterations(5)
                 .invocationsPerIteration(50)

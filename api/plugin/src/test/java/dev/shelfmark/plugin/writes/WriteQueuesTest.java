@@ -162,20 +162,20 @@ final class WriteQueuesTest {
     }
 
     /** A failure that cannot even be told, such as for want of memory: to make its message fails too. */
-    private static final class Untold extends Error {
+    private static final class UnprintableError extends Error {
         private static final long serialVersionUID = 1;
 
         @Override
         public String getMessage() {
-            throw new Untold();
+            throw new UnprintableError();
         }
     }
 
     @Test
-    void aFailureThatCanNotBeToldLeavesThePartitionToWhoComesNext() throws Exception {
+    void anUnprintableErrorDoesNotBlockLaterWritesToThePartition() throws Exception {
         beforeRead = () -> {
             beforeRead = () -> {};
-            throw new Untold();
+            throw new UnprintableError();
         };
         mayRead.countDown();
         fails(submit(), "not written within 200 ms");
@@ -185,7 +185,7 @@ final class WriteQueuesTest {
 
     /** Such as a moment without memory. */
     @Test
-    void anErrorAtTheDeadlineOfAWriteDoesNotKeepItForEver() {
+    void aWriteStillTimesOutAfterAnErrorInItsTimer() {
         AtomicInteger turns = new AtomicInteger();
         PendingWrites writes = new PendingWrites(
                 timer,
@@ -201,7 +201,7 @@ final class WriteQueuesTest {
     }
 
     @Test
-    void closingFailsAWriteThatHangsAndTakesNoMore() throws Exception {
+    void closeFailsAHangingWriteAndRejectsNewWrites() throws Exception {
         CompletableFuture<Void> before = queues.submit(key, report(EVENT), Duration.ofMinutes(1));
         assertThat(reading.await(10, TimeUnit.SECONDS)).isTrue();
         queues.close(Deadline.in(Duration.ZERO));
@@ -213,7 +213,7 @@ final class WriteQueuesTest {
 
     /** The caller's thread sleeps on its way into the queue, and finds there what the closing left. */
     @Test
-    void whoComesWhileItIsBeingClosedIsTold() throws Exception {
+    void aWriteSubmittedDuringCloseFails() throws Exception {
         PendingWrites writes = new PendingWrites(timer, () -> "", Ticker.SYSTEM, open);
         CountDownLatch mayCome = new CountDownLatch(1);
         CountDownLatch coming = new CountDownLatch(1);

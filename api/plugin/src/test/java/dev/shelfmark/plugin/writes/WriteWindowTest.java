@@ -25,7 +25,7 @@ final class WriteWindowTest {
     }
 
     @Test
-    void aWriteStartsWhenAnEarlierOneIsDoneOrRefused() {
+    void aQueuedWriteStartsWhenAnEarlierWriteSucceedsOrIsRefused() {
         assertThat(started).hasSize(2);
 
         started.get(0).complete(null);
@@ -38,7 +38,7 @@ final class WriteWindowTest {
     }
 
     @Test
-    void thoseThatWaitFailWithAWriteThatGotNoAnswer() {
+    void queuedWritesFailWhenARunningWriteTimesOut() {
         started.get(0).completeExceptionally(new RemoteStorageException("not written in time"));
 
         assertThat(started).hasSize(2);

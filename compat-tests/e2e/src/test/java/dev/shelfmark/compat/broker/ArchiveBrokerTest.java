@@ -109,7 +109,7 @@ final class ArchiveBrokerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "GSSAPI"})
-    void logsIn(String mechanism) throws IOException {
+    void logsInWithEachSaslMechanism(String mechanism) throws IOException {
         String user = " username=\"ada\" password=\"" + PASSWORD + "\";";
         String login = switch (mechanism) {
             case "PLAIN" -> PlainLoginModule.class.getName() + " required" + user;

@@ -94,7 +94,7 @@ final class CopiesBrokerTest {
     }
 
     @Test
-    void aBrokerOnACopyOfTheDatabaseWaitsForTheOthers() {
+    void aBrokerOnACopyOfTheDatabaseWaitsForTheOtherBrokers() {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = on(catalogue).brokers(2).startAfter(catalogue::register)) {
             TieredTopic topic = cluster.create(TopicSpec.named("orders", 1));

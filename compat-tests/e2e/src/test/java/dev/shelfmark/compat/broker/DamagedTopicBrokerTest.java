@@ -25,7 +25,7 @@ class DamagedTopicBrokerTest {
     private static final String METADATA = "__remote_log_metadata";
 
     @Test
-    void comesInThroughTheBucket() {
+    void aDamagedMetadataTopicIsRecoveredFromTheBucket() {
         SkippedBackEnds.abortIfNamed("postgres");
         try (CatalogueServer catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()

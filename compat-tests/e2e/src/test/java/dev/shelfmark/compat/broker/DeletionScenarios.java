@@ -34,7 +34,7 @@ abstract class DeletionScenarios {
     }
 
     @Test
-    void retentionBySizeDeletesTheOldest(TwoBrokers brokers) {
+    void retentionBySizeDeletesTheOldestSegments(TwoBrokers brokers) {
         TieredTopic topic = brokers.create(TopicSpec.named("limited-size", 1, 2));
         try (Ledger ledger = new Ledger(topic, 0)) {
             ledger.write(1000);
@@ -60,7 +60,7 @@ abstract class DeletionScenarios {
     }
 
     @Test
-    void retentionByTimeDeletesTheOldest(TwoBrokers brokers) {
+    void retentionByTimeDeletesTheOldestSegments(TwoBrokers brokers) {
         TieredTopic topic = brokers.create(TopicSpec.named("limited-time", 1, 2));
         long now = System.currentTimeMillis();
         try (Ledger ledger = new Ledger(topic, 0)) {

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 class KilledBrokerTest {
 
     @Test
-    void onPostgres() {
+    void tieredDataSurvivesAKillOnPostgres() {
         SkippedBackEnds.abortIfNamed("postgres");
         tiersIsKilledAndServesAgain(JdbcCatalogue::start);
     }
 
     @Test
-    void onDynamoDb() {
+    void tieredDataSurvivesAKillOnDynamoDb() {
         SkippedBackEnds.abortIfNamed("dynamodb");
         tiersIsKilledAndServesAgain(DynamoDbCatalogue::start);
     }

@@ -42,7 +42,7 @@ class LoginBrokerTest {
     }
 
     @Test
-    void importsThroughALogin() throws IOException {
+    void importsWithSaslAuthentication() throws IOException {
         try (CatalogueServer catalogue = JdbcCatalogue.start();
                 TestCluster cluster =
                         TestCluster.builder().users(Map.of("ada", PASSWORD)).start()) {
@@ -65,7 +65,7 @@ class LoginBrokerTest {
     }
 
     @Test
-    void importsThroughTls() throws IOException {
+    void importsOverTls() throws IOException {
         Keystore certificate = Keystore.create(directory.resolve("broker.p12"), "of-the-keystore");
         Keystore another = Keystore.create(directory.resolve("another.p12"), "of-another");
         try (CatalogueServer catalogue = JdbcCatalogue.start();
@@ -101,7 +101,7 @@ class LoginBrokerTest {
     }
 
     @Test
-    void theDocumentedRightsAreEnough() throws Exception {
+    void theDocumentedAclsAreSufficient() throws Exception {
         try (CatalogueServer catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
                         .users(Map.of("ada", PASSWORD))

@@ -73,7 +73,7 @@ abstract class LostRecordsScenarios {
 
     /** A leader that is told that nothing is tiered uploads its segments again, and retention counts both copies. */
     @Test
-    void lostHighestOffsetsCostNoRecord(TwoBrokers brokers) {
+    void lostHighestOffsetsDeleteNoRecords(TwoBrokers brokers) {
         TieredTopic topic =
                 brokers.create(TopicSpec.named("loses-highest-offsets", 1, 2).with("local.retention.bytes", "-2"));
         try (Ledger ledger = new Ledger(topic, 0)) {

@@ -28,7 +28,7 @@ final class OnlyLocalBrokerTest {
     private Path directory;
 
     @Test
-    void afterLostUploadsAndAfterTieringWasTurnedOff() {
+    void localOnlySegmentsAreUploadedAgainAfterLostUploadsOrDisabledTiering() {
         SkippedBackEnds.abortIfNamed("postgres");
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()

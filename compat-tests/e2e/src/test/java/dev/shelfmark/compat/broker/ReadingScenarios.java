@@ -92,7 +92,7 @@ abstract class ReadingScenarios {
     }
 
     @Test
-    void aDeletedTopicComesBack(TwoBrokers brokers, @TempDir Path kept) throws IOException {
+    void aDeletedTopicIsRestored(TwoBrokers brokers, @TempDir Path kept) throws IOException {
         TieredTopic topic = brokers.create(TopicSpec.named("undelete", 1).partitions(2));
         List<List<String>> tiered = new ArrayList<>();
         for (int partition = 0; partition < 2; partition++) {
@@ -283,7 +283,7 @@ abstract class ReadingScenarios {
     }
 
     @Test
-    void readsWhatAConsumerGets(TwoBrokers brokers) throws IOException {
+    void readsTheSameRecordsAsAConsumer(TwoBrokers brokers) throws IOException {
         TieredTopic topic = brokers.create(TopicSpec.named("reading", 1, 2));
         try (Ledger ledger = new Ledger(topic, 0)) {
             for (int leader : List.of(2, 1, 2)) {

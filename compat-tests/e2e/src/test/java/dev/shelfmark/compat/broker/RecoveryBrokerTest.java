@@ -50,7 +50,7 @@ class RecoveryBrokerTest {
             "kafka-consumer-groups.sh", "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand");
 
     @Test
-    void postgresIsLostThenOlderThenTheRegionIsLost() throws IOException {
+    void recoversFromALostDatabaseAnOldBackupAndALostRegion() throws IOException {
         SkippedBackEnds.abortIfNamed("postgres");
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = start(catalogue, 1);
@@ -79,7 +79,7 @@ class RecoveryBrokerTest {
     }
 
     @Test
-    void anOlderDynamoDbTableComesBackWhileTheBrokerIsDown() throws IOException {
+    void recoversFromAnOlderDynamoDbTableRestoredWhileTheBrokerIsDown() throws IOException {
         SkippedBackEnds.abortIfNamed("dynamodb");
         try (CatalogueServer catalogue = DynamoDbCatalogue.start();
                 TestCluster cluster = start(catalogue, 1);
@@ -108,7 +108,7 @@ class RecoveryBrokerTest {
     }
 
     @Test
-    void aRegionComesBackFromOneOfTwoBrokersThenAGroupPassesAGap() throws IOException {
+    void aLostRegionIsRestoredOnOneOfTwoBrokersAndAGroupSkipsAGap() throws IOException {
         SkippedBackEnds.abortIfNamed("postgres");
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = start(catalogue, 2);

@@ -100,7 +100,7 @@ class RestoreBrokerTest {
 
     @Test
     @Timeout(1500)
-    void aSecuredClusterComesBackFromTheBucketAndAnOutdatedBackup() throws Exception {
+    void aSecuredClusterIsRestoredFromTheBucketAndAnOutdatedBackup() throws Exception {
         SkippedBackEnds.abortIfNamed("postgres");
         // Kafka's SCRAM client cannot log in with the Arabic digits of the tests' locale.
         Locale locale = Locale.getDefault(Locale.Category.FORMAT);
@@ -434,7 +434,7 @@ class RestoreBrokerTest {
     }
 
     @Test
-    void onDynamoDbNeitherMistakesNorTheOldBrokerDoHarm() throws Exception {
+    void aRestoreOnDynamoDbSurvivesOperatorMistakesAndTheOldBroker() throws Exception {
         SkippedBackEnds.abortIfNamed("dynamodb");
         try (DynamoDbCatalogue catalogue = DynamoDbCatalogue.start();
                 TestCluster cluster = LostCluster.builder(catalogue)

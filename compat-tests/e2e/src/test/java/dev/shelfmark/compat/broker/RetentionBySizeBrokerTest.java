@@ -33,7 +33,7 @@ final class RetentionBySizeBrokerTest {
 
     @ParameterizedTest
     @MethodSource("dev.shelfmark.compat.broker.KafkaVersionsBrokerTest#versions")
-    void givesUpNoRecordsTwice(String version) {
+    void retentionBySizeNeverCountsADeletedSegmentTwice(String version) {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
                         .brokers(2)

@@ -115,7 +115,7 @@ final class GuestTest {
 
     @ParameterizedTest
     @EnumSource
-    void onPostgres(Placement placement) throws IOException {
+    void thePluginWorksOnPostgres(Placement placement) throws IOException {
         SkippedBackEnds.abortIfNamed("postgres");
         try (CatalogueServer catalogue = JdbcCatalogue.start()) {
             assertWorks(placement, catalogue, catalogue.brokerSettings());

@@ -114,7 +114,7 @@ class DisturbedDatabaseTest {
     }
 
     @Test
-    void aFollowersReadersAreNotTiedUpWhileTheDatabaseIsSilent() {
+    void aFollowersReaderThreadsAreNotBlockedWhileTheDatabaseIsSilent() {
         TieredTopic topic = tiered("followed", 1);
         TieredTopic led = cluster.create(TopicSpec.named("led-by-the-other", 2, 1));
         try (Ledger ledger = new Ledger(led, 0)) {

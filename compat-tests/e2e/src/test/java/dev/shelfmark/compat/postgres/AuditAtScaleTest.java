@@ -164,7 +164,7 @@ final class AuditAtScaleTest {
     }
 
     @Test
-    void requestsFollowRowsNotPartitions() {
+    void requestsScaleWithRowsNotPartitions() {
         database.execute("""
                 insert into shelfmark.topic_partition
                   (cluster_id, topic_id, partition, topic_name, version, live_segments, max_offset_span)

@@ -39,7 +39,7 @@ class ReleasedNamesTest {
     }
 
     @Test
-    void the_latest_release_is_recorded() throws IOException {
+    void theLatestReleaseIsRecorded() throws IOException {
         String latest = found(page("../CHANGELOG.md"), "(?m)^## (\\d\\S*) - ").get(0);
 
         assertThat(Releases.DIRECTORY.resolve(latest))
@@ -49,7 +49,7 @@ class ReleasedNamesTest {
 
     @ParameterizedTest
     @MethodSource("dev.shelfmark.compat.releases.Releases#all")
-    void no_name_of_a_release_is_gone(Path release) throws IOException {
+    void everyReleasedNameStillExists(Path release) throws IOException {
         Set<String> gone = new TreeSet<>(Files.readAllLines(release.resolve("names.txt")));
         gone.removeAll(names());
         // The tests below try these, because the pages do not show a name that only an alias keeps alive.

@@ -78,7 +78,7 @@ class RollingUpgradeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"jdbc", "dynamodb"})
-    void both_builds_share_the_catalogue_during_a_rolling_restart(String store) throws Exception {
+    void bothBuildsShareTheCatalogueDuringARollingRestart(String store) throws Exception {
         URLClassLoader release = closeLater(PreviousRelease.load(store));
         Callable<RemoteLogMetadataManager> old = () -> PreviousRelease.plugin(release);
         CatalogueServer catalogue = releasedCatalogue(store);

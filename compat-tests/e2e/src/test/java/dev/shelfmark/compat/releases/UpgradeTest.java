@@ -89,7 +89,7 @@ class UpgradeTest {
 
     @ParameterizedTest
     @MethodSource("recordings")
-    void a_broker_continues_with_what_a_release_wrote(Path recording, @TempDir Path scratch) throws Exception {
+    void aBrokerContinuesWithWhatAReleaseWrote(Path recording, @TempDir Path scratch) throws Exception {
         try (CatalogueServer catalogue = emptyServer(recording, scratch)) {
             Dumps.load(recording, catalogue);
             FileTrees.copy(recording.resolve("broker"), scratch.resolve("broker"));
@@ -113,7 +113,7 @@ class UpgradeTest {
 
     @ParameterizedTest
     @MethodSource("recordings")
-    void schema_version_1_is_refused_in_one_line(Path recording, @TempDir Path scratch) throws Exception {
+    void schemaVersion1IsRefusedInOneLine(Path recording, @TempDir Path scratch) throws Exception {
         try (CatalogueServer catalogue = emptyServer(recording, scratch)) {
             Dumps.load(recording, catalogue);
             catalogue.migrate(catalogue.ownerSettings());

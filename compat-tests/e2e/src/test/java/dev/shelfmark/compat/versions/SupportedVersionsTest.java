@@ -65,7 +65,7 @@ class SupportedVersionsTest {
     }
 
     @Test
-    void needs_the_broker_metrics_interface_only_in_the_class_that_offers_it() throws Exception {
+    void onlyTheMonitorableClassNeedsKafkasMetricsInterface() throws Exception {
         try (URLClassLoader first = loader("4.0");
                 URLClassLoader second = loader("4.1")) {
             assertThatThrownBy(() -> first.loadClass(MONITORABLE)).isInstanceOf(NoClassDefFoundError.class);

@@ -98,7 +98,7 @@ public abstract class FailoverContract extends PluginContract {
     @Test
     @DisplayName(
             "A broker that stops together with the database replays its uploads at its next start, value for value")
-    void stopsWithTheDatabase() throws Exception {
+    void replaysAtTheNextStart() throws Exception {
         CatalogueRemoteLogMetadataManager leader = leader(1);
         RemoteLogSegmentMetadata kept = copy(leader, started(orders, 0, 9));
         RemoteLogSegmentMetadata onlyFinishLost = started(orders, 10, 19);
@@ -161,7 +161,7 @@ public abstract class FailoverContract extends PluginContract {
 
     @Test
     @DisplayName("Another leader's commits that reach the lost version again hide nothing")
-    void versionIsUsedAgain() throws Exception {
+    void reusedVersionHidesNoLoss() throws Exception {
         CatalogueRemoteLogMetadataManager first = leader(1);
         copy(first, started(orders, 0, 9));
         standby.stopReplication();

@@ -85,7 +85,7 @@ public abstract class FreshnessContract extends PluginContract {
 
     @Test
     @DisplayName("Within the allowed staleness, a leader's reads and retention passes make no request")
-    void patientLeader() throws Exception {
+    void cachedLeaderMakesNoRequest() throws Exception {
         CatalogueRemoteLogMetadataManager manager = counted(counted, PATIENT);
         List<TopicIdPartition> led = leadAndLoad(manager, 100, 3);
         assertThat(counted.costOf(() -> pass(manager, led))).isEqualTo(NOTHING);

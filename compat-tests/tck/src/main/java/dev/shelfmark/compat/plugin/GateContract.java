@@ -182,7 +182,7 @@ public abstract class GateContract extends PluginContract {
 
     @Test
     @DisplayName("A second process with a broker's id is refused, also while the first one restarts")
-    void secondProcess() throws Exception {
+    void secondProcessIsRefused() throws Exception {
         CatalogueRemoteLogMetadataManager first = broker(1);
         copy(first, started(anotherPartition(), 0, 9));
         // The second one waits for two polls of its own, which leaves the first one time on a busy machine.
@@ -231,7 +231,7 @@ public abstract class GateContract extends PluginContract {
 
     @Test
     @DisplayName("A broker that was given another database waits until the other brokers answer there")
-    void movedAlone() throws Exception {
+    void aloneOnAnotherDatabase() throws Exception {
         broker(1, onDisk).close();
         Path file = directory.resolve(PROGRESS);
         Files.writeString(file, Files.readString(file).replaceAll("(?m)^(address|server) .*$", "$1 the-original"));
@@ -249,7 +249,7 @@ public abstract class GateContract extends PluginContract {
 
     @Test
     @DisplayName("A restore that one broker detects closes the others, even a new one")
-    void warned(@TempDir Path second) throws Exception {
+    void detectedRestoreClosesAllBrokers(@TempDir Path second) throws Exception {
         String recovered = restoreEarlierCatalogueId();
         CatalogueRemoteLogMetadataManager manager = start(1, onDisk);
         awaitClosed(manager, "but this broker has worked with " + recovered);
@@ -279,7 +279,7 @@ public abstract class GateContract extends PluginContract {
 
     @Test
     @DisplayName("A broker of another catalogue that reaches this one is refused alone, and named by its host")
-    void stranger() throws Exception {
+    void unregisteredProcess() throws Exception {
         CatalogueRemoteLogMetadataManager real = broker(1);
         StoreHarness staging = closeLater(another());
         setState(staging, cluster, ClusterState.READY, 1);
@@ -317,7 +317,7 @@ public abstract class GateContract extends PluginContract {
 
     @Test
     @DisplayName("Another catalogue id drops the cache, even at the same revision and the same versions")
-    void recoveredUnseen() throws Exception {
+    void newCatalogueIdDropsTheCache() throws Exception {
         StoreHarness recovered = closeLater(another());
         setState(recovered, cluster, ClusterState.READY, 1);
         CatalogueRemoteLogMetadataManager writer = awaitReady(start(recovered::open, 2, Map.of()));

@@ -151,7 +151,7 @@ public abstract class OutageContract extends PluginContract {
 
     @Test
     @DisplayName("close completes or fails the future of every pending report")
-    void closeWithReportsUnderWay() throws Exception {
+    void closeWithPendingReports() throws Exception {
         CatalogueRemoteLogMetadataManager manager = disturbed(Map.of("close.timeout.ms", "200"));
         faults.delay(Duration.ofMillis(50));
         List<CompletableFuture<Void>> reports = new ArrayList<>();
@@ -167,7 +167,7 @@ public abstract class OutageContract extends PluginContract {
 
     @Test
     @DisplayName("After a lost response, the report is confirmed or retried, and never applied twice")
-    void lostAnswers() throws Exception {
+    void lostResponses() throws Exception {
         CatalogueRemoteLogMetadataManager manager = disturbed(Map.of());
         Set<RemoteLogSegmentMetadata> expected = new HashSet<>();
         for (int i = 0; i < 12; i++) {

@@ -43,7 +43,7 @@ public abstract class ClosingContract extends StoreContract {
 
     @Test
     @DisplayName("close returns in bounded time; calls in flight throw Unavailable or, for a commit, OutcomeUnknown")
-    void closeWithCallsUnderWay() throws Exception {
+    void closeWithCallsInFlight() throws Exception {
         FaultyStore faulty = openFaulty();
         TestPartition disturbed = partition.through(faulty.store());
         disturbed.put(Segments.finished(0, 9));
@@ -128,7 +128,7 @@ public abstract class ClosingContract extends StoreContract {
 
     @Test
     @DisplayName("A call interrupted while waiting fails in bounded time and leaves the interrupt flag set")
-    void interruptedMeanwhile() throws Exception {
+    void interruptedWhileWaiting() throws Exception {
         FaultyStore faulty = openFaulty();
         TestPartition disturbed = partition.through(faulty.store());
         disturbed.put(Segments.finished(0, 9));

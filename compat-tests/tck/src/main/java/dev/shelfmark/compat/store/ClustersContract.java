@@ -167,7 +167,7 @@ public abstract class ClustersContract extends StoreContract {
 
     @Test
     @DisplayName("A catalogue gets its id once, and a broker's progress is visible at once in every field")
-    void keepsProgress() {
+    void keepsCoordinationState() {
         CatalogueStore other = open();
         assertThat(store().coordination(clusterId)).isEmpty();
         store().putBrokerRecord(clusterId, coordination(10, 4));
@@ -244,7 +244,7 @@ public abstract class ClustersContract extends StoreContract {
 
     @Test
     @DisplayName("A fence is written only after the preceding revision, and ends with the catalogue's id")
-    void keepsFence() {
+    void keepsRepairLock() {
         RepairLock first = new RepairLock(1, quarantined(clusterId));
         assertThat(administration.putRepairLock(clusterId, first))
                 .as("without an id")
@@ -322,7 +322,7 @@ public abstract class ClustersContract extends StoreContract {
 
     @Test
     @DisplayName("The catalogue's id is replaced only if it is the expected one, and the progress stays")
-    void acceptsProgress() {
+    void replacesCatalogueId() {
         assertThat(administration.coordination(clusterId)).isEmpty();
         assertThat(administration.replaceCatalogueId(clusterId, Optional.of("none"), "first", Set.of()))
                 .isFalse();

@@ -120,7 +120,7 @@ public abstract class CommittingContract extends StoreContract {
 
     @Test
     @DisplayName("Exactly one of several commits for a version is applied, across processes")
-    void oneOfMany() throws Exception {
+    void oneConcurrentCommitWins() throws Exception {
         List<CatalogueStore> processes = List.of(open(), open());
         for (int round = 0; round < 6; round++) {
             partition = newPartition();
@@ -147,7 +147,7 @@ public abstract class CommittingContract extends StoreContract {
 
     @Test
     @DisplayName("A segment declared new conflicts with any existing record of it, even a deleted one")
-    void notNew() {
+    void declaredNewButExists() {
         List<SegmentRecord> live = partition.put(Segments.finished(0, 9), Segments.finished(10, 19));
         partition.put(Segments.in(SegmentState.DELETE_SEGMENT_FINISHED, live.get(1)));
         Snapshot before = partition.read(new Selection.ChangedSince(0));
@@ -163,7 +163,7 @@ public abstract class CommittingContract extends StoreContract {
 
     @Test
     @DisplayName("A segment is new even if another partition has one with the same id")
-    void reallyNew() {
+    void sameIdInAnotherPartition() {
         SegmentRecord first = Segments.finished(0, 9);
         SegmentRecord second = Segments.finished(10, 19);
         for (TestPartition partition : List.of(newPartition(), newPartition())) {
@@ -188,7 +188,7 @@ public abstract class CommittingContract extends StoreContract {
 
     @Test
     @DisplayName("A commit of maxSegmentsPerCommit succeeds; a larger one throws Unsupported and changes nothing")
-    void mostSegments() {
+    void largestCommit() {
         int most = open().maxSegmentsPerCommit();
         PartitionCommit tooLarge = partition.next(Segments.finished(most + 1));
         assertThatThrownBy(() -> partition.commit(tooLarge)).isInstanceOf(StoreException.Unsupported.class);

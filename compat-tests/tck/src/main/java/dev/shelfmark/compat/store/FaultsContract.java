@@ -202,7 +202,7 @@ public abstract class FaultsContract extends StoreContract {
 
     @Test
     @DisplayName("A lost response to a commit gives OutcomeUnknown, unless the store retries and confirms it")
-    void answerSwallowed() {
+    void lostResponse() {
         List<Outcome> outcomes = sweepCommits(faults::swallowAnswer);
         assertThat(outcomes.contains(Outcome.UNKNOWN) || listener.retries() > 0)
                 .as("after a lost response: outcomes %s, %s retries", outcomes, listener.retries())

@@ -220,7 +220,7 @@ public abstract class HistoryContract extends StoreContract {
 
     @Test
     @DisplayName("A retention of zero records nothing")
-    void off() {
+    void disabledHistory() {
         partition.put(Segments.started(0, 9));
         partition.through(keeping(Duration.ZERO)).put(Segments.started(10, 19), Segments.started(20, 29));
         partition.put(Segments.started(30, 39));

@@ -131,7 +131,7 @@ public abstract class ListingContract extends StoreContract {
 
     @Test
     @DisplayName("A page is strongly consistent: it sees every commit that was acknowledged before")
-    void strong() {
+    void stronglyConsistent() {
         assertThat(partitions(10)).isEmpty();
         for (Kept kept : Kept.values()) {
             assertThat(segments(listing, partition.key(), kept, 10)).isEmpty();
@@ -245,7 +245,7 @@ public abstract class ListingContract extends StoreContract {
 
     @Test
     @DisplayName("close may be called twice, and later calls throw Unavailable")
-    void closed() {
+    void callsAfterClose() {
         listing.close();
         listing.close();
         assertUnavailable(listing::verify);

@@ -194,7 +194,7 @@ public abstract class ReadingContract extends StoreContract {
 
     @Test
     @DisplayName("A read sees every acknowledged commit of any process")
-    void strong() {
+    void stronglyConsistent() {
         TestPartition writer = partition;
         TestPartition reader = writer.through(open());
         for (int i = 0; i < 25; i++) {
@@ -231,7 +231,7 @@ public abstract class ReadingContract extends StoreContract {
 
     @Test
     @DisplayName("A large partition is read completely")
-    void large() {
+    void largePartition() {
         List<SegmentRecord> written = partition.put(Segments.finished(1_500));
         Snapshot all = partition.through(open()).read(new Selection.All());
         assertThat(all.head().liveSegments()).isEqualTo(1_500);

@@ -107,7 +107,7 @@ public abstract class RefusalsContract extends StoreContract {
 
     @Test
     @DisplayName("A broker's unreadable status or registration is Corrupt and named; discarding it keeps all else")
-    void unreadableProgress() {
+    void unreadableBrokerRecord() {
         BrokerStatus closed = BrokerStatus.of("id")
                 .withClosure(new Refusal(Refusal.Kind.OLDER_CATALOGUE, "id", Set.of(), "it is older"));
         BrokerRegistration running = BrokerRegistration.running("process", "directory");

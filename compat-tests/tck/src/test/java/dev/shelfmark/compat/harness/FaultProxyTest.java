@@ -87,7 +87,7 @@ final class FaultProxyTest {
     }
 
     @Test
-    void passesOn() throws IOException {
+    void forwardsRequestsAndResponses() throws IOException {
         Socket socket = connect();
         for (int i = 0; i < 50; i++) {
             assertThat(ask(socket, i)).isEqualTo(i + 1);
@@ -128,7 +128,7 @@ final class FaultProxyTest {
     }
 
     @Test
-    void swallowsTheAnswerAfterTheServerHasTheRequest() throws IOException {
+    void dropsTheResponseAfterTheServerHasTheRequest() throws IOException {
         Socket socket = connect();
         proxy.swallowAnswer(2);
         assertThat(ask(socket, 1)).isEqualTo(2);
@@ -150,7 +150,7 @@ final class FaultProxyTest {
     }
 
     @Test
-    void delays() throws IOException {
+    void delaysTraffic() throws IOException {
         Socket socket = connect();
         proxy.delay(Duration.ofMillis(150));
         long start = System.nanoTime();

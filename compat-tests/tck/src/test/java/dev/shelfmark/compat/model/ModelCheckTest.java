@@ -20,7 +20,7 @@ final class ModelCheckTest {
     }
 
     @Test
-    void ourRulesDifferFromKafkaOnlyInKnownWaysAndEachOfThemHappens() {
+    void theRulesDifferFromKafkaInExactlyTheKnownWays() {
         ModelCheck check = new ModelCheck(alone(new NaiveCatalogue()), true, false);
         for (long seed = 0; seed < 400; seed++) {
             check.check(seed);

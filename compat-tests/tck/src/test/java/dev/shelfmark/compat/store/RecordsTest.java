@@ -49,7 +49,7 @@ final class RecordsTest {
     }
 
     @Test
-    void aSegmentHoldsBothItsEnds() {
+    void aSegmentHoldsItsStartAndEndOffset() {
         SegmentRecord segment = Segments.started(10, 20);
         assertThat(List.of(segment.holds(9), segment.holds(10), segment.holds(20), segment.holds(21)))
                 .containsExactly(false, true, true, false);
