@@ -49,7 +49,7 @@ final class AccessPoliciesTest {
     @Test
     void onlyTheOwnerWritesTheRepairLock() {
         assertThat(AccessPolicy.BROKER.json(TABLE))
-                .contains("StringNotEquals\": {\"dynamodb:Attributes\": [\"fencePartitions\", \"lockRevision\"]}");
+                .contains("StringNotEquals\": {\"dynamodb:Attributes\": [\"fencePartitions\", \"fenceRevision\"]}");
         assertThat(AccessPolicy.OWNER.json(TABLE)).doesNotContain("fence");
     }
 

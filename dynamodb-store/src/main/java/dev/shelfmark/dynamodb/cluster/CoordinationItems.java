@@ -25,7 +25,7 @@ import java.util.Set;
  * closure      {kind, catalogueId, seenIds, reason}, if any  directoryId  "..."
  * report       constant, for release 0.2                 asking       "", or the process that asks
  * doubt        likewise                                      refusal      as closure, with process and at, if any
- * quarantine   {partitions, omitted, acknowledgedLock}
+ * quarantine   {partitions, omitted, acknowledgedFence}
  *
  * instead, in the items that {@link UpgradedRows} reads:
  * regressedId, seenIds, reason                               process, askedBy
@@ -61,7 +61,7 @@ final class CoordinationItems {
                         Item.nested()
                                 .with("partitions", encode(notice.partitions()))
                                 .with("omitted", notice.omitted())
-                                .with("acknowledgedLock", notice.acknowledgedLock()));
+                                .with("acknowledgedFence", notice.acknowledgedLock()));
     }
 
     /** Brokers of release 0.2 share the table during an upgrade. They require these attributes, and all of {@code mark}. */
@@ -136,7 +136,7 @@ final class CoordinationItems {
                 new QuarantineNotice(
                         readPartitions(clusterId, notice.items("partitions")),
                         notice.integer("omitted"),
-                        notice.number("acknowledgedLock")));
+                        notice.number("acknowledgedFence")));
     }
 
     /** Reads a registration. */

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * sk               "CATALOGUE"                    "0000000003"             "PRESENCE#0000000003"
  * id               "xtzWWN4bTjitpL3kfd9s5g"       counter  500             the broker's registration
  * replaces         "", ids with spaces between    the broker's status
- * lockRevision    2, missing for 0
+ * fenceRevision    2, missing for 0
  * fencePartitions  [], may be missing
  * </pre>
  */
@@ -160,8 +160,8 @@ public final class CoordinationTable {
                 .with(ItemKeys.FENCE_REVISION, next.revision())
                 .with(ItemKeys.FENCE_PARTITIONS, CoordinationItems.encode(next.partitions())));
         Write conditional = next.revision() == 1
-                ? update.onlyIf("attribute_exists(#id) and attribute_not_exists(#lockRevision)")
-                : update.onlyIf("#lockRevision = ?", next.revision() - 1);
+                ? update.onlyIf("attribute_exists(#id) and attribute_not_exists(#fenceRevision)")
+                : update.onlyIf("#fenceRevision = ?", next.revision() - 1);
         ConditionFailedException refusal = table.changing("progress.fence", "fence of cluster " + clusterId)
                 .transaction(conditional)
                 .orElse(null);

@@ -96,7 +96,7 @@ public final class ItemKeys {
     public static final List<String> WRITTEN_BY_BROKERS =
             List.of("brokers#*", "history#*", "partition#*", PROBE, "progress#*", "registry#*");
 
-    public static final String FENCE_REVISION = "lockRevision";
+    public static final String FENCE_REVISION = "fenceRevision";
     public static final String FENCE_PARTITIONS = "fencePartitions";
 
     /** Sorts after the {@code #} that follows the start offset in a position. */
