@@ -26,6 +26,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.RepairLock;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +56,16 @@ record DynamoDbAdministration(
     public List<String> privileges() {
         SchemaMigrator migrator = new SchemaMigrator(table, DynamoDbStoreConfig.CALL_TIMEOUT);
         return AccessPolicy.lines(migrator.awaitActive().tableArn());
+    }
+
+    @Override
+    public Map<String, String> brokerSettings() {
+        DynamoDbStoreConfig config = table.config();
+        Map<String, String> settings = new LinkedHashMap<>();
+        settings.put(DynamoDbStoreConfig.REGION, config.region());
+        settings.put(DynamoDbStoreConfig.TABLE, config.table());
+        config.endpoint().ifPresent(endpoint -> settings.put(DynamoDbStoreConfig.ENDPOINT, endpoint.toString()));
+        return settings;
     }
 
     @Override

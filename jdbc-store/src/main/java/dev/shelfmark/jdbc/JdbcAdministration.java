@@ -3,10 +3,12 @@ package dev.shelfmark.jdbc;
 import dev.shelfmark.jdbc.cluster.ClusterDao;
 import dev.shelfmark.jdbc.cluster.CoordinationDao;
 import dev.shelfmark.jdbc.connection.Database;
+import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.listing.UnreadableRows;
 import dev.shelfmark.jdbc.load.JdbcBulkLoader;
 import dev.shelfmark.jdbc.schema.Grants;
+import dev.shelfmark.jdbc.schema.Roles;
 import dev.shelfmark.jdbc.schema.SchemaMigrator;
 import dev.shelfmark.jdbc.schema.StartupChecks;
 import dev.shelfmark.store.PartitionKey;
@@ -23,11 +25,13 @@ import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.RepairLock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 /** Administers the PostgreSQL catalogue as its owner, on the connections of a store. */
 record JdbcAdministration(
@@ -49,6 +53,25 @@ record JdbcAdministration(
     @Override
     public List<String> privileges() {
         return List.of();
+    }
+
+    @Override
+    public List<String> createRoles(UnaryOperator<String> passwords) {
+        return Roles.create(database, passwords);
+    }
+
+    @Override
+    public Map<String, String> brokerSettings() {
+        JdbcStoreConfig config = database.config();
+        Map<String, String> settings = new LinkedHashMap<>();
+        settings.put(JdbcStoreConfig.URL, String.valueOf(config.values().get(JdbcStoreConfig.URL)));
+        if (!config.schema().name().equals(JdbcStoreConfig.DEFAULT_SCHEMA)) {
+            settings.put(JdbcStoreConfig.SCHEMA, config.schema().name());
+        }
+        List<String> ownRoles = config.list(JdbcStoreConfig.GRANT_BROKER);
+        settings.put(JdbcStoreConfig.USER, ownRoles.isEmpty() ? Roles.BROKER : ownRoles.get(0));
+        settings.put(JdbcStoreConfig.PASSWORD_FILE, "/etc/kafka/shelfmark.password");
+        return settings;
     }
 
     @Override

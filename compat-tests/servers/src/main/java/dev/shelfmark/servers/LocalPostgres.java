@@ -154,7 +154,8 @@ public final class LocalPostgres extends PostgresServer {
         ChildProcess.run(log(), command(program, arguments));
     }
 
-    private Path log() {
+    /** Returns the file of the server's log. */
+    public Path log() {
         return directory.resolve("log");
     }
 }

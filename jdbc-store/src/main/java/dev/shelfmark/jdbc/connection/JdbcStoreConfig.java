@@ -46,6 +46,8 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
     public static final String GRANT_BROKER = "jdbc.grant.broker";
     public static final String GRANT_AUDITOR = "jdbc.grant.auditor";
 
+    public static final String DEFAULT_SCHEMA = "shelfmark";
+
     private static final ConfigDef.Validator VALID_URL = ConfigDef.LambdaValidator.with(
             (name, url) -> PostgresUrl.of(String.valueOf(url)), () -> "a jdbc:postgresql: URL without secrets");
 
@@ -85,7 +87,7 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
                         A text that is passed to jdbc.credentials.provider.class.""")
                 .define(SSL_PASSWORD, ConfigDef.Type.PASSWORD, null, Importance.LOW, """
                         The password of the client key that the URL's sslkey names, if it has one.""")
-                .define(SCHEMA, ConfigDef.Type.STRING, "shelfmark", VALID_SCHEMA, Importance.MEDIUM, """
+                .define(SCHEMA, ConfigDef.Type.STRING, DEFAULT_SCHEMA, VALID_SCHEMA, Importance.MEDIUM, """
                         The schema that holds the catalogue. Several Kafka clusters may share one.""")
                 .define(POOL_MAX_SIZE, ConfigDef.Type.INT, 10, Range.between(1, 1000), Importance.MEDIUM, """
                         How many connections a broker opens at most. The server's max_connections must allow for all \
@@ -118,10 +120,11 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
                         How long one statement of a migration (`shelfmark init`, `upgrade-schema`) or of an import \
                         (`migrate`) may run, and how long a migration waits for another one to end.""")
                 .define(GRANT_BROKER, ConfigDef.Type.LIST, List.of(), ROLES, Importance.MEDIUM, """
-                        For `shelfmark init` and `shelfmark upgrade-schema` only: existing roles that are given a broker's \
-                        privileges (read and write the catalogue, no DDL).""")
+                        For `shelfmark init`, `migrate` and `upgrade-schema` only: roles of your own that are given a broker's \
+                        privileges (read and write the catalogue, no DDL). If neither this nor jdbc.grant.auditor is set, \
+                        shelfmark_broker and shelfmark_auditor get their privileges on a schema of shelfmark_owner.""")
                 .define(GRANT_AUDITOR, ConfigDef.Type.LIST, List.of(), ROLES, Importance.LOW, """
-                        For `shelfmark init` and `shelfmark upgrade-schema` only: existing roles that are given an auditor's \
+                        For `shelfmark init`, `migrate` and `upgrade-schema` only: roles of your own that are given an auditor's \
                         privileges (read only).""");
     }
 

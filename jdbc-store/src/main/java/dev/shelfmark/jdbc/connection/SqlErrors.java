@@ -128,10 +128,10 @@ public final class SqlErrors {
                         what
                                 + (request.owners()
                                         ? "; this is for the owner of the schema: log in as the owner (--user). If the "
-                                                + "schema is missing, an administrator creates it with roles.sql"
-                                        : "; the owner can grant what is missing: set " + JdbcStoreConfig.GRANT_BROKER
-                                                + " (or, for read-only access, " + JdbcStoreConfig.GRANT_AUDITOR
-                                                + ") and run 'shelfmark upgrade-schema'"),
+                                                + "schema is missing, an administrator creates it with --create-roles or roles.sql"
+                                        : "; the owner grants what is missing with 'shelfmark upgrade-schema'. Name a role of your own in "
+                                                + JdbcStoreConfig.GRANT_BROKER + " or, for read-only access, in "
+                                                + JdbcStoreConfig.GRANT_AUDITOR),
                         cause);
             case NO_SUCH_OBJECT ->
                 request.owners()

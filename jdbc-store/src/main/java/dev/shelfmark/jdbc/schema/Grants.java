@@ -55,6 +55,11 @@ public final class Grants {
             order by 1
             """;
 
+    private static final String ACTS_AS_USUAL_OWNER = """
+            select exists (
+              select from pg_catalog.pg_namespace
+              where nspname = :schemaName and nspowner = to_regrole(:owner) and pg_has_role(nspowner, 'usage'))""";
+
     private Grants() {}
 
     private static Stream<Grant> privileges(String privileges, String... tables) {
@@ -62,25 +67,42 @@ public final class Grants {
                 .flatMap(privilege -> Stream.of(tables).map(table -> new Grant(privilege, table)));
     }
 
-    /** Grants all configured privileges, and revokes none. Returns a line for each role whose privileges have changed. */
+    /** Grants the privileges of brokers and auditors, and revokes none. Returns a line for each role whose privileges have changed. */
     public static List<String> apply(Database database) {
         SchemaName schema = database.config().schema();
         List<String> broker = new ArrayList<>(List.of("grant usage on schema <schema> to <role>"));
         OF_BROKERS.forEach(on -> broker.add("grant " + on.privilege() + " on <schema>." + on.table() + " to <role>"));
         return database.transaction(Request.ownersChange("grant", schema.name()), session -> {
             List<String> done = new ArrayList<>();
-            for (String role : database.config().list(JdbcStoreConfig.GRANT_BROKER)) {
+            for (String role : grantees(session, database.config(), JdbcStoreConfig.GRANT_BROKER, Roles.BROKER)) {
                 if (grant(session, schema, broker, role)) {
                     done.add("privileges of a broker: " + role);
                 }
             }
-            for (String role : database.config().list(JdbcStoreConfig.GRANT_AUDITOR)) {
+            for (String role : grantees(session, database.config(), JdbcStoreConfig.GRANT_AUDITOR, Roles.AUDITOR)) {
                 if (grant(session, schema, AUDITOR, role)) {
                     done.add("privileges of an auditor: " + role);
                 }
             }
             return done;
         });
+    }
+
+    /**
+     * Returns the roles that a setting names, or the usual role if neither setting names any. A schema of another owner
+     * is kept apart on purpose, so the usual roles get nothing there.
+     */
+    private static List<String> grantees(Session session, JdbcStoreConfig config, String setting, String usualRole) {
+        if (!config.list(JdbcStoreConfig.GRANT_BROKER).isEmpty()
+                || !config.list(JdbcStoreConfig.GRANT_AUDITOR).isEmpty()) {
+            return config.list(setting);
+        }
+        boolean actsAsUsualOwner = session.query(ACTS_AS_USUAL_OWNER)
+                .bind("schemaName", config.schema().name())
+                .bind("owner", Roles.OWNER)
+                .mapTo(Boolean.class)
+                .one();
+        return actsAsUsualOwner && Roles.exists(session, usualRole) ? List.of(usualRole) : List.of();
     }
 
     private static boolean grant(Session session, SchemaName schema, List<String> grants, String role) {

@@ -16,9 +16,6 @@ import java.util.List;
  */
 final class Ownership {
 
-    /** The owner that roles.sql creates. */
-    private static final String USUAL_OWNER = "shelfmark_owner";
-
     private static final String NEEDS_SCHEMAS = """
             select to_regnamespace(:schemaName) is null and coalesce(pg_has_role(to_regrole(:owner), 'member'), false)""";
 
@@ -66,13 +63,13 @@ final class Ownership {
     void createSchemas(Session session) {
         boolean needed = session.query(NEEDS_SCHEMAS)
                 .bind("schemaName", schema.name())
-                .bind("owner", USUAL_OWNER)
+                .bind("owner", Roles.OWNER)
                 .mapTo(Boolean.class)
                 .one();
         if (needed) {
-            session.update("create schema if not exists " + schema.auditQuoted() + " authorization " + USUAL_OWNER)
+            session.update("create schema if not exists " + schema.auditQuoted() + " authorization " + Roles.OWNER)
                     .execute();
-            session.update("create schema <schema> authorization " + USUAL_OWNER)
+            session.update("create schema <schema> authorization " + Roles.OWNER)
                     .execute();
         }
     }

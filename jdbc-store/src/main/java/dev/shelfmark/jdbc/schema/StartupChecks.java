@@ -143,8 +143,8 @@ public final class StartupChecks {
         if (missing != null) {
             throw new StoreException.AccessDenied(
                     "the role " + role + " lacks " + missing + " in the schema " + schema.name()
-                            + ": set " + JdbcStoreConfig.GRANT_BROKER
-                            + " and run 'shelfmark upgrade-schema' as the owner",
+                            + ": run 'shelfmark upgrade-schema' as the owner. Name a role of your own in "
+                            + JdbcStoreConfig.GRANT_BROKER,
                     null);
         }
     }

@@ -2,11 +2,10 @@
 -- administrator who owns that database and may create roles. A superuser is not needed. It changes everything or nothing, and can be
 -- repeated, also for another database of the same server.
 --
--- Afterwards give each role a way to log in (\password, certificates, or what your pg_hba.conf asks for), and run
--- `shelfmark init` as shelfmark_owner with
---   jdbc.grant.broker=shelfmark_broker
---   jdbc.grant.auditor=shelfmark_auditor
--- which creates the tables and grants the rest.
+-- Afterwards give each role a way to log in (\password, certificates, or what your pg_hba.conf asks for), and run `shelfmark init`
+-- or `shelfmark migrate` as shelfmark_owner, which creates the tables and grants the rest.
+--
+-- With --create-roles, those commands run this script themselves, and give new roles passwords.
 
 -- Without this, psql exits with 0 after an error. For any other client, remove the line.
 \set ON_ERROR_STOP on

@@ -387,15 +387,7 @@ final class PrivilegesTest {
         assertThat(empty.query("select rolconnlimit from pg_roles where rolname = 'shelfmark_auditor'"))
                 .containsExactly("20");
         try (var administration = new JdbcStoreProvider()
-                .open(TestDatabase.context(
-                        empty.settings(
-                                "shelfmark_owner",
-                                JdbcStoreConfig.GRANT_BROKER,
-                                "shelfmark_broker",
-                                JdbcStoreConfig.GRANT_AUDITOR,
-                                "shelfmark_auditor"),
-                        Duration.ZERO,
-                        StoreListener.NONE))
+                .open(TestDatabase.context(empty.settings("shelfmark_owner"), Duration.ZERO, StoreListener.NONE))
                 .administration()) {
             assertThat(administration.migrate())
                     .containsExactly(

@@ -1,8 +1,11 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
+import dev.shelfmark.tool.migrate.setup.RoleOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -31,6 +34,9 @@ import picocli.CommandLine.Option;
 public final class MigrateCommand extends ToolCommand {
     @Mixin
     private final MigrationOptions options = new MigrationOptions();
+
+    @Mixin
+    private final RoleOptions roles = new RoleOptions();
 
     @Option(names = "--import-only", description = "Import and compare, but do not cut over. Writes nothing to Kafka.")
     private boolean importOnly;
@@ -143,13 +149,18 @@ public final class MigrateCommand extends ToolCommand {
             return;
         }
         Preflight.require(run, goal());
-        if (!hasSchema) {
-            run.administration.migrate().forEach(step -> progress().line("done: " + step));
-        }
+        roles.createIfAsked(run.administration, progress()::line);
+        // Also if the schema exists: a run that was killed may have left it without its grants.
+        run.administration.migrate().forEach(step -> progress().line("done: " + step));
         if (run.administration.cluster(run.clusterId).isEmpty()) {
             run.register();
         } else if (run.record().state() == ClusterState.BRIDGED || run.registeredByMistake()) {
             run.move(ClusterState.IMPORTING, "shelfmark migrate");
+        }
+        if (run.record().state() == ClusterState.IMPORTING) {
+            BrokerInstructions.print(target(), out());
+            out().println(RlmmConfig.BROKER_PREFIX + RlmmConfig.MIGRATION_MODE + "=bridge");
+            out().flush();
         }
     }
 

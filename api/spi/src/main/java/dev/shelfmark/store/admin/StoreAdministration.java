@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Administers a back end, with the privileges of its owner. Brokers do not use it. Methods fail like those of
@@ -43,6 +44,27 @@ public interface StoreAdministration extends AutoCloseable {
      * them itself.
      */
     List<String> privileges();
+
+    /**
+     * Creates the roles of owner, brokers and auditors, and all else that {@link #migrate} needs, with an administrator's
+     * login. Atomic and idempotent. A role that exists keeps its password.
+     *
+     * @param passwords returns the password for the name of a missing role. It is called before anything is changed, so
+     *     that the caller can save the password first
+     * @return what was done, one line per step, for display
+     * @throws StoreException.Unsupported if the back end has no roles of its own
+     */
+    default List<String> createRoles(UnaryOperator<String> passwords) {
+        throw new StoreException.Unsupported("this store has no roles to create; leave out --create-roles", null);
+    }
+
+    /**
+     * Returns the settings with which brokers use this catalogue, without secrets and without the prefix
+     * {@code rlmm.config.}, in the order in which to show them.
+     */
+    default Map<String, String> brokerSettings() {
+        return Map.of();
+    }
 
     /** Returns the records of all clusters, by cluster id. */
     List<ClusterRecord> clusters();
@@ -86,7 +108,7 @@ public interface StoreAdministration extends AutoCloseable {
     void discardUnreadable(PartitionKey key);
 
     /**
-     * Makes a cluster's {@link #progress} readable: empties each status, registration and fence that cannot be understood,
+     * Makes a cluster's {@link #coordination} readable: empties each status, registration and fence that cannot be understood,
      * and keeps all else. Not atomic, but idempotent. They may have held closures and quarantines, so the caller first sets
      * a state in which no broker answers, and ends it only with a new id for a catalogue that is proved complete. The
      * default is for a store that can read all that it holds.
@@ -98,7 +120,7 @@ public interface StoreAdministration extends AutoCloseable {
         return Duration.ZERO;
     }
 
-    /** Same as {@link CatalogueStore#progress}. */
+    /** Same as {@link CatalogueStore#coordination}. */
     Optional<CoordinationState> coordination(String clusterId);
 
     /**

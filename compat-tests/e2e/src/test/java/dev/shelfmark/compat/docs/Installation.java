@@ -22,10 +22,10 @@ import org.junit.jupiter.api.condition.OS;
  */
 final class Installation implements AutoCloseable {
 
-    /** The id of the cluster that step 3 registers. */
+    /** The id of the cluster that the installation registers. */
     static final String CLUSTER = "CLUSTER";
 
-    /** The password of the administrator and of each role. */
+    /** The password of the administrator, and of each role after {@link #choosePasswords}. */
     static final String PASSWORD = "installed";
 
     private static final String README = Pages.read(Pages.ROOT.resolve("README.md"));
@@ -75,14 +75,23 @@ final class Installation implements AutoCloseable {
         return pooler;
     }
 
-    /** Runs step 2 of README's installation for a database of this name, and returns what it printed. */
-    String createDatabaseAndRoles(String database) throws IOException {
-        return shell(blocksAfter(README, "**2. ").get(0).replace("kafka", database), PASSWORD);
+    /** Lets the installation give each role {@link #PASSWORD} instead of a random one. */
+    void choosePasswords() throws IOException {
+        shell(
+                "umask 077; mkdir passwords; for role in owner broker auditor; do echo " + PASSWORD
+                        + " > passwords/shelfmark_$role.password; done",
+                "");
     }
 
-    /** Runs step 3 of README's installation, in its form for a cluster whose brokers do not run yet. */
-    String createTables() throws IOException {
-        String step = blocksAfter(README, "**3. ")
+    /** Creates a database with the roles and without tables, as docs/postgresql.md does by hand. */
+    String createDatabaseAndRoles(String database) throws IOException {
+        String page = Pages.read(Pages.ROOT.resolve("docs/postgresql.md"));
+        return shell(blocksAfter(page, "### Create the roles yourself").get(0).replace("kafka", database), PASSWORD);
+    }
+
+    /** Runs step 2 of README's installation, in its form for a cluster whose brokers do not run yet. */
+    String install() throws IOException {
+        String step = blocksAfter(README, "**2. ")
                 .get(0)
                 .replaceAll("\\?sslmode=.*", "")
                 .replace("--bootstrap-server broker-1:9092", "--no-broker-check --cluster-id " + CLUSTER);

@@ -7,7 +7,9 @@ import dev.shelfmark.servers.LocalPostgres;
 import dev.shelfmark.servers.PgBouncer;
 import dev.shelfmark.servers.PostgresPrograms;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,10 +25,14 @@ final class InstallationTest {
     @MethodSource("dev.shelfmark.servers.PostgresPrograms#oldestAndDefault")
     void worksWithoutASuperuser(Path programs, @TempDir Path directory) throws IOException {
         try (Installation installation = new Installation(programs, directory)) {
-            String printed = installation.createDatabaseAndRoles("kafka");
-            assertThat(installation.createTables()).contains(Installation.CLUSTER);
+            installation.server().execute("postgres", "alter role admin set log_statement = 'all'");
+            String printed = installation.install();
+            assertThat(printed).contains(Installation.CLUSTER);
+            thePrintedBlockIsThatOfThePage(printed, installation.server());
+            onlyTheirFilesHoldThePasswords(installation, printed, directory);
+            installation.shell("bin/shelfmark state --brokers --config owner.properties", "");
             publicSchemaIsClosedOrNamed(installation.server(), printed);
-            installation.shell(ROLES.formatted("kafka"), "");
+            installation.createDatabaseAndRoles("by_hand");
             theSqlOfThePageWorks(installation);
             anErrorStopsTheScriptAndChangesNothing(installation);
             aHardenedDatabaseAdmitsTheRoles(installation);
@@ -40,11 +46,29 @@ final class InstallationTest {
         PgBouncer.abortIfMissing();
         try (Installation installation = new Installation(PostgresPrograms.find(), directory);
                 PgBouncer pooler = installation.startPooler(mode)) {
-            installation.createDatabaseAndRoles("kafka");
-            assertThat(installation.createTables())
-                    .contains(Installation.CLUSTER)
-                    .doesNotContainIgnoringCase("warn");
+            assertThat(installation.install()).contains(Installation.CLUSTER).doesNotContainIgnoringCase("warn");
             assertThat(installation.shell("cat owner.properties", "")).contains(":" + pooler.port() + "/");
+        }
+    }
+
+    private static void thePrintedBlockIsThatOfThePage(String printed, LocalPostgres server) {
+        String readme = Pages.read(Pages.ROOT.resolve("README.md"));
+        String block = readme.substring(readme.indexOf("**3. ")).split("```(properties\\n)?", -1)[1];
+        assertThat(printed)
+                .contains(block.replaceAll("\\?sslmode=.*", "")
+                        .replace("db.example.com:5432", server.host() + ":" + server.port()));
+    }
+
+    private static void onlyTheirFilesHoldThePasswords(Installation installation, String printed, Path directory)
+            throws IOException {
+        String serverLog = Files.readString(installation.server().log());
+        assertThat(serverLog).contains("alter role shelfmark_broker password 'SCRAM-SHA-256$");
+        for (String role : List.of("shelfmark_broker", "shelfmark_auditor", "shelfmark_owner")) {
+            String password = Files.readString(directory.resolve("passwords/" + role + ".password"))
+                    .strip();
+            assertThat(printed + serverLog).doesNotContain(password);
+            installation.shell(
+                    "PGPASSWORD=" + password + " psql -d kafka -U " + role + " -c 'select from shelfmark.segment'", "");
         }
     }
 

@@ -94,8 +94,8 @@ final class LifecycleTest {
     }
 
     private void install() throws Exception {
-        installation.createDatabaseAndRoles("kafka");
-        installation.createTables();
+        installation.choosePasswords();
+        installation.install();
         installation.createDatabaseAndRoles("moved");
         Files.writeString(
                 directory.resolve("new.properties"),

@@ -29,9 +29,13 @@ import picocli.CommandLine.Option;
             "A cluster that has tiered before would lose its tiered data; use 'shelfmark migrate' for it. With "
                     + "--bootstrap-server the command asks the brokers for the cluster's id and checks that it has "
                     + "no such history. Name the remote storage, and the command refuses while segments are in it.",
-            "Running it again is harmless."
+            "It prints the block for the brokers' file. Running it again is harmless."
         },
         footer = {
+            "",
+            "Example: in an empty database, with an administrator's login",
+            "  SHELFMARK_PASSWORD=... shelfmark init --config owner.properties \\",
+            "      --user admin --create-roles passwords --bootstrap-server broker:9092",
             "",
             "Example: with the brokers' own configuration file and the schema owner's login",
             "  SHELFMARK_PASSWORD=... shelfmark init --config server.properties \\",
@@ -53,6 +57,9 @@ public final class InitCommand extends ToolCommand {
 
     @Mixin
     private final BucketOptions storage = new BucketOptions();
+
+    @Mixin
+    private final RoleOptions roles = new RoleOptions();
 
     @Option(
             names = "--cluster-id",
@@ -86,12 +93,12 @@ public final class InitCommand extends ToolCommand {
         if (!known) {
             requireNew(cluster);
         }
+        roles.createIfAsked(administration, out()::println);
         SchemaUpgrade upgrade = SchemaUpgrade.read(administration, context().now());
         upgrade.requireNoObjection();
         upgrade.warning().ifPresent(warning -> err().println("warning  " + warning));
         administration.migrate().forEach(step -> out().println("done: " + step));
         out().println("the schema is at version " + administration.schema().current());
-        administration.privileges().forEach(out()::println);
 
         String note = "registered as new; " + cluster.howChecked()
                 + (cluster.objection() == null ? "" : "; given up: " + cluster.objection());
@@ -101,9 +108,10 @@ public final class InitCommand extends ToolCommand {
                         .isPresent()) {
             out().println(cluster.howChecked());
             out().println("cluster " + id + " is registered as ready");
-            return;
+        } else {
+            reportRegistered(id);
         }
-        reportRegistered(id);
+        BrokerInstructions.print(target(), out());
     }
 
     /** Accepts a repeated run for a ready cluster, and refuses a cluster in any other state. */

@@ -43,6 +43,11 @@ public final class StoreHandle {
         this.err = err;
     }
 
+    /** Returns the store's name, such as {@code jdbc}. */
+    public String storeName() {
+        return provider.name();
+    }
+
     /** Returns the administration of a store that may have no schema yet. */
     public StoreAdministration schemaAdministration() {
         return store().administration();

@@ -1,0 +1,114 @@
+package dev.shelfmark.jdbc.schema;
+
+import dev.shelfmark.jdbc.connection.Database;
+import dev.shelfmark.jdbc.connection.Request;
+import dev.shelfmark.jdbc.connection.Session;
+import dev.shelfmark.jdbc.connection.SqlErrors;
+import dev.shelfmark.store.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.PasswordUtil;
+import org.postgresql.util.ServerErrorMessage;
+
+/** Creates the usual roles and their schemas with {@code roles.sql}, the script that administrators can also run by hand. */
+public final class Roles {
+
+    /** The brokers' role. */
+    public static final String BROKER = "shelfmark_broker";
+
+    static final String OWNER = "shelfmark_owner";
+    static final String AUDITOR = "shelfmark_auditor";
+
+    /** SQLSTATE of the errors that the script raises itself. */
+    private static final String RAISED = "P0001";
+
+    /** Keeps a second run from taking a role for missing while the first one creates it. */
+    private static final String LOCK = "select pg_advisory_xact_lock(hashtext('shelfmark'), hashtext('roles.sql'))";
+
+    private static final String IS_ADMINISTRATOR =
+            "select rolsuper or rolcreaterole from pg_catalog.pg_roles where rolname = current_user";
+
+    private static final String ADMINISTRATOR =
+            "log in as an administrator who owns the database and has CREATEROLE (--user)";
+
+    private Roles() {}
+
+    /**
+     * Runs the script, and gives each new role its password, in one transaction. See
+     * {@link dev.shelfmark.store.admin.StoreAdministration#createRoles}.
+     */
+    public static List<String> create(Database database, UnaryOperator<String> passwords) {
+        return database.transaction(Request.ownersChange("roles", ""), session -> {
+            if (!session.query(IS_ADMINISTRATOR).mapTo(Boolean.class).one()) {
+                throw new StoreException.AccessDenied("this login may not create roles: " + ADMINISTRATOR, null);
+            }
+            session.update(LOCK).execute();
+            List<String> done = new ArrayList<>();
+            StringBuilder statements = new StringBuilder(script());
+            for (String role : List.of(OWNER, BROKER, AUDITOR)) {
+                if (exists(session, role)) {
+                    done.add("the role " + role + " exists, and keeps its password");
+                } else {
+                    // The server may log the statement, so it gets the SCRAM verifier and never the password.
+                    String verifier =
+                            PasswordUtil.encodeScramSha256(passwords.apply(role).toCharArray());
+                    statements.append("alter role " + role + " password '" + verifier + "';\n");
+                    done.add("created the role " + role);
+                }
+            }
+            done.addAll(execute(session, statements.toString()));
+            return done;
+        });
+    }
+
+    static boolean exists(Session session, String role) {
+        return session.query("select exists (select from pg_catalog.pg_roles where rolname = :role)")
+                .bind("role", role)
+                .mapTo(Boolean.class)
+                .one();
+    }
+
+    /** Returns the script without psql's own command, and without its transaction. */
+    private static String script() {
+        try (InputStream in = Objects.requireNonNull(Roles.class.getResourceAsStream("roles.sql"))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .replaceAll("(?m)^(\\\\set .*|begin;|commit;)$", "");
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read roles.sql in the store's jar", e);
+        }
+    }
+
+    /** Returns the server's warnings. Does not use Jdbi, whose errors would quote the verifiers. */
+    private static List<String> execute(Session session, String statements) throws SQLException {
+        try (Statement statement = session.handle().getConnection().createStatement()) {
+            statement.execute(statements);
+            List<String> warnings = new ArrayList<>();
+            for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
+                warnings.add("PostgreSQL warns: " + warning.getMessage() + " (docs/postgresql.md#roles)");
+            }
+            return warnings;
+        } catch (PSQLException e) {
+            ServerErrorMessage error = e.getServerErrorMessage();
+            if (error != null && RAISED.equals(e.getSQLState())) {
+                throw new StoreException.AccessDenied(error.getMessage() + ". " + error.getHint(), e);
+            }
+            if (error != null && SqlErrors.INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
+                throw new StoreException.AccessDenied(
+                        "cannot create the roles and their schemas: " + error.getMessage() + "; nothing was changed: "
+                                + ADMINISTRATOR + ", and see docs/postgresql.md#without-a-superuser",
+                        e);
+            }
+            throw e;
+        }
+    }
+}
