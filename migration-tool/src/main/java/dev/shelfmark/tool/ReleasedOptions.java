@@ -15,10 +15,17 @@ final class ReleasedOptions {
 
     private static final Set<String> MIGRATIONS = Set.of("migrate", "rollback");
 
+    private static final Set<String> WITH_BUCKET = Set.of("assess", "check", "clean", "init", "repair", "topics");
+
     private static final List<Alias> TABLE = List.of(
             new Renamed(MIGRATIONS, "--check", "--dry-run"),
             new BareNumber(MIGRATIONS, "--deadline", "s"),
-            new BareNumber(MIGRATIONS, "--wait", "m"));
+            new BareNumber(MIGRATIONS, "--wait", "m"),
+            new Renamed(WITH_BUCKET, "--bucket-from", "--bucket"),
+            new Renamed(WITH_BUCKET, "--s3-endpoint", "--bucket-endpoint"),
+            new Renamed(WITH_BUCKET, "--gcs-endpoint", "--bucket-endpoint"),
+            new Renamed(WITH_BUCKET, "--azure-endpoint", "--bucket-endpoint"),
+            new Renamed(Set.of("topics"), "--aiven-remote-size", "--stored-size=metadata"));
 
     private ReleasedOptions() {}
 

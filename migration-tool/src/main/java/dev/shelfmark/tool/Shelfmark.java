@@ -1,5 +1,6 @@
 package dev.shelfmark.tool;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.TextualId;
@@ -20,6 +21,7 @@ import dev.shelfmark.tool.repair.CleanCommand;
 import dev.shelfmark.tool.repair.RepairCommand;
 import dev.shelfmark.tool.restore.BackupCommand;
 import dev.shelfmark.tool.restore.RestoreCommand;
+import dev.shelfmark.tool.support.cli.ConfigOption;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.Durations;
 import dev.shelfmark.tool.support.console.EscapingWriter;
@@ -232,10 +234,18 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root {
                 .registerConverter(Duration.class, Durations::age)
                 .registerConverter(Instant.class, text -> Durations.moment(text, context.now()))
                 .registerConverter(UUID.class, Shelfmark::id)
+                .setDefaultValueProvider(argument -> defaultValue(argument, context))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpAutoWidth(true)
                 .setExecutionStrategy(parsed -> Execution.run(parsed, false))
                 .setParameterExceptionHandler((failure, args) -> Execution.reportUsageError(failure));
+    }
+
+    /** Shells often pass an unset variable as an empty one. */
+    private static @Nullable String defaultValue(ArgSpec argument, ToolContext context) {
+        return argument instanceof OptionSpec option && option.longestName().equals(ConfigOption.NAME)
+                ? Strings.emptyToNull(context.environment().get(ConfigOption.VARIABLE))
+                : null;
     }
 
     private static UUID id(String text) {

@@ -234,9 +234,9 @@ class FailuresTest {
         shell.registered();
         for (String endpoint : List.of("localhost:9000", "minio", "ftp://minio:9000")) {
             assertOneLine(
-                    shell.runConfigured("check --bucket b --s3-region eu-central-1 --s3-endpoint " + endpoint),
+                    shell.runConfigured("check --bucket b --s3-region eu-central-1 --bucket-endpoint " + endpoint),
                     2,
-                    "--s3-endpoint is not a URL");
+                    "--bucket-endpoint is not a URL");
         }
     }
 

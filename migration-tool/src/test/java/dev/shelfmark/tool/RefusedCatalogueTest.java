@@ -6,6 +6,7 @@ import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Refusal;
+import dev.shelfmark.tool.support.cli.ToolCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -64,7 +65,7 @@ final class RefusedCatalogueTest {
                 + ARGUMENTS.getOrDefault(name, "")
                 + (spec.findOption("--bootstrap-server") == null ? "" : " --bootstrap-server b:1");
         Stream<String> below = command.getSubcommands().values().stream().flatMap(RefusedCatalogueTest::lines);
-        return spec.findOption("--config") == null ? below : Stream.concat(Stream.of(line), below);
+        return spec.userObject() instanceof ToolCommand ? Stream.concat(Stream.of(line), below) : below;
     }
 
     @ParameterizedTest

@@ -21,6 +21,9 @@ class ReleasedOptionsTest {
             rollback --check            | rollback --dry-run           | --check is now --dry-run
             migrate --wait 30 --yes     | migrate --wait 30m --yes     | --wait 30 is now --wait 30m
             rollback --deadline=300     | rollback --deadline 5m       | --deadline 300 is now --deadline 300s
+            check --bucket-from=a.conf  | check --bucket a.conf        | --bucket-from is now --bucket
+            clean --gcs-endpoint URL    | clean --bucket-endpoint URL  | --gcs-endpoint is now --bucket-endpoint
+            topics --aiven-remote-size  | topics --stored-size metadata | --aiven-remote-size is now --stored-size=metadata
             """)
     void anOldFormMeansTheSameAsItsSuccessor(String released, String successor, String warning) {
         List<String> expected = parse(successor);

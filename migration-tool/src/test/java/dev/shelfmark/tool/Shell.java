@@ -16,6 +16,7 @@ import dev.shelfmark.store.cluster.UpgradedRows;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.Keyboard;
+import dev.shelfmark.tool.support.kafka.KafkaConnection;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.io.BufferedWriter;
@@ -27,6 +28,7 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
@@ -57,6 +60,9 @@ public final class Shell {
     public MemoryBrokers brokers = new MemoryBrokers(CLUSTER, 3);
     public volatile boolean stopped;
 
+    /** The addresses and logins with which commands have connected to brokers. */
+    public final List<KafkaConnection> connections = new CopyOnWriteArrayList<>();
+
     /** Whether commands take their error stream for a terminal, and show their progress. */
     public boolean onTerminal;
 
@@ -74,6 +80,11 @@ public final class Shell {
                 rlmm.config.store=memory
                 rlmm.config.memory.url=here
                 """);
+    }
+
+    /** Adds settings to this shell's configuration file. */
+    public void configure(String... lines) throws IOException {
+        Files.write(config, List.of(lines), StandardOpenOption.APPEND);
     }
 
     /** A store on the command's database. */
@@ -173,7 +184,10 @@ public final class Shell {
         StringBuilder terminal = new StringBuilder();
         ToolContext context = new ToolContext(
                 List.of(provider),
-                connection -> brokers,
+                connection -> {
+                    connections.add(connection);
+                    return brokers;
+                },
                 Clock.fixed(NOW, ZoneOffset.UTC),
                 environment,
                 "ada",

@@ -122,7 +122,7 @@ final class Rebuilding {
         String arguments = "repair --yes --unknown-topics --bucket s3://" + BUCKET
                 + " --config " + configuration
                 + " --cluster " + Uuid.randomUuid()
-                + " --s3-endpoint " + s3.endpoint()
+                + " --bucket-endpoint " + s3.endpoint()
                 + " --requests " + REQUESTS;
         long begin = System.nanoTime();
         String output = ShelfmarkCommand.inProcess(Clock.systemUTC(), arguments.split(" ", -1))

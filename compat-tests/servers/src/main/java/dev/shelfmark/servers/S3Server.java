@@ -78,7 +78,7 @@ public final class S3Server implements AutoCloseable {
         }
     }
 
-    /** Returns the address for {@code --s3-endpoint}. */
+    /** Returns the address for {@code --bucket-endpoint}. */
     public URI endpoint() {
         return URI.create("http://127.0.0.1:" + proxy.getPort());
     }

@@ -36,14 +36,14 @@ import picocli.CommandLine.Option;
             "Shows for each topic how many finished segments and bytes it has in the remote storage, of which time, and"
                     + " how much of it is new. A name that was used again shows once for each topic id.",
             "SIZE is that of Kafka's log segments. STORED is that of their objects, with indexes and compression; it"
-                    + " needs --bucket or --aiven-remote-size. All figures follow the filters.",
+                    + " needs --stored-size. All figures follow the filters.",
             "Needs an auditor's privileges. With --bootstrap-server it tells deleted topics from empty ones."
         },
         footer = {
             "",
             "Example: what do the payment topics cost?",
             "  shelfmark topics --config auditor.properties --topic 'payments*' \\",
-            "      --aiven-remote-size --price 0.023"
+            "      --stored-size metadata --price 0.023"
         })
 public final class TopicsCommand extends InspectCommand {
 
@@ -66,14 +66,20 @@ public final class TopicsCommand extends InspectCommand {
             Column.titled("newBytes", "NEW IN 24H", row -> row.totals.newBytes(), Form.BYTES),
             Column.of("status", Row::status));
 
+    private enum SizeSource {
+        BUCKET,
+        METADATA
+    }
+
     @Option(names = "--by-partition", description = "Show a row for each partition.")
     private boolean byPartition;
 
     @Option(
-            names = "--aiven-remote-size",
-            description = "Take the stored size from the custom metadata of Aiven's RemoteStorageManager, whose"
-                    + " custom.metadata.fields.include names REMOTE_SIZE.")
-    private boolean aivenRemoteSize;
+            names = "--stored-size",
+            paramLabel = "SOURCE",
+            description =
+                    "Show STORED. With 'bucket', which --bucket implies, the command lists the bucket. With 'metadata' it reads REMOTE_SIZE in the custom metadata of Aiven's plugin.")
+    private @Nullable SizeSource storedSize;
 
     @Option(
             names = "--price",
@@ -97,17 +103,22 @@ public final class TopicsCommand extends InspectCommand {
     protected void run(CatalogueReader reader) {
         if (price != null && !(price >= 0 && Double.isFinite(price))) {
             throw CommandException.usage("--price must be 0 or more");
-        } else if (bucket.given() && aivenRemoteSize) {
-            throw CommandException.usage("--bucket and --aiven-remote-size exclude each other");
+        }
+        if (storedSize != SizeSource.BUCKET) {
+            // Listing a bucket takes long, so naming one in the file does not ask for it.
+            bucket.ignoreFile();
+        }
+        if (bucket.given() && storedSize == SizeSource.METADATA) {
+            throw CommandException.usage("--bucket and --stored-size metadata exclude each other");
         }
         output.require(COLUMNS);
         try (Brokers cluster = brokers.connect(context(), null)) {
             noteIfUnregistered(cluster);
             List<PartitionSummary> partitions = reader.partitions(filter());
             TopicPresence presence = TopicPresence.ask(cluster, partitions);
-            if (bucket.given()) {
+            if (bucket.given() || storedSize == SizeSource.BUCKET) {
                 printWithBucket(reader, partitions, presence);
-            } else if (aivenRemoteSize) {
+            } else if (storedSize == SizeSource.METADATA) {
                 printWithCustomMetadata(reader, partitions, presence);
             } else {
                 output.print(COLUMNS, sumUp(reader, partitions, presence, StoredSizes.UNKNOWN), out());
@@ -122,7 +133,7 @@ public final class TopicsCommand extends InspectCommand {
         long unknown = rows.stream().filter(row -> row.storedBytes() == null).count();
         if (unknown > 0) {
             printNote("segments without REMOTE_SIZE leave STORED unknown in " + Formats.count(unknown, "row")
-                    + "; --bucket finds their size");
+                    + "; --stored-size bucket finds their size");
         }
     }
 
@@ -165,7 +176,7 @@ public final class TopicsCommand extends InspectCommand {
     }
 
     private boolean asksForStoredSize() {
-        return bucket.given() || aivenRemoteSize;
+        return storedSize != null || bucket.given();
     }
 
     /** The totals of a topic, or of a partition. */
@@ -189,14 +200,12 @@ public final class TopicsCommand extends InspectCommand {
         void add(
                 PartitionSummary partition,
                 Iterable<SegmentRecord> selected,
-                Function<SegmentRecord, OptionalLong> storedSize) {
+                Function<SegmentRecord, OptionalLong> sizeOf) {
             partitions++;
             liveSegments += partition.liveSegments();
             for (SegmentRecord segment : selected) {
                 totals.add(segment);
-                storedSize
-                        .apply(segment)
-                        .ifPresentOrElse(bytes -> knownStoredBytes += bytes, () -> unknownStoredSizes++);
+                sizeOf.apply(segment).ifPresentOrElse(bytes -> knownStoredBytes += bytes, () -> unknownStoredSizes++);
             }
         }
 

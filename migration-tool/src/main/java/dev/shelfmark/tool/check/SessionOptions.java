@@ -57,6 +57,15 @@ public final class SessionOptions {
         output.require(FindingsTable.COLUMNS);
     }
 
+    /** Keeps a command that writes or deletes from judging one cluster by the bucket of another. */
+    public void requireBucketOfTheseBrokers() {
+        if (bucket.isFromFile() && brokers.differFromFile()) {
+            throw CommandException.usage(
+                    "--bootstrap-server names other brokers than the configuration file does, so the"
+                            + " file's bucket may be another cluster's; give --bucket too");
+        }
+    }
+
     /** Which segments' descriptions are read from the bucket. */
     public BucketIndex.Depth depth() {
         return compare ? BucketIndex.Depth.EVERY_SEGMENT : BucketIndex.Depth.AS_NEEDED;

@@ -83,9 +83,10 @@ public final class CleanCommand extends ToolCommand {
 
     private void validate() {
         options.validate();
+        options.requireBucketOfTheseBrokers();
         if (!options.bucket.given() || options.brokers.connection().isEmpty()) {
             throw CommandException.usage(
-                    "give --bucket and --bootstrap-server: only the brokers know what their logs still need");
+                    "give --bucket and --bootstrap-server, or name both in the configuration file: only the brokers know what their logs still need");
         }
         for (FindingType kind : include) {
             if (kind.remedy() != Remedy.CLEAN_IF_NAMED) {

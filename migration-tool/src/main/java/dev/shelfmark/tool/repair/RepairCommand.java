@@ -72,13 +72,15 @@ public final class RepairCommand extends ToolCommand {
 
     @Option(
             names = "--no-bucket-check",
-            description = "Recover without --bucket: you confirm that the bucket has nothing that the catalogue lacks.")
+            description =
+                    "Recover without the bucket: you confirm that the bucket has nothing that the catalogue lacks.")
     private boolean noBucketCheck;
 
     @Option(
             names = "--unknown-topics",
-            description = "With --cluster and without brokers: take every topic in the bucket as this cluster's. The"
-                    + " catalogue stays closed.")
+            description =
+                    "With --cluster and --bucket, and without brokers: take every topic in the bucket as this cluster's. The"
+                            + " catalogue stays closed.")
     private boolean unknownTopics;
 
     @Option(
@@ -132,7 +134,15 @@ public final class RepairCommand extends ToolCommand {
     }
 
     private void validate() {
+        // These confirmations speak of what the command line names, so the file must not add to it.
+        if (unknownTopics) {
+            options.brokers.ignoreFile();
+        }
+        if (unknownTopics || noBucketCheck) {
+            options.bucket.ignoreFile();
+        }
         options.validate();
+        options.requireBucketOfTheseBrokers();
         if (rewrite && !options.bucket.given()) {
             throw CommandException.usage("--rewrite needs --bucket");
         }

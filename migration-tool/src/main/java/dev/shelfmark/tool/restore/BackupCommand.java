@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.ConfigOption;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -49,6 +50,10 @@ public final class BackupCommand implements Runnable {
     /** Saved even if inherited, because the new brokers may have other defaults. */
     private static final Set<String> DELETING =
             Set.of("cleanup.policy", "retention.ms", "retention.bytes", "local.retention.ms", "local.retention.bytes");
+
+    /** Read by the other options. */
+    @Mixin
+    final ConfigOption config = new ConfigOption();
 
     @Mixin
     private final BrokerOptions brokers = new BrokerOptions();

@@ -10,6 +10,7 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.OutputOption;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
+import dev.shelfmark.tool.support.kafka.KafkaConnection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -227,7 +229,15 @@ public final class RestoreClusterCommand extends ToolCommand {
 
     private void requireNoAnswer(Backup backup) {
         LostClusterProbe probe = new LostClusterProbe(clusterId, context().brokers(), err()::println);
-        oldBrokers.connection().ifPresentOrElse(probe::requireGone, () -> probe.requireGone(backup));
+        Optional<KafkaConnection> named = oldBrokers.connection();
+        named.ifPresent(probe::requireGone);
+        // The file may name the new cluster already, so only the command line replaces the address in the backup.
+        boolean probed = named.filter(connection -> !oldBrokers.isLeftToFile()
+                        || connection.bootstrapServers().equals(backup.bootstrapServers()))
+                .isPresent();
+        if (!probed) {
+            probe.requireGone(backup);
+        }
     }
 
     private void show(Proposal proposal, Backup backup) {

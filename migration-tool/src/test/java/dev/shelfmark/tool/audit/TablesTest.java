@@ -173,8 +173,8 @@ final class TablesTest {
         AuditFixture sized = AuditFixture.of(shell.store(), "sized", 0)
                 .put(segment, AuditFixture.segment(COPY_SEGMENT_STARTED, 10, 19, Map.of(1, 10L), Duration.ZERO));
 
-        Result result =
-                shell.runConfigured("topics --aiven-remote-size --price 0.02 --columns topic,storedBytes,costPerMonth");
+        Result result = shell.runConfigured(
+                "topics --stored-size=metadata --price 0.02 --columns topic,storedBytes,costPerMonth");
 
         assertThat(result.out().lines().map(line -> line.replaceAll(" +", " ").strip()))
                 .contains("sized 1.0 GiB 0.02", LONG);

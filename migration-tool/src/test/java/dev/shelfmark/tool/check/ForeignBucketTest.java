@@ -86,7 +86,7 @@ final class ForeignBucketTest extends TieredCluster {
         try (S3Server s3 = new S3Server(bucket)) {
             s3.keyOrder = Comparator.comparing((String key) -> key.substring(key.lastIndexOf('.')) + key);
             s3.archived.add(bucket.relativize(manifest).toString());
-            String repair = WITHOUT_BROKERS + " --bucket s3://bucket/prod/ --s3-endpoint " + s3.endpoint();
+            String repair = WITHOUT_BROKERS + " --bucket s3://bucket/prod/ --bucket-endpoint " + s3.endpoint();
 
             assertThat(shell.runConfigured(repair).exits(1).terminal())
                     .contains("1 x UNRECOVERED_SEGMENT", "is archived", LOSE);

@@ -408,6 +408,9 @@ class RestoreClusterCommandTest {
 
             assertThat(run("--yes", "--backup=" + file).exits(1).err())
                     .contains("may still be running", "--command-config");
+            // The file may name the new cluster, so its address does not replace the one in the backup.
+            shell.configure("kafka.bootstrap.servers=new:9092");
+            assertThat(run("--yes", "--backup=" + file).exits(1).err()).contains("may still be running");
             assertThat(run("--yes", "--bootstrap-server=" + address).err()).contains("writing the nodes' directories");
         }
         assertThat(run("--yes", "--backup=" + file).err()).contains("writing the nodes' directories");

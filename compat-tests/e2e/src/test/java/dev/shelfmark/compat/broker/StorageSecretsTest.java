@@ -38,14 +38,14 @@ final class StorageSecretsTest {
         try (CatalogueServer catalogue = JdbcCatalogue.start()) {
             catalogue.register("a-cluster");
             ShelfmarkCommand command = ShelfmarkCommand.in(directory, catalogue.auditorSettings(), "");
-            String azure = "azure://acme/tiered --azure-endpoint " + endpoint + "/acme";
+            String azure = "azure://acme/tiered --bucket-endpoint " + endpoint + "/acme";
 
             check(command, azure, Map.of("AZURE_STORAGE_SAS_TOKEN", '"' + SIGNATURE + '"'), "quotation marks");
             check(command, azure, Map.of("AZURE_STORAGE_SAS_TOKEN", SIGNATURE + "|"), "cannot list");
             check(command, azure, Map.of("AZURE_STORAGE_SAS_TOKEN", SIGNATURE), "status 403");
             check(
                     command,
-                    "s3://tiered --s3-endpoint " + endpoint,
+                    "s3://tiered --bucket-endpoint " + endpoint,
                     Map.of(
                             "AWS_ACCESS_KEY_ID", "AKIDTEST",
                             "AWS_SECRET_ACCESS_KEY", "of-no-worth",

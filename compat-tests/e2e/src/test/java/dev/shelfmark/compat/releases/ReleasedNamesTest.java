@@ -8,6 +8,7 @@ import dev.shelfmark.tool.Shelfmark;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
@@ -80,6 +82,24 @@ class ReleasedNamesTest {
                 .noneMatch(ReleasedNamesTest::isKnownToABroker);
     }
 
+    /** The command's file may be a copy of the plugin's settings. */
+    @ParameterizedTest
+    @MethodSource("dev.shelfmark.compat.releases.Releases#all")
+    void the_command_accepts_a_file_with_every_setting(Path release, @TempDir Path directory) throws IOException {
+        Set<String> keys = new TreeSet<>(released(release, "setting "));
+
+        keys.removeIf(key -> key.startsWith("jdbc.") || key.startsWith("dynamodb."));
+        Path file = Files.write(
+                directory.resolve("file"), keys.stream().map(key -> key + "=1").toList());
+        StringWriter err = new StringWriter();
+
+        command(err).execute("state", "--config", file.toString());
+
+        assertThat(err.toString())
+                .as("the first error after the keys were checked")
+                .contains("chooses the store '1'");
+    }
+
     private static List<String> released(Path release, String kind) throws IOException {
         return Files.readAllLines(release.resolve("names.txt")).stream()
                 .filter(name -> name.startsWith(kind))
@@ -89,21 +109,24 @@ class ReleasedNamesTest {
 
     /** Parses a command with at most one option. Values and required options may be missing. */
     private static boolean isAccepted(String line) {
+        CommandLine root = command(Writer.nullWriter());
+        collectErrors(root);
+        return root.parseArgs(line.split(" ")).asCommandLineList().stream()
+                .allMatch(command -> command.getUnmatchedArguments().isEmpty());
+    }
+
+    private static CommandLine command(Writer output) {
         ToolContext nowhere = new ToolContext(
                 List.of(),
                 connection -> {
-                    throw new IllegalStateException("nothing is run");
+                    throw new IllegalStateException("there are no brokers");
                 },
                 Clock.systemUTC(),
                 Map.of(),
                 "nobody",
                 false,
                 () -> false);
-        PrintWriter nothing = new PrintWriter(Writer.nullWriter());
-        CommandLine root = Shelfmark.commandLine(nowhere, nothing, nothing);
-        collectErrors(root);
-        return root.parseArgs(line.split(" ")).asCommandLineList().stream()
-                .allMatch(command -> command.getUnmatchedArguments().isEmpty());
+        return Shelfmark.commandLine(nowhere, new PrintWriter(output), new PrintWriter(output));
     }
 
     private static void collectErrors(CommandLine command) {

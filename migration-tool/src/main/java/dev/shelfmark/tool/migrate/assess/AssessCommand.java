@@ -5,6 +5,7 @@ import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.migrate.Obstacle;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.ConfigOption;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.EscapingWriter;
@@ -41,6 +42,10 @@ public final class AssessCommand implements Callable<Integer> {
         TABLE,
         JSON
     }
+
+    /** Read by the other options. */
+    @Mixin
+    final ConfigOption config = new ConfigOption();
 
     @Mixin
     private final BrokerOptions brokers = new BrokerOptions();

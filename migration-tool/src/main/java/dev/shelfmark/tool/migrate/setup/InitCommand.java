@@ -70,7 +70,7 @@ public final class InitCommand extends ToolCommand {
     @Option(
             names = "--no-broker-check",
             description =
-                    "Without --bootstrap-server: you confirm that the cluster is new and has never tiered anything.")
+                    "Ask no broker of the file: you confirm that the cluster is new and has never tiered anything.")
     private boolean noBrokerCheck;
 
     @Option(
@@ -83,6 +83,9 @@ public final class InitCommand extends ToolCommand {
     @Override
     protected void run() {
         StoreAdministration administration = target().schemaAdministration();
+        if (noBrokerCheck) {
+            brokers.ignoreFile();
+        }
         NewCluster cluster;
         try (Brokers kafka = brokers.connect(context(), clusterId)) {
             cluster = kafka == null ? confirmedByOperator() : checkWithBrokers(kafka);

@@ -56,7 +56,7 @@ public final class StateSetCommand extends ToolCommand {
 
     @Option(
             names = "--no-broker-check",
-            description = "Without --bootstrap-server: you confirm that the catalogue has every segment.")
+            description = "Ask no broker of the file: you confirm that the catalogue has every segment.")
     private boolean noBrokerCheck;
 
     @Option(
@@ -120,6 +120,9 @@ public final class StateSetCommand extends ToolCommand {
 
     /** Brokers take what the catalogue lacks as deleted. */
     private void requireComplete() {
+        if (noBrokerCheck) {
+            brokers.ignoreFile();
+        }
         try (Brokers cluster = brokers.connect(context(), clusterId)) {
             if (cluster == null && !noBrokerCheck) {
                 throw CommandException.usage("brokers lose what the catalogue lacks; give --bootstrap-server, so that"

@@ -50,8 +50,9 @@ public final class AivenSettings {
                 new Location.Google(required("storage.gcs.bucket.name"), endpoint("storage.gcs.endpoint.url"));
             case "filesystem.FileSystemStorage" -> new Location.Directory(Path.of(required("storage.root")));
             default ->
-                throw CommandException.usage("--bucket-from knows the storages of Aiven's plugin only, and " + file
-                        + " names none of them in storage.backend.class; give --bucket instead");
+                throw CommandException.usage(
+                        file
+                                + " names no storage of Aiven's plugin in storage.backend.class; give the bucket's address instead");
         };
     }
 

@@ -1,16 +1,21 @@
 package dev.shelfmark.tool.storage.bucket;
 
+import dev.shelfmark.tool.support.cli.CommandKeys;
+import dev.shelfmark.tool.support.cli.ConfigOption;
 import dev.shelfmark.tool.support.failure.CommandException;
+import java.io.File;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that say where the segments are. */
 public final class BucketOptions {
@@ -25,72 +30,73 @@ public final class BucketOptions {
     /** A storage, and the prefix that {@code --bucket} has after its name. */
     private record Address(Location location, @Nullable String prefix) {}
 
+    /** What the command line and the configuration file say together. */
+    private record Description(
+            @Nullable String bucket,
+            String prefix,
+            @Nullable String endpoint,
+            @Nullable String region,
+            @Nullable String addressing,
+            String layout,
+            @Nullable String customMetadata) {
+
+        boolean hasAddressDetails() {
+            return !prefix.isEmpty() || endpoint != null || addressing != null;
+        }
+    }
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
     @Option(
             names = "--bucket",
             paramLabel = "BUCKET",
-            description =
-                    "Where the segments are: s3://NAME, gs://NAME or azure://ACCOUNT/CONTAINER, each with or without /PREFIX,"
-                            + " or a directory, such as /mnt/tiered or ./tiered.")
+            description = "Where the segments are: s3://NAME, gs://NAME or azure://ACCOUNT/CONTAINER, each with or"
+                    + " without /PREFIX; a directory, such as ./tiered; a broker's server.properties with the settings of"
+                    + " Aiven's plugin; or none. Credentials come from the environment. In the file: bucket.")
     private @Nullable String bucket;
-
-    @Option(
-            names = "--bucket-from",
-            paramLabel = "FILE",
-            description = "Instead of --bucket and the options that describe it: a broker's server.properties with the"
-                    + " settings of Aiven's plugin. Credentials still come from the environment.")
-    private @Nullable Path brokerFile;
 
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX",
-            description = "The RemoteStorageManager's key.prefix. A slash is added if there is a folder of that name.")
-    private String prefix = "";
+            description =
+                    "The storage plugin's key.prefix. A slash is added if there is a folder of that name. In the file: bucket.prefix.")
+    private @Nullable String prefix;
 
     @Option(
-            names = "--layout",
-            paramLabel = "NAME",
+            names = "--bucket-endpoint",
+            paramLabel = "URL",
             description =
-                    "How the RemoteStorageManager names its objects: aiven (the default), or a layout from a jar in lib/.")
-    private String layout = "aiven";
-
-    @Option(
-            names = "--aiven-custom-metadata",
-            paramLabel = "FIELDS",
-            description =
-                    "The value of the plugin's custom.metadata.fields.include, such as REMOTE_SIZE,OBJECT_KEY, or none.")
-    private @Nullable String customMetadata;
+                    "The storage's address, if it is not the public one of Amazon, Google or Azure. In the file: bucket.endpoint.")
+    private @Nullable String endpoint;
 
     @Option(
             names = "--s3-region",
             paramLabel = "REGION",
-            description = "The bucket's region; the default comes from the AWS environment.")
+            description =
+                    "The bucket's region; the default comes from the AWS environment. In the file: bucket.s3.region.")
     private @Nullable String region;
-
-    @Option(
-            names = "--s3-endpoint",
-            paramLabel = "URL",
-            description = "The address of a storage with S3's API that is not Amazon's. Credentials come from the "
-                    + "AWS environment.")
-    private @Nullable String s3Endpoint;
 
     @Option(
             names = "--s3-addressing",
             paramLabel = "STYLE",
             description = "Where requests name the bucket: path, or virtual for the host name. The default is path"
-                    + " with --s3-endpoint, and virtual without.")
-    private S3Bucket.@Nullable Addressing addressing;
+                    + " with an endpoint, and virtual without. In the file: bucket.s3.addressing.")
+    private @Nullable String addressing;
 
     @Option(
-            names = "--azure-endpoint",
-            paramLabel = "URL",
-            description = "The address of the storage account, if it is not https://ACCOUNT.blob.core.windows.net.")
-    private @Nullable String azureEndpoint;
+            names = "--layout",
+            paramLabel = "NAME",
+            description =
+                    "How the storage plugin names its objects: aiven (the default), or a layout from a jar in lib/. In the file: bucket.layout.")
+    private @Nullable String layout;
 
     @Option(
-            names = "--gcs-endpoint",
-            paramLabel = "URL",
-            description = "The address of Google Cloud Storage, if it is not the public one.")
-    private @Nullable String gcsEndpoint;
+            names = "--aiven-custom-metadata",
+            paramLabel = "FIELDS",
+            description =
+                    "The storage plugin's custom.metadata.fields.include, such as REMOTE_SIZE,OBJECT_KEY, or none. In the file: bucket.aiven.custom.metadata.")
+    private @Nullable String customMetadata;
 
     @Option(
             names = "--inventory",
@@ -107,18 +113,43 @@ public final class BucketOptions {
                     "Where temporary files go, about 1 KB for each segment; the default is Java's temporary directory.")
     private Path workDirectory = SpillFile.DEFAULT_DIRECTORY;
 
-    /** Whether the options name a bucket. Fails if they only describe one, so that none is skipped in silence. */
-    public boolean given() {
-        boolean named = bucket != null || brokerFile != null;
-        if (!named && (inventory != null || hasAddressDetails())) {
-            throw CommandException.usage("--prefix, --inventory and the options of endpoints need --bucket");
-        }
-        return named;
+    private boolean usesFile = true;
+
+    /** Sets the file's bucket aside, so that only one on the command line counts. */
+    public void ignoreFile() {
+        usesFile = false;
     }
 
-    private boolean hasAddressDetails() {
-        return !prefix.isEmpty()
-                || Stream.of(s3Endpoint, addressing, azureEndpoint, gcsEndpoint).anyMatch(Objects::nonNull);
+    /** Whether a bucket is named, and only by the file. */
+    public boolean isFromFile() {
+        return bucket == null && given();
+    }
+
+    /** Whether a bucket is named. Fails if the options only describe one, so that none is skipped in silence. */
+    public boolean given() {
+        Description described = description();
+        if (described.bucket() == null && (inventory != null || described.hasAddressDetails())) {
+            throw CommandException.usage("--prefix, --inventory and the options of endpoints need --bucket");
+        }
+        return described.bucket() != null && !described.bucket().equals(CommandKeys.NONE);
+    }
+
+    private Description description() {
+        return new Description(
+                orFile(bucket, CommandKeys.BUCKET),
+                Objects.requireNonNullElse(orFile(prefix, CommandKeys.BUCKET_PREFIX), ""),
+                orFile(endpoint, CommandKeys.BUCKET_ENDPOINT),
+                orFile(region, CommandKeys.BUCKET_REGION),
+                orFile(addressing, CommandKeys.BUCKET_ADDRESSING),
+                Objects.requireNonNullElse(orFile(layout, CommandKeys.BUCKET_LAYOUT), "aiven"),
+                orFile(customMetadata, CommandKeys.BUCKET_CUSTOM_METADATA));
+    }
+
+    /** What the file says about its own bucket never applies to a bucket on the command line. */
+    private @Nullable String orFile(@Nullable String option, String key) {
+        return option == null && bucket == null && usesFile
+                ? ConfigOption.of(spec).setting(key).orElse(null)
+                : option;
     }
 
     /** Returns the directory for temporary files. */
@@ -126,77 +157,101 @@ public final class BucketOptions {
         return workDirectory;
     }
 
-    /** Opens the bucket; fails if the options name none. */
+    /** Opens the bucket; fails if none is named. */
     public Bucket open() {
         return open(System.getenv());
     }
 
     Bucket open(Map<String, String> environment) {
-        SegmentLayout chosen = SegmentLayout.named(layout);
+        Description described = description();
+        SegmentLayout chosen = SegmentLayout.named(described.layout());
         Inventory listing = inventory == null ? null : new Inventory(inventory);
-        if (brokerFile != null) {
-            AivenSettings plugin = pluginSettings(brokerFile, chosen);
+        String named = described.bucket();
+        if (named == null || !given()) {
+            throw CommandException.usage("--bucket is missing: give s3://NAME, or the path of a directory");
+        }
+        if (isBrokersFile(named)) {
+            AivenSettings plugin = pluginSettings(Path.of(named), described, chosen);
             String exactPrefix = plugin.prefix();
             Set<AivenCustomMetadata> fields = plugin.customMetadata();
             return new Bucket(plugin.location().open(environment), exactPrefix, chosen, fields, listing, workDirectory);
         }
-        if (bucket == null) {
-            throw CommandException.usage("--bucket is missing: give s3://NAME, or the path of a directory");
-        }
-        if (customMetadata != null && !(chosen instanceof AivenLayout)) {
-            throw CommandException.usage("--aiven-custom-metadata is for --layout aiven");
-        }
-        Set<AivenCustomMetadata> fields = customMetadata == null ? null : AivenCustomMetadata.parse(customMetadata);
-        Address address = parse(bucket);
+        Set<AivenCustomMetadata> fields = customMetadata(described, chosen);
+        Address address = parse(named, described);
         String path = Objects.requireNonNullElse(address.prefix(), "");
-        if (!path.isEmpty() && !prefix.isEmpty()) {
+        if (!path.isEmpty() && !described.prefix().isEmpty()) {
             throw CommandException.usage("give the prefix either in --bucket or as --prefix");
         }
         ObjectStorage storage = address.location().open(environment);
         try {
-            return new Bucket(storage, exactPrefix(path + prefix, storage), chosen, fields, listing, workDirectory);
+            return new Bucket(
+                    storage, exactPrefix(path + described.prefix(), storage), chosen, fields, listing, workDirectory);
         } catch (RuntimeException e) {
             storage.close();
             throw e;
         }
     }
 
-    private AivenSettings pluginSettings(Path file, SegmentLayout chosen) {
-        boolean described =
-                hasAddressDetails() || Stream.of(bucket, region, customMetadata).anyMatch(Objects::nonNull);
-        if (described || !(chosen instanceof AivenLayout)) {
-            throw CommandException.usage("--bucket-from takes bucket, prefix, layout, region, endpoint and custom"
-                    + " metadata from the file; leave out their options");
+    /** A file that is missing is known by its name, so that it is not looked for in S3. */
+    private static boolean isBrokersFile(String named) {
+        File file = new File(named);
+        return file.exists() ? !file.isDirectory() : named.endsWith(".properties") && !named.contains("://");
+    }
+
+    private static AivenSettings pluginSettings(Path file, Description described, SegmentLayout chosen) {
+        if (described.hasAddressDetails()
+                || described.region() != null
+                || described.customMetadata() != null
+                || !(chosen instanceof AivenLayout)) {
+            throw CommandException.usage(file + " has the bucket's prefix, layout, region, endpoint and custom"
+                    + " metadata; leave out their options and keys");
         }
         return new AivenSettings(file);
     }
 
-    private Address parse(String text) {
+    private static @Nullable Set<AivenCustomMetadata> customMetadata(Description described, SegmentLayout chosen) {
+        if (described.customMetadata() == null) {
+            return null;
+        }
+        if (!(chosen instanceof AivenLayout)) {
+            throw CommandException.usage("--aiven-custom-metadata is for --layout aiven");
+        }
+        return AivenCustomMetadata.parse(described.customMetadata());
+    }
+
+    private static Address parse(String text, Description described) {
         if (text.startsWith("/") || text.startsWith(".")) {
             return new Address(new Location.Directory(Path.of(text)), null);
         }
+        URI endpoint = Location.endpoint("--bucket-endpoint", described.endpoint());
         Matcher google = GOOGLE.matcher(text);
         if (google.matches()) {
-            URI endpoint = Location.endpoint("--gcs-endpoint", gcsEndpoint);
             return new Address(new Location.Google(google.group("name"), endpoint), google.group("prefix"));
         }
         Matcher azure = AZURE.matcher(text);
         if (azure.matches()) {
-            URI endpoint = Location.endpoint("--azure-endpoint", azureEndpoint);
             return new Address(
                     Location.Azure.of(azure.group("account"), azure.group("name"), endpoint), azure.group("prefix"));
         }
         Matcher s3 = S3.matcher(text);
         if (s3.matches()) {
-            URI endpoint = Location.endpoint("--s3-endpoint", s3Endpoint);
-            S3Bucket.Addressing usual = endpoint == null ? S3Bucket.Addressing.VIRTUAL : S3Bucket.Addressing.PATH;
             return new Address(
-                    new Location.S3(s3.group("name"), region, endpoint, Objects.requireNonNullElse(addressing, usual)),
+                    new Location.S3(s3.group("name"), described.region(), endpoint, addressing(described)),
                     s3.group("prefix"));
         }
         // Not quoted, because it may have a login or a signature in it.
-        throw CommandException.usage("--bucket is neither s3://NAME, gs://NAME, azure://ACCOUNT/CONTAINER nor a path"
-                + " that begins with / or ./; credentials belong in the environment (docs/bucket.md#credentials)");
+        throw CommandException.usage(
+                "--bucket is neither s3://NAME, gs://NAME, azure://ACCOUNT/CONTAINER, a file, nor a path"
+                        + " that begins with / or ./; credentials belong in the environment (docs/bucket.md#credentials)");
+    }
+
+    private static S3Bucket.Addressing addressing(Description described) {
+        String usual = described.endpoint() == null ? "virtual" : "path";
+        return switch (Objects.requireNonNullElse(described.addressing(), usual).toLowerCase(Locale.ROOT)) {
+            case "path" -> S3Bucket.Addressing.PATH;
+            case "virtual" -> S3Bucket.Addressing.VIRTUAL;
+            default -> throw CommandException.usage("--s3-addressing must be path or virtual");
+        };
     }
 
     /** People leave out a folder's slash, but a plugin's prefix need not end with one. */

@@ -186,7 +186,7 @@ public final class S3Bucket implements ObjectStorage {
                 : "s3:ListBucket, to read objects s3:GetObject, and to delete them s3:DeleteObject";
         String hint = denied
                 ? "; the login needs " + permissions
-                : "; check --bucket, --s3-region and --s3-endpoint, and that the storage can be reached";
+                : "; check --bucket, --s3-region and --bucket-endpoint, and that the storage can be reached";
         return CommandException.storage(
                 "cannot " + action + " in bucket " + bucket + ": " + e.getMessage() + hint + endpointHint, e);
     }

@@ -1,10 +1,14 @@
 package dev.shelfmark.tool.storage.reader;
 
+import dev.shelfmark.tool.support.cli.CommandKeys;
 import dev.shelfmark.tool.support.cli.ConfigFile;
+import dev.shelfmark.tool.support.cli.ConfigOption;
 import dev.shelfmark.tool.support.failure.CommandException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,8 +26,9 @@ public final class PluginOptions {
     @Option(
             names = "--broker-config",
             paramLabel = "FILE",
-            description = "A broker's server.properties, from which the storage plugin is loaded with its credentials"
-                    + " and keys. The default is the file of --config.")
+            description =
+                    "A broker's server.properties, from which the storage plugin is loaded with its credentials"
+                            + " and keys. In the file: broker.config. The default is the configuration file's bucket if that is a broker's file, or else the configuration file itself.")
     private @Nullable Path brokerConfig;
 
     @Option(
@@ -42,13 +47,17 @@ public final class PluginOptions {
 
     /** Returns the broker's file. */
     public Path file() {
-        Path file = brokerConfig != null
-                ? brokerConfig
-                : command.findOption("--config").getValue();
-        if (file == null) {
-            throw CommandException.usage("--broker-config FILE is missing: it names a broker's server.properties");
-        }
-        return file;
+        return namedFile()
+                .or(ConfigOption.of(command)::path)
+                .orElseThrow(() -> CommandException.usage(
+                        "--broker-config FILE is missing: it names a broker's server.properties"));
+    }
+
+    private Optional<Path> namedFile() {
+        ConfigOption config = ConfigOption.of(command);
+        return Optional.ofNullable(brokerConfig)
+                .or(() -> config.setting(CommandKeys.BROKER_CONFIG).map(Path::of))
+                .or(() -> config.setting(CommandKeys.BUCKET).map(Path::of).filter(Files::isRegularFile));
     }
 
     /**
@@ -61,7 +70,7 @@ public final class PluginOptions {
             throw CommandException.usage("--mib-per-second and --read-timeout must be above 0");
         }
         Map<String, String> broker = Utils.propsToStringMap(ConfigFile.properties(file()));
-        String name = brokerConfig != null ? brokerConfig.toString() : file() + " (the default of --broker-config)";
+        String name = namedFile().isPresent() ? file().toString() : file() + " (the default of --broker-config)";
         return new RemoteStorage(StoragePlugin.start(name, broker), timeout, mibPerSecond * MIB);
     }
 }

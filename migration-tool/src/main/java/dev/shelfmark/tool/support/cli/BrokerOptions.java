@@ -7,33 +7,69 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that name a Kafka cluster, called as in Kafka's own tools. */
 public final class BrokerOptions {
 
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
     @Option(
             names = "--bootstrap-server",
             paramLabel = "HOST:PORT",
-            description = "Brokers of the Kafka cluster, separated by commas.")
+            description = "Brokers of the Kafka cluster, separated by commas, or none. In the file: "
+                    + CommandKeys.BOOTSTRAP_SERVERS + ".")
     private @Nullable String bootstrapServer;
 
     @Option(
             names = "--command-config",
             paramLabel = "FILE",
-            description = "Properties of the Kafka client, such as those for SASL and TLS.")
+            description =
+                    "Properties of the Kafka client, such as those for SASL and TLS. They replace those in the file, which begin with 'kafka.'.")
     private @Nullable Path commandConfig;
+
+    private boolean usesFile = true;
+
+    /** Sets the file's brokers aside, because the operator has chosen to work without brokers. */
+    public void ignoreFile() {
+        usesFile = false;
+    }
+
+    /** Whether the command line names no address, so that any address is the file's. */
+    public boolean isLeftToFile() {
+        return bootstrapServer == null;
+    }
+
+    /** Whether the command line names brokers, and the file names others. */
+    public boolean differFromFile() {
+        return address().isPresent()
+                && addressInFile().isPresent()
+                && !address().equals(addressInFile());
+    }
+
+    private Optional<String> address() {
+        return Optional.ofNullable(bootstrapServer)
+                .or(this::addressInFile)
+                .filter(address -> !address.equals(CommandKeys.NONE));
+    }
+
+    private Optional<String> addressInFile() {
+        return usesFile ? ConfigOption.of(spec).setting(CommandKeys.BOOTSTRAP_SERVERS) : Optional.empty();
+    }
 
     /** The connection; empty if no brokers are named. */
     public Optional<KafkaConnection> connection() {
-        if (bootstrapServer == null) {
-            if (commandConfig != null) {
-                throw CommandException.usage("--command-config needs --bootstrap-server HOST:PORT, too");
-            }
-            return Optional.empty();
+        if (commandConfig != null && address().isEmpty()) {
+            throw CommandException.usage("--command-config needs --bootstrap-server HOST:PORT, too");
         }
-        Properties properties = commandConfig == null ? new Properties() : ConfigFile.properties(commandConfig);
-        return Optional.of(new KafkaConnection(bootstrapServer, properties));
+        return address().map(address -> new KafkaConnection(address, clientProperties()));
+    }
+
+    private Properties clientProperties() {
+        return commandConfig == null ? ConfigOption.of(spec).clientProperties() : ConfigFile.properties(commandConfig);
     }
 
     /**
@@ -46,7 +82,7 @@ public final class BrokerOptions {
         if (brokers != null && clusterId != null) {
             try {
                 if (!brokers.clusterId().equals(clusterId)) {
-                    throw CommandException.refused("the brokers at " + bootstrapServer + " form the cluster "
+                    throw CommandException.refused("the brokers at " + address().orElseThrow() + " form the cluster "
                             + brokers.clusterId() + ", not " + clusterId + "; check both");
                 }
             } catch (RuntimeException e) {
@@ -59,6 +95,9 @@ public final class BrokerOptions {
 
     /** The connection, for commands that need brokers. */
     public KafkaConnection required() {
-        return connection().orElseThrow(() -> CommandException.usage("--bootstrap-server HOST:PORT is missing"));
+        return connection()
+                .orElseThrow(() -> CommandException.usage(
+                        "--bootstrap-server HOST:PORT is missing, and no configuration file sets "
+                                + CommandKeys.BOOTSTRAP_SERVERS));
     }
 }

@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.support.cli;
 
+import dev.shelfmark.kafka.Placeholders;
+import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
@@ -7,15 +9,19 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.Utils;
 
 /** A configuration file, read as brokers do. */
@@ -24,6 +30,10 @@ public final class ConfigFile {
     private static final String PREFIX_KEY = "remote.log.metadata.manager.impl.prefix";
     private static final String DEFAULT_PREFIX = "rlmm.config.";
     private static final String PROVIDERS = AbstractConfig.CONFIG_PROVIDERS_CONFIG;
+
+    /** A file with one of these keys belongs to a broker. */
+    private static final Set<String> BROKER_KEYS = Set.of(
+            "node.id", "broker.id", "process.roles", "listeners", "log.dirs", "remote.log.storage.manager.class.name");
 
     private final String name;
     private final Map<String, String> settings;
@@ -48,9 +58,53 @@ public final class ConfigFile {
      * settings, all other keys are ignored.
      */
     Map<String, String> pluginSettings() {
-        String prefix = resolve(PREFIX_KEY, settings.getOrDefault(PREFIX_KEY, DEFAULT_PREFIX));
-        Map<String, String> prefixed = Utils.entriesWithPrefix(settings, prefix);
+        Map<String, String> prefixed = prefixedPluginSettings();
         return prefixed.isEmpty() ? settings : prefixed;
+    }
+
+    private Map<String, String> prefixedPluginSettings() {
+        return Utils.entriesWithPrefix(
+                settings, resolve(PREFIX_KEY, settings.getOrDefault(PREFIX_KEY, DEFAULT_PREFIX)));
+    }
+
+    /** Refuses a key that nothing reads, unless the file is a broker's, whose other keys only Kafka knows. */
+    void refuseUnknownKeys(List<StoreProvider> providers) {
+        if (prefixedPluginSettings().isEmpty() && Collections.disjoint(settings.keySet(), BROKER_KEYS)) {
+            CommandKeys.refuseUnknown(name, settings, providers);
+        }
+        if (!settings.containsKey(CommandKeys.BUCKET)
+                && settings.keySet().stream().anyMatch(key -> key.startsWith(CommandKeys.BUCKET + "."))) {
+            throw CommandException.usage(name + " describes a bucket, but does not name it: set 'bucket'");
+        }
+    }
+
+    /** Returns a setting of {@link CommandKeys}; empty if it is missing or blank. */
+    Optional<String> commandSetting(String key) {
+        Map<String, String> resolved = resolveFully(Map.of(key, settings.getOrDefault(key, "")));
+        return Optional.ofNullable(resolved.get(key)).map(String::trim).filter(value -> !value.isEmpty());
+    }
+
+    /** Returns the settings of the Kafka client other than its address, without their prefix. */
+    Map<String, String> clientSettings() {
+        Map<String, String> client = new TreeMap<>(settings);
+        client.keySet().removeIf(key -> key.equals(CommandKeys.BOOTSTRAP_SERVERS) || !CommandKeys.isClientSetting(key));
+        return Utils.entriesWithPrefix(resolveFully(client), CommandKeys.CLIENT_PREFIX);
+    }
+
+    private Map<String, String> resolveFully(Map<String, String> wanted) {
+        Map<String, String> resolved = resolve(wanted);
+        try {
+            Placeholders.refuseUnresolved(resolved, "");
+            return resolved;
+        } catch (ConfigException e) {
+            throw CommandException.usage(name + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the file's name, because its content has secrets. */
+    @Override
+    public String toString() {
+        return name;
     }
 
     /** Resolves the placeholders of one setting, and trims it as Kafka does. */

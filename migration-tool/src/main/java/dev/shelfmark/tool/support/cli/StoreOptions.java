@@ -31,13 +31,6 @@ final class StoreOptions {
     private static final char UNDECODABLE = '\uFFFD';
 
     @Option(
-            names = "--config",
-            paramLabel = "FILE",
-            description = "The store's settings: a broker's server.properties, or a file with the plugin's keys, with "
-                    + "or without the prefix rlmm.config.")
-    private @Nullable Path config;
-
-    @Option(
             names = "--user",
             paramLabel = "NAME",
             description = "Log in to the store as NAME, such as the schema's owner, instead of the user in the file.")
@@ -52,14 +45,12 @@ final class StoreOptions {
 
     /** Returns the store that the options name, without connecting. */
     // --config is checked here: as a required option, picocli would demand it twice for a command with subcommands.
-    StoreHandle target(ToolContext context, PrintWriter err) {
-        if (config == null) {
-            throw CommandException.usage("--config FILE is missing: it names the store's settings, such as a broker's "
-                    + "server.properties");
-        }
-        ConfigFile file = ConfigFile.read(config);
+    StoreHandle target(ConfigOption config, ToolContext context, PrintWriter err) {
+        ConfigFile file = config.file()
+                .orElseThrow(() -> CommandException.usage("no configuration file is named: give --config FILE, or set "
+                        + ConfigOption.VARIABLE + ". It names the store; a broker's server.properties serves"));
         StoreProvider provider = provider(file, context.providers());
-        Map<String, String> fromFile = storeSettings(file.pluginSettings(), provider);
+        Map<String, String> fromFile = storeSettings(file, provider);
         Map<String, String> login = login(provider, context);
         // What is overridden is not resolved, because its config provider may exist only on the brokers.
         fromFile.keySet().removeAll(login.keySet());
@@ -71,7 +62,7 @@ final class StoreOptions {
                     retention(file, Retention.DELETED_SEGMENTS_SETTING), retention(file, Retention.HISTORY_SETTING));
             return new StoreHandle(provider, provider.configDef().parse(settings), retention, context, err);
         } catch (ConfigException e) {
-            throw CommandException.usage(config + ": " + e.getMessage(), e);
+            throw CommandException.usage(file + ": " + e.getMessage(), e);
         }
     }
 
@@ -107,7 +98,7 @@ final class StoreOptions {
             String meant = NearestName.of(STORE, settings.keySet())
                     .map(key -> " (it has '" + key + "')")
                     .orElse("");
-            throw CommandException.usage(config + " does not say which store: set '" + STORE + "' (with the prefix "
+            throw CommandException.usage(file + " does not say which store: set '" + STORE + "' (with the prefix "
                     + "'rlmm.config.' in a broker's file) to one of " + names + meant);
         }
         String chosen = file.resolve(STORE, written);
@@ -115,17 +106,17 @@ final class StoreOptions {
                 .filter(provider -> provider.name().equals(chosen))
                 .findFirst()
                 .orElseThrow(() -> CommandException.usage(
-                        config + " chooses the store '" + chosen + "'; this command knows " + names));
+                        file + " chooses the store '" + chosen + "'; this command knows " + names));
     }
 
     /** Returns the settings with the store's prefix, and refuses those that it does not know. */
-    private Map<String, String> storeSettings(Map<String, String> file, StoreProvider provider) {
-        Map<String, String> own = new TreeMap<>(file);
+    private Map<String, String> storeSettings(ConfigFile file, StoreProvider provider) {
+        Map<String, String> own = new TreeMap<>(file.pluginSettings());
         own.keySet().removeIf(key -> !key.startsWith(provider.name() + "."));
         Set<String> known = provider.configDef().names();
         for (String key : own.keySet()) {
             if (!known.contains(key)) {
-                throw CommandException.usage(config + ": unknown key '" + key + "'"
+                throw CommandException.usage(file + ": unknown key '" + key + "'"
                         + CommandException.didYouMean(key, known, "; the " + provider.name() + " store has " + known));
             }
         }

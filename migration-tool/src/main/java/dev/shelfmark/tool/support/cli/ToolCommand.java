@@ -13,6 +13,9 @@ import picocli.CommandLine.Spec;
 public abstract class ToolCommand implements Callable<Integer> {
 
     @Mixin
+    private final ConfigOption config = new ConfigOption();
+
+    @Mixin
     private final StoreOptions targetOptions = new StoreOptions();
 
     @Spec
@@ -50,7 +53,7 @@ public abstract class ToolCommand implements Callable<Integer> {
     /** Returns the store that the options name, without connecting. */
     protected final StoreHandle target() {
         if (target == null) {
-            target = targetOptions.target(context(), err());
+            target = targetOptions.target(config, context(), err());
         }
         return target;
     }

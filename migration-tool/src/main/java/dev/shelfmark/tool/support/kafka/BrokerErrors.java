@@ -27,6 +27,8 @@ import org.apache.kafka.common.utils.Utils;
 /** Turns exceptions of Kafka's clients into one-line messages for the operator. */
 final class BrokerErrors {
 
+    private static final String WHERE = " (kafka.* in the configuration file, or --command-config)";
+
     private static final int PROBE_MS = 500;
     private static final Pattern LOGIN_MODULE = Pattern.compile("^\\s*([\\w$]+\\.[\\w.$]+)\\s+required\\b");
 
@@ -43,18 +45,17 @@ final class BrokerErrors {
         String brokers = "the brokers at " + connection;
         if (cause instanceof SslAuthenticationException) {
             return "no TLS connection to " + brokers + ": " + Causes.root(cause).getMessage()
-                    + "; check the certificates, the name in --bootstrap-server and the ssl. settings in the "
-                    + "file of --command-config";
+                    + "; check the certificates, the brokers' host names and the client's ssl. settings" + WHERE;
         } else if (cause instanceof AuthenticationException) {
-            return brokers + " refused the login; check the security settings in the file of --command-config";
+            return brokers + " refused the login; check the client's security settings" + WHERE;
         } else if (cause instanceof AuthorizationException) {
             return brokers + " do not let this login " + action + " ("
                     + String.valueOf(cause.getMessage()).replaceFirst("\\.$", "")
                     + "); grant the permission, or use another login";
         } else if (cause instanceof TimeoutException) {
             String advice = probe(connection.bootstrapServers()).allMatch(Port.CLOSED::equals)
-                    ? ": connection refused; correct --bootstrap-server, or start the brokers"
-                    : "; check the address, the network and whether the listener wants TLS or SASL (--command-config)";
+                    ? ": connection refused; correct --bootstrap-server or kafka.bootstrap.servers, or start the brokers"
+                    : "; check the address, the network and whether the listener wants TLS or SASL" + WHERE;
             return "no answer from " + brokers + advice;
         }
         return brokers + " could not " + action + ": " + cause.getMessage();
@@ -96,23 +97,23 @@ final class BrokerErrors {
         Optional<String> missing = missingClass(connection.clientProperties(), failure);
         if (missing.isPresent()) {
             // Without the cause, which may quote sasl.jaas.config.
-            return CommandException.usage("the Kafka client's settings (--command-config) cannot be used: this command"
+            return CommandException.usage("the Kafka client's settings" + WHERE + " cannot be used: this command"
                     + " lacks the class " + missing.get() + "; name its jars in the environment variable CLASSPATH");
         }
         if (cause instanceof ConfigException && message.startsWith("No resolvable bootstrap urls")) {
             // Kafka's client calls this a configuration error, but the cause may be the name service.
             return CommandException.kafka(
-                    "no host of --bootstrap-server " + connection.bootstrapServers()
+                    "no host of " + connection.bootstrapServers()
                             + " has an address; check the names, and whether this machine can resolve names",
                     cause);
         } else if (cause instanceof LoginException) {
             return CommandException.kafka(
                     "no login for the brokers at " + connection.bootstrapServers() + ": " + cause.getMessage()
-                            + "; check the sasl. settings in the file of --command-config and what they name",
+                            + "; check the client's sasl. settings" + WHERE + " and what they name",
                     cause);
         }
-        String settings = "the Kafka client's settings for the brokers at " + connection.bootstrapServers()
-                + " (--command-config) are wrong: ";
+        String settings = "the Kafka client's settings for the brokers at " + connection.bootstrapServers() + WHERE
+                + " are wrong: ";
         if (cause instanceof IllegalArgumentException && message.endsWith(" in JAAS config")) {
             // The message quotes sasl.jaas.config, which may contain a password. Neither it nor its trace is shown.
             return CommandException.usage(

@@ -15,7 +15,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * The address of a Kafka cluster, and the settings of its clients.
  *
  * @param bootstrapServers host:port, separated by commas
- * @param clientProperties the properties of {@code --command-config}, as for Kafka's own tools
+ * @param clientProperties the operator's settings of the client, as for Kafka's own tools
  */
 public record KafkaConnection(String bootstrapServers, Properties clientProperties) {
 

@@ -161,7 +161,7 @@ class InitCommandTest {
                 "bucket",
                 "--s3-region",
                 "eu-central-1",
-                "--s3-endpoint",
+                "--bucket-endpoint",
                 s3.endpoint().toString()
             };
             refused(command, "holds segments");

@@ -77,12 +77,12 @@ final class BucketOptionsTest {
                     "storage.s3.path.style.access.enabled=true",
                     "key.prefix=kafka ");
 
-            try (Bucket bucket = open("--bucket-from " + file)) {
+            try (Bucket bucket = open("--bucket " + file)) {
                 assertThat(bucket).hasToString("s3://tiered/kafka");
                 assertThat(bucket.hint()).contains("kafka/other");
                 assertThat(bucket.customMetadataWarning()).isEmpty();
             }
-            assertThatThrownBy(() -> open("--bucket-from " + file + " --prefix other/"))
+            assertThatThrownBy(() -> open("--bucket " + file + " --prefix other/"))
                     .hasMessageContaining("leave out their options");
         }
     }
@@ -112,7 +112,7 @@ final class BucketOptionsTest {
 
     @Test
     void whatTheFileLeavesOpenIsRefused() {
-        assertThatThrownBy(() -> location("directory=/mnt")).hasMessageContaining("give --bucket instead");
+        assertThatThrownBy(() -> location("directory=/mnt")).hasMessageContaining("give the bucket's address instead");
         assertThatThrownBy(() -> location(BACK_END + "s3.S3Storage")).hasMessageContaining("storage.s3.bucket.name");
         assertThatThrownBy(() -> new AivenSettings(brokerFile("key.prefix=${strimzienv:PREFIX}")).prefix())
                 .hasMessageContaining("key.prefix was not resolved");
@@ -121,7 +121,7 @@ final class BucketOptionsTest {
     @Test
     void eachCloudHasAnAddress() {
         assertThat(open("--bucket azure://acme/tiered/kafka/")).hasToString("azure://acme/tiered/kafka/");
-        assertThat(open("--bucket gs://tiered/kafka/ --gcs-endpoint http://127.0.0.1:1"))
+        assertThat(open("--bucket gs://tiered/kafka/ --bucket-endpoint http://127.0.0.1:1"))
                 .hasToString("gs://tiered/kafka/");
         assertThatThrownBy(() -> open("--bucket https://acme.blob.core.windows.net/tiered?sig=hush"))
                 .hasMessageContaining("azure://ACCOUNT/CONTAINER")
@@ -135,7 +135,7 @@ final class BucketOptionsTest {
                 "azure://acme:hush@acme/tiered",
                 "azure://acme/tiered/kafka/?sv=2024-11-04&sig=hush",
                 "DefaultEndpointsProtocol=https;AccountName=acme;AccountKey=hush",
-                "s3://tiered --s3-endpoint ftp://AKIDTEST:hush/more@storage.example.com"
+                "s3://tiered --bucket-endpoint ftp://AKIDTEST:hush/more@storage.example.com"
             })
     void anAddressWithCredentialsIsRefusedWithoutThem(String address) {
         assertThatThrownBy(() -> open("--bucket " + address))
@@ -163,7 +163,7 @@ final class BucketOptionsTest {
                 "aws.secretAccessKey", "of-no-worth");
         proxy.start();
         properties.forEach(System::setProperty);
-        String options = "--bucket s3://tiered --s3-endpoint http://storage.invalid";
+        String options = "--bucket s3://tiered --bucket-endpoint http://storage.invalid";
         try (Bucket path = open(options);
                 Bucket virtual = open(options + " --s3-addressing VIRTUAL")) {
             assertThatThrownBy(path::anySegment).hasMessageContaining("needs --s3-addressing virtual");

@@ -118,7 +118,7 @@ final class BucketTest {
         try (S3Server s3 = new S3Server(root())) {
             s3.pageSize = 4;
             for (String where : List.of(link + " --prefix kafka/", "s3://tiered/kafka", "tiered --prefix kafka/")) {
-                try (Bucket bucket = options("--bucket " + where + " --s3-endpoint " + s3.endpoint())
+                try (Bucket bucket = options("--bucket " + where + " --bucket-endpoint " + s3.endpoint())
                         .open()) {
                     assertThat(list(bucket))
                             .map(bucket::missing)
@@ -137,7 +137,7 @@ final class BucketTest {
                 }
             }
             s3.archived.add("kafka-2/" + PATH + ".rsm-manifest");
-            try (Bucket bucket = options("--bucket s3://tiered/kafka-2 --s3-endpoint " + s3.endpoint())
+            try (Bucket bucket = options("--bucket s3://tiered/kafka-2 --bucket-endpoint " + s3.endpoint())
                     .open()) {
                 assertThatThrownBy(() -> only(bucket))
                         .isInstanceOf(UnreadableSegmentException.class)
@@ -154,7 +154,7 @@ final class BucketTest {
             upload(path.replace("/7/", "/8/"), MANIFEST);
         }
         try (S3Server s3 = new S3Server(root());
-                Bucket bucket = options("--bucket s3://tiered --s3-endpoint " + s3.endpoint())
+                Bucket bucket = options("--bucket s3://tiered --bucket-endpoint " + s3.endpoint())
                         .open()) {
             s3.pageSize = 50;
             s3.keyOrder = Comparator.comparing(key -> UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8)));

@@ -52,8 +52,7 @@ class UnreachableBrokersTest {
         CommandException failure = failure("broker.invalid:9092,other.invalid:9092");
 
         assertThat(failure.exitCode()).isEqualTo(ExitCode.KAFKA);
-        assertThat(failure)
-                .hasMessageContaining("no host of --bootstrap-server broker.invalid:9092,other.invalid:9092");
+        assertThat(failure).hasMessageContaining("no host of broker.invalid:9092,other.invalid:9092");
     }
 
     @Test

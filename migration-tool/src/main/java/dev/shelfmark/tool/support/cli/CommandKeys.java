@@ -1,0 +1,100 @@
+package dev.shelfmark.tool.support.cli;
+
+import dev.shelfmark.config.RlmmConfig;
+import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
+
+/** The keys that a configuration file may have beside those of its store. Each stands for an option. */
+public final class CommandKeys {
+
+    /** Comes before each setting of the Kafka client. */
+    static final String CLIENT_PREFIX = "kafka.";
+
+    static final String BOOTSTRAP_SERVERS = CLIENT_PREFIX + "bootstrap.servers";
+
+    public static final String BUCKET = "bucket";
+    public static final String BUCKET_PREFIX = "bucket.prefix";
+    public static final String BUCKET_ENDPOINT = "bucket.endpoint";
+    public static final String BUCKET_REGION = "bucket.s3.region";
+    public static final String BUCKET_ADDRESSING = "bucket.s3.addressing";
+    public static final String BUCKET_LAYOUT = "bucket.layout";
+    public static final String BUCKET_CUSTOM_METADATA = "bucket.aiven.custom.metadata";
+    public static final String BROKER_CONFIG = "broker.config";
+
+    /** The value of {@code --bootstrap-server} and {@code --bucket} that sets aside what the file names. */
+    public static final String NONE = "none";
+
+    private static final Set<String> OWN = Set.of(
+            BOOTSTRAP_SERVERS,
+            BUCKET,
+            BUCKET_PREFIX,
+            BUCKET_ENDPOINT,
+            BUCKET_REGION,
+            BUCKET_ADDRESSING,
+            BUCKET_LAYOUT,
+            BUCKET_CUSTOM_METADATA,
+            BROKER_CONFIG);
+
+    /** Kafka's own settings that may stand beside the plugin's. */
+    private static final List<String> KAFKAS_PREFIXES = List.of("remote.log.", "config.providers");
+
+    private static final Pattern LOOKS_LIKE_A_KEY = Pattern.compile("[a-z][a-z0-9._-]*");
+
+    private CommandKeys() {}
+
+    /** Whether a key is the prefix and a setting of one of Kafka's clients. */
+    static boolean isClientSetting(String key) {
+        return key.startsWith(CLIENT_PREFIX) && clientKeys().anyMatch(key::equals);
+    }
+
+    private static Stream<String> clientKeys() {
+        return Stream.of(AdminClientConfig.configNames(), ConsumerConfig.configNames(), ProducerConfig.configNames())
+                .flatMap(Set::stream)
+                .map(name -> CLIENT_PREFIX + name);
+    }
+
+    /**
+     * Refuses the first key that nothing reads. The keys of a store are checked when that store is opened.
+     *
+     * @param file names the file in the error
+     */
+    static void refuseUnknown(String file, Map<String, String> settings, List<StoreProvider> providers) {
+        Set<String> stores =
+                new TreeSet<>(Set.of(settings.getOrDefault(RlmmConfig.STORE, "").trim()));
+        providers.forEach(provider -> stores.add(provider.name()));
+        Set<String> ofThePlugin = RlmmConfig.configDef().names();
+        for (String key : new TreeSet<>(settings.keySet())) {
+            boolean known = OWN.contains(key)
+                    || stores.stream().anyMatch(store -> key.startsWith(store + "."))
+                    || ofThePlugin.contains(key)
+                    || KAFKAS_PREFIXES.stream().anyMatch(key::startsWith)
+                    || isClientSetting(key);
+            if (!known) {
+                throw unknown(file, key, settings.getOrDefault(key, ""), providers);
+            }
+        }
+    }
+
+    private static CommandException unknown(String file, String key, String value, List<StoreProvider> providers) {
+        if (value.isEmpty() || !LOOKS_LIKE_A_KEY.matcher(key).matches()) {
+            return CommandException.usage(file + " has a line that is no setting. It is not shown, because it may be"
+                    + " part of a secret; a value continues on the next line only after a backslash");
+        }
+        Set<String> known = new TreeSet<>(OWN);
+        known.addAll(RlmmConfig.configDef().names());
+        clientKeys().forEach(known::add);
+        providers.forEach(provider -> known.addAll(provider.configDef().names()));
+        String meant = known.contains(CLIENT_PREFIX + key) ? CLIENT_PREFIX + key : key;
+        return CommandException.usage(file + ": unknown key '" + key + "'"
+                + CommandException.didYouMean(meant, known, "; docs/command.md lists the keys"));
+    }
+}
