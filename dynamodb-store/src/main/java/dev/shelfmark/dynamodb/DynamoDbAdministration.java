@@ -111,7 +111,7 @@ record DynamoDbAdministration(
         });
         deleteAll(ItemKeys.imports(clusterId), unused -> {});
         deleteAll(ItemKeys.brokers(clusterId), unused -> {});
-        deleteAll(ItemKeys.progress(clusterId), unused -> {});
+        deleteAll(ItemKeys.coordination(clusterId), unused -> {});
         deletion(clusterId).delete(ItemKeys.CLUSTERS, List.of(ItemKeys.cluster(clusterId)));
     }
 

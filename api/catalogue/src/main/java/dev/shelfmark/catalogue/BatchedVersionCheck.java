@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 /**
  * Checks the versions of many cached partitions with one read of the store. Retention and consumers ask for one led
  * partition after the other, and each answer needs to know whether the cached version is current. This class only
- * compares versions; whoever needs a changed partition reads the changes.
+ * compares versions; the next reader of a changed partition reads the changes.
  */
 final class BatchedVersionCheck {
 
@@ -37,7 +37,7 @@ final class BatchedVersionCheck {
 
     /** What a broker holds of a partition at one version. */
     interface Versioned {
-        /** Records that the store had a commit as its last at or after the given time. */
+        /** Records that this commit was the store's latest at or after the given time. */
         void confirmVersion(CommitId lastCommit, long checkedAtNanos);
     }
 

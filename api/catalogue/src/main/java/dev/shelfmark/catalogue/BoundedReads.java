@@ -111,7 +111,7 @@ public final class BoundedReads {
 
         private void stopIfAbandoned() {
             if (abandoned) {
-                throw new StoreException.Unavailable("nobody waits for this read any more", null);
+                throw new StoreException.Unavailable("the caller has abandoned this read", null);
             }
         }
 
@@ -124,7 +124,7 @@ public final class BoundedReads {
             try {
                 threads.execute(answer);
             } catch (RuntimeException e) {
-                throw new StoreException.Unavailable(what + " cannot be read: no thread for it", e);
+                throw new StoreException.Unavailable(what + " cannot be read: no reader thread is available", e);
             }
             long before = 0;
             while (true) {

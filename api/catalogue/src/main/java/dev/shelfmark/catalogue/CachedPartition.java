@@ -37,10 +37,10 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     private volatile long notBeforeNanos;
     private int reportedWeight;
 
-    /** The last commit that this broker has sent, whatever became of it. */
+    /** The last commit that this broker has sent, whatever its outcome. */
     private volatile @Nullable PartitionCommit lastSent;
 
-    /** Set while a load ahead of need is queued or running. */
+    /** Set while a background load is queued or running. */
     final AtomicBoolean loading = new AtomicBoolean();
 
     CachedPartition(PartitionKey key, BoundedReads store, CatalogueListener listener) {
@@ -69,7 +69,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
         return view != null;
     }
 
-    /** Returns the index if a check of the store that began at or after the given time vouches for it, else null. */
+    /** Returns the index if it was confirmed by a check that began at or after the given time, else null. */
     @Nullable
     PartitionIndex checkedSince(long nanos) {
         View current = view;
@@ -88,8 +88,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     }
 
     /**
-     * Returns an index that agrees with a check of the store that began at or after the given time. If the cached one
-     * does not, reads the changes.
+     * Returns an index that agrees with a check of the store that began at or after the given time. If the cached index does not, reads the changes.
      *
      * @param waitNanos how long to wait for another thread, and how long the store may be silent
      * @throws CatalogueException.TimedOut if another thread holds the lock for too long
@@ -101,7 +100,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
             return known;
         }
         if (!lock(waitNanos)) {
-            throw new CatalogueException.TimedOut("partition " + key + " has been read by another thread for more than "
+            throw new CatalogueException.TimedOut("partition " + key + " is still being read by another thread after "
                     + TimeUnit.NANOSECONDS.toMillis(waitNanos) + " ms");
         }
         try {
@@ -126,8 +125,8 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
 
     private PartitionIndex load(long idleTimeoutNanos) {
         long began = ticker.nanoTime();
-        // Load into a new editor. If a load into the old one failed halfway, what it had read and segments that were
-        // deleted since could add up to the right count.
+        // Load into a new editor. After a load that failed halfway, the old editor could hold deleted segments in the
+        // place of missing ones, and still match the head's count.
         IndexEditor all = new IndexEditor();
         PartitionHead head = store.read(key, new Selection.All(), all::put, idleTimeoutNanos);
         PartitionIndex index = all.index(head);
@@ -153,8 +152,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
             return publish(current.index(), began);
         }
         if (!isOwnCommit(before, head)) {
-            // The store may have lost commits before it took another writer's, and then the changes do not fit the
-            // cache.
+            // If the store lost commits and then took another writer's commit, the changes do not fit the cache.
             return load(idleTimeoutNanos);
         }
         PartitionIndex index = applyChanges(changes, head.after(before));
@@ -242,8 +240,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     }
 
     /**
-     * Records that the store had a commit as its last at or after the given time. If the cache has the same, the cached
-     * index agrees with a check that began then.
+     * Records that this commit was the store's latest at or after the given time. If the cached index is at the same commit, it counts as checked at that time.
      */
     @Override
     public void confirmVersion(CommitId lastCommit, long checkedAtNanos) {
@@ -279,21 +276,21 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     }
 
     /**
-     * Whether a cached view may be answered from: it agrees with a check that began at or after the given time and
+     * Whether a cached view may serve a read: it agrees with a check that began at or after the given time and
      * after the last {@link #expire()}.
      */
     private boolean isFresh(View current, long checkedAtOrAfterNanos) {
         return current.isCheckedSince(checkedAtOrAfterNanos) && current.isCheckedSince(notBeforeNanos);
     }
 
-    /** Tells the cache the new weight, if it is due. */
+    /** Updates the partition's weight in the cache, if an update is due. */
     void updateWeight(Cache<PartitionKey, CachedPartition> cache) {
         if (recordWeightIfChanged()) {
             cache.asMap().replace(key, this, this);
         }
     }
 
-    /** Whether the weight has changed enough since the last time to tell the cache. If so, remembers the new weight. */
+    /** Whether the weight has changed enough since the cache was last updated. If so, remembers the new weight. */
     private synchronized boolean recordWeightIfChanged() {
         int weight = weight();
         if (Math.abs(weight - reportedWeight) <= reportedWeight / 16) {

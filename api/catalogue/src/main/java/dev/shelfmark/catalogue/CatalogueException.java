@@ -15,7 +15,7 @@ public abstract sealed class CatalogueException extends RuntimeException {
         }
     }
 
-    /** All threads that read the store were busy, so it was not asked in time. The same call may succeed later. */
+    /** All reader threads were busy, so the read did not start in time. The same call may succeed later. */
     public static final class Busy extends CatalogueException {
         /** Creates the exception; the message names the read and the time limit. */
         public Busy(String message) {

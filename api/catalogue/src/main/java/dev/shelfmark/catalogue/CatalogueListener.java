@@ -18,6 +18,6 @@ public interface CatalogueListener {
     /** A commit was not applied because another writer came first. It will be decided again. */
     default void conflicted() {}
 
-    /** The outcome of a commit is unknown. The next read of the store finds it out. */
+    /** The outcome of a commit is unknown. The next read of the store resolves it. */
     default void outcomeUnknown() {}
 }

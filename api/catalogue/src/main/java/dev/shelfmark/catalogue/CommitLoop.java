@@ -32,7 +32,7 @@ import java.util.UUID;
 /**
  * Commits events. The loop decides on the partition's current state and commits on its version. If the version has
  * moved, or the outcome of the commit is unknown, it reads and decides again. No event is applied twice: if a lost
- * commit was applied, the next read shows it; if it is still on its way, either it or its repeat fails on the version.
+ * commit was applied, the next read shows it; if it is still in flight, either that commit or its retry fails with a version conflict.
  */
 public final class CommitLoop {
 
@@ -94,7 +94,7 @@ public final class CommitLoop {
                         ? fromMemory.get()
                         : prepareFromStore(key, topicName, events, attempt == 1);
                 fromMemory = Optional.empty();
-                // A commit on top of a loss would hide it.
+                // A commit on top of lost commits would hide the loss.
                 check.requireComplete(update.base());
                 if (unanswered != null && unanswered.isFoundBy(update)) {
                     // Deciding again on the result would refuse the first of several steps of a segment.
@@ -108,7 +108,7 @@ public final class CommitLoop {
                 }
                 listener.conflicted();
                 failure = new StoreException.Unavailable(
-                        "partition " + key + " keeps being changed by other writers: gave up after " + attempt
+                        "partition " + key + " keeps conflicting with other writers: gave up after " + attempt
                                 + " attempts",
                         null);
             } catch (StoreException.OutcomeUnknown e) {

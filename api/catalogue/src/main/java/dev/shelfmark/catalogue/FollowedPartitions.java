@@ -16,13 +16,13 @@ import java.util.function.Supplier;
 
 /**
  * Answers the periodic polls of followers for their highest offsets, without a read for each. A poll either repeats the
- * partition's last answer or reads the store, so it never learns too high an offset. With too low a one, a follower only
+ * partition's last answer or reads the store, so it never learns too high an offset. With too low an offset, a follower only
  * keeps its local segments a little longer.
  *
  * <ul>
  *   <li>If the store reads many versions at once, one check confirms the next poll of up to 1,000 partitions. A change
  *       shows at most one poll late.
- *   <li>Otherwise each read has its price. A partition that does not change is read at every second, fourth, and then
+ *   <li>Otherwise each read costs a request. A partition that does not change is read at every second, fourth, and then
  *       eighth poll. A change shows at most seven polls late.
  * </ul>
  *
@@ -72,7 +72,7 @@ final class FollowedPartitions {
         return index.highestOffsets();
     }
 
-    /** Returns a partition, and those others that need a check and will be polled next. */
+    /** Returns a partition, and the other partitions that need a check and will be polled next. */
     private Map<PartitionKey, Followed> batchFor(PartitionKey key, Followed polled) {
         // The time is copied, because it may change during the sort.
         record Due(PartitionKey key, Followed partition, long waitedNanos) {}
@@ -109,7 +109,7 @@ final class FollowedPartitions {
         private long checkedAtNanos;
         private int answersLeft;
 
-        /** Whether a check has found another version, so that only a read helps. */
+        /** Whether a check has found another version, so that the next poll must read the store. */
         private boolean changed;
 
         Followed(PartitionIndex index, long readAtNanos, int skippedPolls) {

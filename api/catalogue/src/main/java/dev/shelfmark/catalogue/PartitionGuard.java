@@ -6,8 +6,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 
 /**
- * Protects a broker from a store that has lost commits. The catalogue shows it every state of a partition before it uses
- * that state, whether it comes from the store or from the cache. Implementations are thread-safe.
+ * Protects a broker from a store that has lost commits. The catalogue passes every state of a partition to the guard before using it, whether the state comes from the store or from the cache. Implementations are thread-safe.
  */
 public interface PartitionGuard {
 
@@ -41,9 +40,9 @@ public interface PartitionGuard {
     }
 
     /**
-     * Called when the store has an update, and before the callers learn that. May be called again for the same update.
+     * Called after the store has committed an update, and before the update is acknowledged. May be called again for the same update.
      *
-     * @throws StoreException if they must not learn it yet
+     * @throws StoreException if the update must not be acknowledged yet
      */
     default void beforeAcknowledging(PartitionKey key, PartitionUpdate update) {}
 }

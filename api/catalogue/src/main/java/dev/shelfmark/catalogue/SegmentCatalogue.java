@@ -86,7 +86,7 @@ public final class SegmentCatalogue {
      * Creates a broker's catalogue.
      *
      * @param guard refuses what a store that has lost commits would make wrong
-     * @param backgroundLoads loads partitions into the cache ahead of need; may reject tasks
+     * @param backgroundLoads preloads partitions into the cache; may reject tasks
      */
     public SegmentCatalogue(
             BoundedReads reads,
@@ -131,8 +131,8 @@ public final class SegmentCatalogue {
         if (cached != null || !mayHaveBeenTiered(index.head(), epoch, offset)) {
             return found;
         }
-        // The segment was deleted, or its record is lost. Only the whole partition tells: it is refused if it has other
-        // segments than its head counts. Without this, consumers would skip the gap.
+        // The segment was deleted, or its record is lost. A full load shows which: it fails if the head counts other
+        // segments. Without this, consumers would skip the gap.
         return fullIndex(key).lookup(epoch, offset, mapper);
     }
 
@@ -140,7 +140,7 @@ public final class SegmentCatalogue {
     public <T> Optional<T> nextWithTxnIndex(
             PartitionKey key, int epoch, long offset, Function<SegmentRecord, T> mapper) {
         PartitionGuard.Check check = guard.beforeRead(key);
-        // Passing over a lost row would show aborted records as committed.
+        // Skipping a lost row would show aborted records as committed.
         PartitionIndex cached = damaged.contains(key) ? fullIndex(key) : cachedIndex(key);
         if (cached != null) {
             check.requireComplete(cached.head());
@@ -307,7 +307,7 @@ public final class SegmentCatalogue {
 
     /**
      * Returns an index of some segments, read from the store. A led partition is then loaded in the background if there
-     * is room: lookups must not evict what others need.
+     * is room: a lookup must not evict other partitions.
      */
     private PartitionIndex partialIndex(PartitionKey key, Selection selection, Consumer<SegmentRecord> observer) {
         IndexEditor editor = new IndexEditor();
@@ -363,8 +363,7 @@ public final class SegmentCatalogue {
     }
 
     /**
-     * Returns the earliest start of a check of the store that counts. Checks from before this broker led do not,
-     * because another leader may have written since.
+     * Returns the earliest start of a check of the store that counts. Checks from before this broker became the leader do not, because another leader may have written since.
      */
     private long earliestCheck(Duration staleness, @Nullable Long ledSince) {
         long byAge = ticker.nanoTime() - staleness.toNanos();
@@ -411,7 +410,7 @@ public final class SegmentCatalogue {
         }
     }
 
-    /** Returns a partition, and other led ones whose check is due soon. */
+    /** Returns a partition, and the other led partitions whose check is due soon. */
     private Map<PartitionKey, CachedPartition> batchFor(PartitionKey key, CachedPartition cached) {
         Duration half = settings.leaderMaxStaleness().dividedBy(2);
         Map<PartitionKey, CachedPartition> due = new HashMap<>(Map.of(key, cached));

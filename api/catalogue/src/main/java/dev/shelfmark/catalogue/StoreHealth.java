@@ -18,8 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers that the store failed, so that not every thread has to find it out by a timeout. It only decides who asks
- * the store, never what may be answered from the cache. Thread-safe.
+ * Remembers that the store failed, so that not every thread has to find it out by a timeout. It only decides which callers read the store, never what may be answered from the cache. Thread-safe.
  *
  * <ul>
  *   <li>A caller that needs the store fails at once, except for one try at intervals: a circuit breaker.
@@ -110,9 +109,8 @@ public final class StoreHealth {
     }
 
     /**
-     * Records that a cached partition could not be brought up to date in time. That counts as an outage at first, so
-     * that nobody waits for an unreachable store. Then another partition is read in the background. If that succeeds,
-     * only this one stays paused.
+     * Records that a cached partition could not be brought up to date in time. That counts as an outage at first, so that no caller waits for an unreachable store. Then another partition is read in the background. If that succeeds,
+     * only the failed partition stays paused.
      *
      * @param cached the partitions that could be read before
      */
@@ -133,7 +131,7 @@ public final class StoreHealth {
         }
     }
 
-    /** Starts a read that nobody waits for, unless {@code running} says that the last one has not ended. */
+    /** Starts a background read, unless {@code running} says that the previous read has not ended. */
     void runInBackground(AtomicBoolean running, Runnable read) {
         if (!running.compareAndSet(false, true)) {
             return;
@@ -143,7 +141,7 @@ public final class StoreHealth {
                 try {
                     read.run();
                 } catch (StoreException | CatalogueException e) {
-                    // Whoever needs the partition reads it and gets the error.
+                    // The next reader of the partition gets the error.
                 } finally {
                     running.set(false);
                 }

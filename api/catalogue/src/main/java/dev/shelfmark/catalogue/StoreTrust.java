@@ -83,7 +83,7 @@ public final class StoreTrust {
     private void require(@Nullable Grant candidate) {
         if (!isCurrent(candidate)) {
             throw new StoreException.Unavailable(
-                    "this broker has not yet made sure that the database holds its catalogue", null);
+                    "this broker has not yet verified that the database holds its catalogue", null);
         }
     }
 }

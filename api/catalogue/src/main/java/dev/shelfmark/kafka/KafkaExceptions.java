@@ -36,7 +36,7 @@ public final class KafkaExceptions {
                 : new IllegalTransitionException(refused.reason());
     }
 
-    /** Whether a write failed because it was refused, so that the store did answer. */
+    /** Whether the rules refused a write, which shows that the store is reachable. */
     public static boolean isRefusal(@Nullable Throwable failure) {
         return failure instanceof IllegalTransitionException
                 || failure instanceof RemoteResourceNotFoundException

@@ -182,9 +182,9 @@ class WatchedStore implements CatalogueStore {
     }
 
     @Override
-    public void putBrokerRecord(String clusterId, BrokerRecord coordination) {
+    public void putBrokerRecord(String clusterId, BrokerRecord brokerRecord) {
         ensureUp();
-        reference.putBrokerRecord(clusterId, coordination);
+        reference.putBrokerRecord(clusterId, brokerRecord);
     }
 
     @Override

@@ -114,7 +114,7 @@ public interface CatalogueStore extends AutoCloseable {
     void heartbeat(BrokerHeartbeat beat);
 
     /**
-     * Returns a cluster's progress, or empty before {@link #initCatalogueId}. Sees every change that was acknowledged
+     * Returns a cluster's coordination state, or empty before {@link #initCatalogueId}. Sees every change that was acknowledged
      * before the call.
      */
     Optional<CoordinationState> coordination(String clusterId);
@@ -127,9 +127,9 @@ public interface CatalogueStore extends AutoCloseable {
      * whose answer was lost may arrive after later ones, and must not undo them.
      * Leaves the {@link BrokerRecord#registration} as it is. Idempotent.
      *
-     * @throws StoreException.OutcomeUnknown if the progress may have been written, or may be written shortly
+     * @throws StoreException.OutcomeUnknown if the record may have been written, or may be written shortly
      */
-    void putBrokerRecord(String clusterId, BrokerRecord coordination);
+    void putBrokerRecord(String clusterId, BrokerRecord brokerRecord);
 
     /**
      * Replaces a broker's {@link BrokerRecord#registration} and nothing else. Idempotent.
@@ -139,7 +139,7 @@ public interface CatalogueStore extends AutoCloseable {
     void putRegistration(String clusterId, int brokerId, BrokerRegistration registration);
 
     /**
-     * Returns how often this store has found itself on another {@link DatabaseServer} than before. Makes no request, and
+     * Returns how often this store has reached another {@link DatabaseServer} than before. Makes no request, and
      * is called for every answer. The number rises before any request runs on the other server, and the request that
      * found it fails with {@link StoreException.Unavailable}. A store that cannot see a failover returns 0.
      */
@@ -149,7 +149,7 @@ public interface CatalogueStore extends AutoCloseable {
 
     /**
      * Returns how far the store's clock was ahead of this machine's when a cluster's record was last read; negative if it
-     * was behind. Heartbeats and refusals are dated and aged by the store's clock, so that no machine's own matters. Makes
+     * was behind. Heartbeats and refusals are dated and aged by the store's clock, so that no machine's own clock matters. Makes
      * no request, and may err by seconds. Zero before the first read, and for a store without a clock of its own.
      */
     default Duration clockOffset() {
@@ -157,8 +157,7 @@ public interface CatalogueStore extends AutoCloseable {
     }
 
     /**
-     * Returns where the records are kept, such as {@code db-1:5432/shelfmark}. A broker notices by it that it was given
-     * another database. Holds no secret.
+     * Returns where the records are kept, such as {@code db-1:5432/shelfmark}. A broker uses the address to detect that it was pointed at another database. Holds no secret.
      */
     String address();
 

@@ -11,10 +11,10 @@ import java.util.random.RandomGenerator;
  */
 public record CommitId(long version, long stamp) {
 
-    /** The stamp of what was imported, written by release 0.2, or stored in a schema that has no place for a stamp. */
+    /** The stamp of a commit that was imported, written by release 0.2, or stored in a schema without stamps. */
     public static final long NO_STAMP = 0;
 
-    /** Of a partition that was never written. */
+    /** The commit id of a partition that was never written. */
     public static final CommitId NONE = new CommitId(0, NO_STAMP);
 
     /** Returns a stamp for a new commit. */
@@ -22,7 +22,7 @@ public record CommitId(long version, long stamp) {
         return random.nextLong(NO_STAMP + 1, Long.MAX_VALUE);
     }
 
-    /** Whether both name the same commit. If one has no stamp, only the versions can tell. */
+    /** Whether both name the same commit. If either has no stamp, only the versions are compared. */
     public boolean matches(CommitId other) {
         return version == other.version && (stamp == other.stamp || stamp == NO_STAMP || other.stamp == NO_STAMP);
     }

@@ -79,7 +79,7 @@ public record PartitionHead(
         return Collections.unmodifiableNavigableMap(valid);
     }
 
-    /** Returns this head with the highest offsets of the one before it that it does not change. */
+    /** Returns this head, completed with the previous head's highest offsets of the epochs that did not change. */
     public PartitionHead after(PartitionHead before) {
         NavigableMap<Integer, Long> highest = new TreeMap<>(before.storedOffsets);
         highest.putAll(storedOffsets);

@@ -31,7 +31,7 @@ public abstract sealed class StoreException extends RuntimeException {
 
     /**
      * The connection was lost or a time limit was exceeded after a change was sent. It may have been applied, or may be
-     * applied shortly; only a read can tell. Repeating it with the same expected version is safe.
+     * applied shortly; only a read shows whether it was. Repeating it with the same expected version is safe.
      */
     public static final class OutcomeUnknown extends StoreException {
         public OutcomeUnknown(String message, @Nullable Throwable cause) {

@@ -106,7 +106,7 @@ final class CoordinationItems {
                 .with("reason", refusal.reason());
     }
 
-    /** Encodes the partitions of a notice or a fence. */
+    /** Encodes the partitions of a quarantine notice or a repair lock. */
     static List<Item> encode(List<QuarantinedPartition> partitions) {
         return partitions.stream()
                 .map(partition -> Item.nested()
@@ -164,7 +164,7 @@ final class CoordinationItems {
                 item.text("reason"));
     }
 
-    /** Reads the partitions of a notice or a fence. */
+    /** Reads the partitions of a quarantine notice or a repair lock. */
     static List<QuarantinedPartition> readPartitions(String clusterId, List<Item> items) {
         return items.stream()
                 .map(item -> new QuarantinedPartition(

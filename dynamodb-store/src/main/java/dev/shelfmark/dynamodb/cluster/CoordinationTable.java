@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ids and fences of catalogues, and brokers' progress. {@link CoordinationItems} has the other attributes.
+ * The coordination state: catalogues' ids and repair locks, and brokers' records. {@link CoordinationItems} has the other attributes.
  *
  * <pre>
  * pk               "progress#lkc-1"               the same                 the same
@@ -48,12 +48,12 @@ public final class CoordinationTable {
         this.table = table;
     }
 
-    /** Reads the catalogue's id and all brokers' progress with one strongly consistent query. */
+    /** Reads the catalogue's id and all brokers' records with one strongly consistent query. */
     public Optional<CoordinationState> find(String clusterId) {
-        Call call = table.reading("progress", "progress of cluster " + clusterId);
+        Call call = table.reading("progress", "coordination state of cluster " + clusterId);
         Item catalogue = null;
         Map<Integer, BrokerRecord> brokers = new TreeMap<>();
-        for (Item item : call.list(new Query(ItemKeys.progress(clusterId)))) {
+        for (Item item : call.list(new Query(ItemKeys.coordination(clusterId)))) {
             if (item.sortKey().equals(CATALOGUE)) {
                 catalogue = item;
             } else {
@@ -70,7 +70,7 @@ public final class CoordinationTable {
                         DatabaseServer.UNKNOWN));
     }
 
-    /** A registration completes a progress that was read before it, because it sorts after them all. */
+    /** Registrations sort after all brokers' records, so each completes a record that was already read. */
     private static BrokerRecord broker(String clusterId, Item item, Map<Integer, BrokerRecord> before) {
         int brokerId = brokerId(item);
         try {
@@ -90,22 +90,22 @@ public final class CoordinationTable {
     }
 
     private static RepairLock repairLock(String clusterId, Item item) {
-        if (!item.has(ItemKeys.FENCE_REVISION)) {
+        if (!item.has(ItemKeys.LOCK_REVISION)) {
             return RepairLock.NONE;
         }
-        long revision = item.number(ItemKeys.FENCE_REVISION);
+        long revision = item.number(ItemKeys.LOCK_REVISION);
         try {
             return item.parse(() -> new RepairLock(
-                    revision, CoordinationItems.readPartitions(clusterId, item.items(ItemKeys.FENCE_PARTITIONS))));
+                    revision, CoordinationItems.readPartitions(clusterId, item.items(ItemKeys.LOCK_PARTITIONS))));
         } catch (StoreException.Corrupt e) {
-            throw CoordinationState.unreadable("the fence of cluster " + clusterId, e);
+            throw CoordinationState.unreadable("the repair lock of cluster " + clusterId, e);
         }
     }
 
-    /** Empties the statuses, the registrations and the fence that cannot be read. Readable counters stay. */
+    /** Empties the statuses, the registrations and the repair lock that cannot be read. Readable counters stay. */
     public void discardUnreadable(String clusterId) {
-        Call call = table.reading("progress", "progress of cluster " + clusterId);
-        for (Item item : call.list(new Query(ItemKeys.progress(clusterId)))) {
+        Call call = table.reading("progress", "coordination state of cluster " + clusterId);
+        for (Item item : call.list(new Query(ItemKeys.coordination(clusterId)))) {
             if (!item.sortKey().equals(CATALOGUE)) {
                 if (!isReadable(() -> broker(clusterId, item, Map.of()))) {
                     resetBroker(clusterId, item);
@@ -123,9 +123,9 @@ public final class CoordinationTable {
             return;
         }
         long counter = isReadable(() -> item.number(COUNTER)) ? Math.max(0, item.number(COUNTER)) : 0;
-        Item counted = Item.of(ItemKeys.progress(clusterId), item.sortKey()).with(COUNTER, counter);
+        Item counted = Item.of(ItemKeys.coordination(clusterId), item.sortKey()).with(COUNTER, counter);
         // Without a condition on the counter, which may be what cannot be read.
-        table.changing("progress.discard", "progress of broker " + brokerId + " of cluster " + clusterId)
+        table.changing("progress.discard", "record of broker " + brokerId + " of cluster " + clusterId)
                 .transaction(Write.put(CoordinationItems.withStatus(counted, BrokerStatus.NONE)));
     }
 
@@ -139,30 +139,30 @@ public final class CoordinationTable {
     }
 
     /**
-     * Gives a catalogue an id, which ends its fence.
+     * Gives a catalogue an id, which releases its repair lock.
      *
      * @param current the id that it must have now; null for none
      * @return false if it has another id
      */
     public boolean putId(String clusterId, @Nullable String current, String id, Set<String> replaces) {
         Item item =
-                Item.of(ItemKeys.progress(clusterId), CATALOGUE).with(ID, id).with(REPLACES, TextualId.join(replaces));
+                Item.of(ItemKeys.coordination(clusterId), CATALOGUE).with(ID, id).with(REPLACES, TextualId.join(replaces));
         Write write = current == null
                 ? Write.put(item).ifAbsent()
-                : Write.update(item.with(ItemKeys.FENCE_PARTITIONS, List.of())).onlyIf("#id = ?", current);
+                : Write.update(item.with(ItemKeys.LOCK_PARTITIONS, List.of())).onlyIf("#id = ?", current);
         Call call = table.changing("progress.id", "id of the catalogue of cluster " + clusterId);
         return call.transaction(write).isEmpty();
     }
 
-    /** Replaces a catalogue's fence if it has the preceding revision, and returns whether it did. */
+    /** Replaces a catalogue's repair lock if it has the preceding revision, and returns whether it did. */
     public boolean putRepairLock(String clusterId, RepairLock next) {
-        Write update = Write.update(Item.of(ItemKeys.progress(clusterId), CATALOGUE)
-                .with(ItemKeys.FENCE_REVISION, next.revision())
-                .with(ItemKeys.FENCE_PARTITIONS, CoordinationItems.encode(next.partitions())));
+        Write update = Write.update(Item.of(ItemKeys.coordination(clusterId), CATALOGUE)
+                .with(ItemKeys.LOCK_REVISION, next.revision())
+                .with(ItemKeys.LOCK_PARTITIONS, CoordinationItems.encode(next.partitions())));
         Write conditional = next.revision() == 1
                 ? update.onlyIf("attribute_exists(#id) and attribute_not_exists(#fenceRevision)")
                 : update.onlyIf("#fenceRevision = ?", next.revision() - 1);
-        ConditionFailedException refusal = table.changing("progress.fence", "fence of cluster " + clusterId)
+        ConditionFailedException refusal = table.changing("progress.fence", "repair lock of cluster " + clusterId)
                 .transaction(conditional)
                 .orElse(null);
         return refusal == null
@@ -170,19 +170,19 @@ public final class CoordinationTable {
                         && find(clusterId).map(CoordinationState::repairLock).equals(Optional.of(next)));
     }
 
-    /** Replaces a broker's progress, unless its counter is higher. */
-    public void put(String clusterId, BrokerRecord coordination) {
-        Item counted = Item.of(ItemKeys.progress(clusterId), ItemKeys.broker(coordination.brokerId()))
-                .with(COUNTER, coordination.counter());
-        Item item = CoordinationItems.withStatus(counted, coordination.status());
-        Write put = Write.put(item).onlyIf("attribute_not_exists(#counter) or #counter <= ?", coordination.counter());
-        String about = "progress of broker " + coordination.brokerId() + " of cluster " + clusterId;
+    /** Replaces a broker's record, unless its counter is higher. */
+    public void put(String clusterId, BrokerRecord brokerRecord) {
+        Item counted = Item.of(ItemKeys.coordination(clusterId), ItemKeys.broker(brokerRecord.brokerId()))
+                .with(COUNTER, brokerRecord.counter());
+        Item item = CoordinationItems.withStatus(counted, brokerRecord.status());
+        Write put = Write.put(item).onlyIf("attribute_not_exists(#counter) or #counter <= ?", brokerRecord.counter());
+        String about = "record of broker " + brokerRecord.brokerId() + " of cluster " + clusterId;
         table.changing("progress.put", about).transaction(put);
     }
 
     /** Replaces a broker's registration. */
     public void put(String clusterId, int brokerId, BrokerRegistration registration) {
-        Item key = Item.of(ItemKeys.progress(clusterId), PRESENCE_PREFIX + ItemKeys.broker(brokerId));
+        Item key = Item.of(ItemKeys.coordination(clusterId), PRESENCE_PREFIX + ItemKeys.broker(brokerId));
         Item item = CoordinationItems.withRegistration(key, registration);
         String about = "registration of broker " + brokerId + " of cluster " + clusterId;
         table.changing("progress.presence", about).transaction(Write.put(item));

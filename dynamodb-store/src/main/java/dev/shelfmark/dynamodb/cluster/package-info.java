@@ -1,4 +1,4 @@
-/** Cluster records, brokers' heartbeats, and the catalogue's progress. */
+/** Cluster records, brokers' heartbeats, and the coordination state. */
 @NullMarked
 package dev.shelfmark.dynamodb.cluster;
 

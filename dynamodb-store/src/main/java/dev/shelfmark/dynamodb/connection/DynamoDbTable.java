@@ -32,7 +32,7 @@ public final class DynamoDbTable implements AutoCloseable {
 
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(40), Duration.ofSeconds(1));
 
-    /** The longest pause and time for the answer after it, whose lack would look like a network failure. */
+    /** The longest pause, plus time for the next response. A retry cut short would look like a network failure. */
     private static final Duration ANOTHER_ATTEMPT = BACKOFF.longest().plusMillis(500);
 
     final StoreListener listener;
@@ -146,7 +146,7 @@ public final class DynamoDbTable implements AutoCloseable {
 
     /**
      * Whether a call may keep waiting for a busy table after its last regular attempt. A broker's may not: the plugin
-     * repeats it, and needs the thread meanwhile. Nobody repeats a command's call, so it uses all of its time.
+     * repeats it, and needs the thread meanwhile. A command's call is not repeated, so it uses its whole time limit.
      */
     private boolean mayKeepWaiting(Deadline deadline) {
         return !ofBroker && deadline.nanosLeft() > ANOTHER_ATTEMPT.toNanos();

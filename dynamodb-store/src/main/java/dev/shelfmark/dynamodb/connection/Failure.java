@@ -94,7 +94,7 @@ record Failure(Kind kind, String code) {
         return endsByItself() || kind == Kind.NOT_SENT || kind == Kind.UNCLEAR || kind == Kind.CLOCK;
     }
 
-    /** Whether DynamoDB works, and only asks to come back later. */
+    /** Whether DynamoDB is healthy, and only asks for a later retry. */
     boolean endsByItself() {
         return kind == Kind.BUSY || kind == Kind.NOT_READY;
     }
@@ -149,7 +149,7 @@ record Failure(Kind kind, String code) {
     }
 
     /**
-     * An expired signature has the code of a wrong one, and only the answer's date tells them apart. The SDK looks at
+     * An expired signature has the same error code as an invalid signature; only the response's date distinguishes them. The SDK looks at
      * that date to correct its clock, but the exception that it throws afterwards no longer says so.
      */
     private static boolean isClockSkew(AwsServiceException refused) {

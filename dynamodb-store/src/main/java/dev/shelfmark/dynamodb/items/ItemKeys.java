@@ -56,7 +56,7 @@ public final class ItemKeys {
     public static final String POSITION = "position";
     public static final String FINISHED_POSITION = "finishedPosition";
     public static final String TXN_POSITION = "txnPosition";
-    /** Of an item of the registry. */
+    /** An attribute of the registry's items. */
     public static final String FIRST_TOPIC_NAME = "topicNameAtFirst";
     /** In seconds since 1970, for DynamoDB's time to live. */
     public static final String EXPIRES_AT = "expiresAt";
@@ -96,8 +96,8 @@ public final class ItemKeys {
     public static final List<String> WRITTEN_BY_BROKERS =
             List.of("brokers#*", "history#*", "partition#*", PROBE, "progress#*", "registry#*");
 
-    public static final String FENCE_REVISION = "fenceRevision";
-    public static final String FENCE_PARTITIONS = "fencePartitions";
+    public static final String LOCK_REVISION = "fenceRevision";
+    public static final String LOCK_PARTITIONS = "fencePartitions";
 
     /** Sorts after the {@code #} that follows the start offset in a position. */
     private static final char AFTER_IDS = '~';
@@ -139,13 +139,13 @@ public final class ItemKeys {
         return "brokers#" + cluster(clusterId);
     }
 
-    /** Returns the sort key of a broker's heartbeat or progress. */
+    /** Returns the sort key of a broker's heartbeat or record. */
     public static String broker(int brokerId) {
         return ZeroPadded.of(brokerId, ZeroPadded.INT);
     }
 
-    /** Returns the partition key of a catalogue's id and its brokers' progress. */
-    public static String progress(String clusterId) {
+    /** Returns the partition key of a cluster's coordination state. */
+    public static String coordination(String clusterId) {
         return "progress#" + cluster(clusterId);
     }
 

@@ -39,8 +39,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * batches. Live segments come from the index that sorts them, deleted ones from the partition's own items, with the
  * live ones filtered out.
  *
- * <p>Reads are strongly consistent, because a listing may lead someone to delete data. They cost twice as much as
- * others, which would cost half a cent for a million segments.
+ * <p>Reads are strongly consistent, because a listing may lead someone to delete data. They cost twice as much as eventually consistent reads: about a cent for a million segments.
  */
 public final class DynamoDbListing implements CatalogueListing {
 

@@ -39,7 +39,7 @@ public record UnreadableItems(DynamoDbTable table, PartitionKey key) {
 
         Optional<Item> registered = reading().get(ItemKeys.registry(key.clusterId()), ItemKeys.registered(key));
         if (registered.isPresent() && reading().get(partition, ItemKeys.HEAD).isEmpty()) {
-            // Brokers can be asked whether the topic still exists only by its name.
+            // The name is needed to ask the brokers whether the topic still exists.
             String topic = registered
                     .map(item -> item.attributes().get(ItemKeys.FIRST_TOPIC_NAME))
                     .map(AttributeValue::s)
@@ -50,7 +50,7 @@ public record UnreadableItems(DynamoDbTable table, PartitionKey key) {
         }
     }
 
-    /** Parses an item as a broker would, and returns its version; 0 if brokers never meet it. */
+    /** Parses an item as a broker would, and returns its version; 0 if brokers never read it. */
     private static long version(Item item) {
         if (SegmentItem.is(item)) {
             return SegmentItem.parse(item).version();

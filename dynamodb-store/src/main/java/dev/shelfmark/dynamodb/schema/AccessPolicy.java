@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 public enum AccessPolicy {
     /** A broker with the plugin. */
     BROKER("", "PutItem UpdateItem", ItemKeys.WRITTEN_BY_BROKERS),
-    /** Someone who only reads. */
+    /** A read-only user. */
     AUDITOR("", "", List.of()),
-    /** Whoever runs the {@code shelfmark} command to create the table, register clusters or import. */
+    /** The operator who runs the {@code shelfmark} command to create the table, register clusters or import. */
     OWNER(
             "BatchWriteItem CreateTable UpdateTable DescribeTimeToLive UpdateTimeToLive"
                     + " DescribeContinuousBackups UpdateContinuousBackups",
@@ -73,9 +73,9 @@ public enum AccessPolicy {
         if (!writableKeys.isEmpty()) {
             String keys = quoted("", writableKeys.toArray(String[]::new));
             conditions.add("\"ForAllValues:StringLike\": {\"dynamodb:LeadingKeys\": [" + keys + "]}");
-            // The fence shares a partition key with brokers' progress, so that a poll is one query.
-            String fence = quoted("", new String[] {ItemKeys.FENCE_PARTITIONS, ItemKeys.FENCE_REVISION});
-            conditions.add("\"ForAllValues:StringNotEquals\": {\"dynamodb:Attributes\": [" + fence + "]}");
+            // The repair lock shares a partition key with the brokers' records, so that a poll is one query.
+            String repairLock = quoted("", new String[] {ItemKeys.LOCK_PARTITIONS, ItemKeys.LOCK_REVISION});
+            conditions.add("\"ForAllValues:StringNotEquals\": {\"dynamodb:Attributes\": [" + repairLock + "]}");
         }
         return ",\n  \"Condition\": {" + String.join(", ", conditions) + "}";
     }

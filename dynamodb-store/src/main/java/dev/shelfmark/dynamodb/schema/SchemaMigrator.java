@@ -39,7 +39,7 @@ public final class SchemaMigrator {
 
     private static final Duration POLL = Duration.ofMillis(500);
 
-    /** A pause and time for the answer after it, which would otherwise look like a network failure. */
+    /** A pause, plus time for the next response. A request cut short would look like a network failure. */
     private static final Duration ANOTHER_POLL = POLL.multipliedBy(2);
 
     private final DynamoDbTable items;

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts statuses, registrations and fences to columns, and back. An empty array is stored as
+ * Converts statuses, registrations and repair locks to columns, and back. An empty array is stored as
  * null, which spares the driver its classes for arrays in an ordinary poll.
  */
 final class CoordinationColumns {
@@ -38,7 +38,7 @@ final class CoordinationColumns {
     private static final String CLOSURE = "closure_";
     private static final String REFUSAL = "refusal_";
     private static final String QUARANTINE = "quarantine_";
-    private static final String FENCE = "fence_";
+    private static final String LOCK_PREFIX = "fence_";
 
     private CoordinationColumns() {}
 
@@ -76,10 +76,10 @@ final class CoordinationColumns {
         return columns;
     }
 
-    /** Returns the values of a fence's partitions by column. */
-    static Map<String, @Nullable Object> ofFenced(List<QuarantinedPartition> partitions) {
+    /** Returns the values of a repair lock's partitions by column. */
+    static Map<String, @Nullable Object> ofRepairLock(List<QuarantinedPartition> partitions) {
         Map<String, @Nullable Object> columns = new LinkedHashMap<>();
-        putPartitions(columns, FENCE, partitions);
+        putPartitions(columns, LOCK_PREFIX, partitions);
         return columns;
     }
 
@@ -146,9 +146,9 @@ final class CoordinationColumns {
                                 row.getString("refusal_process"), Rows.instant(row, "refusal_at"), refusal));
     }
 
-    /** Reads a fence. */
+    /** Reads a repair lock. */
     static RepairLock readRepairLock(String clusterId, ResultSet row) throws SQLException {
-        return new RepairLock(row.getLong("fence_revision"), readPartitions(clusterId, row, FENCE));
+        return new RepairLock(row.getLong("fence_revision"), readPartitions(clusterId, row, LOCK_PREFIX));
     }
 
     private static @Nullable Refusal readRefusal(ResultSet row, String prefix) throws SQLException {

@@ -27,20 +27,20 @@ import java.util.function.Function;
 import org.jdbi.v3.core.statement.Update;
 import org.jspecify.annotations.Nullable;
 
-/** The ids and fences of catalogues, and brokers' progress. {@link CoordinationColumns} names the columns. */
+/** The coordination state: catalogues' ids and repair locks, and brokers' records. {@link CoordinationColumns} names the columns. */
 public final class CoordinationDao {
 
     private static final Set<String> STATUS =
             CoordinationColumns.of(BrokerStatus.NONE).keySet();
     private static final Set<String> REGISTRATION =
             CoordinationColumns.of(BrokerRegistration.NONE).keySet();
-    private static final Set<String> FENCED =
-            CoordinationColumns.ofFenced(List.of()).keySet();
+    private static final Set<String> LOCK_COLUMNS =
+            CoordinationColumns.ofRepairLock(List.of()).keySet();
 
-    /** A row for each broker. Only the first has the fence, which may be long. */
+    /** A row for each broker. Only the first row has the repair lock, which may be long. */
     private static final String FIND = """
             with server as materialized (<server>)
-            select server_id, c.id, c.replaces, f.fence_revision, <fence>, b.broker_id, b.counter, <broker>
+            select server_id, c.id, c.replaces, f.fence_revision, <lock>, b.broker_id, b.counter, <broker>
             from server
             cross join <schema>.catalogue_id c
             left join <schema>.broker_progress b on b.cluster_id = c.cluster_id
@@ -48,7 +48,7 @@ public final class CoordinationDao {
               and b.broker_id is not distinct from (select min(broker_id) from <schema>.broker_progress where cluster_id = :clusterId)
             where c.cluster_id = :clusterId
             order by b.broker_id
-            """.replace("<fence>", each(FENCED, "f.?"))
+            """.replace("<lock>", each(LOCK_COLUMNS, "f.?"))
             .replace("<broker>", each(STATUS, "b.?") + ", " + each(REGISTRATION, "b.?"));
 
     private static final String FIND_WITH_SERVER = FIND.replace("<server>", ServerWatch.IDENTIFY);
@@ -64,13 +64,13 @@ public final class CoordinationDao {
             update <schema>.catalogue_id
             set id = :id, replaces = :replaces, <assignments>
             where cluster_id = :clusterId and id = :current
-            """.replace("<assignments>", each(FENCED, "? = null"));
+            """.replace("<assignments>", each(LOCK_COLUMNS, "? = null"));
 
-    private static final String PUT_FENCE = """
+    private static final String PUT_REPAIR_LOCK = """
             update <schema>.catalogue_id
             set fence_revision = :revision, <assignments>
             where cluster_id = :clusterId and fence_revision = :revision - 1
-            """.replace("<assignments>", each(FENCED, "? = :?"));
+            """.replace("<assignments>", each(LOCK_COLUMNS, "? = :?"));
 
     private static final String PUT_STATUS = withColumns(STATUS, """
             insert into <schema>.broker_progress as last (cluster_id, broker_id, counter, <columns>)
@@ -108,7 +108,7 @@ public final class CoordinationDao {
         return list.toString();
     }
 
-    /** Returns a cluster's progress, or empty if its catalogue has no id. */
+    /** Returns a cluster's coordination state, or empty if its catalogue has no id. */
     public Optional<CoordinationState> find(String clusterId) {
         long serverChanges = database.servers().changes();
         return database.run(Request.read("progress", clusterId), session -> find(session, clusterId, serverChanges));
@@ -172,7 +172,7 @@ public final class CoordinationDao {
                 "the row of broker " + broker + " of cluster " + clusterId + " in table broker_progress", cause);
     }
 
-    /** Empties the statuses, the registrations and the fence that cannot be read. Counters stay. */
+    /** Empties the statuses, the registrations and the repair lock that cannot be read. Counters stay. */
     public void discardUnreadable(String clusterId) {
         List<List<Runnable>> resets = database.run(
                 Request.read("progress", clusterId),
@@ -213,7 +213,7 @@ public final class CoordinationDao {
     }
 
     /**
-     * Gives a catalogue an id, which ends its fence.
+     * Gives a catalogue an id, which releases its repair lock.
      *
      * @param current the id that it must have now; null for none
      * @return false if it has another id
@@ -230,24 +230,24 @@ public final class CoordinationDao {
         return written == 1;
     }
 
-    /** Replaces a catalogue's fence if it has the preceding revision, and returns whether it did. */
+    /** Replaces a catalogue's repair lock if it has the preceding revision, and returns whether it did. */
     public boolean putRepairLock(String clusterId, RepairLock next) {
         int written = database.update(
                 Request.ownersChange("progress.fence", clusterId),
-                session -> bind(session.update(PUT_FENCE), CoordinationColumns.ofFenced(next.partitions()))
+                session -> bind(session.update(PUT_REPAIR_LOCK), CoordinationColumns.ofRepairLock(next.partitions()))
                         .bind("clusterId", clusterId)
                         .bind("revision", next.revision()));
         return written == 1;
     }
 
-    /** Replaces a broker's progress, unless its counter is higher. */
-    public void put(String clusterId, BrokerRecord coordination) {
+    /** Replaces a broker's record, unless its counter is higher. */
+    public void put(String clusterId, BrokerRecord brokerRecord) {
         write(
-                Request.change("progress.put", "broker " + coordination.brokerId() + " of cluster " + clusterId),
-                session -> bind(session.update(PUT_STATUS), CoordinationColumns.of(coordination.status()))
+                Request.change("progress.put", "broker " + brokerRecord.brokerId() + " of cluster " + clusterId),
+                session -> bind(session.update(PUT_STATUS), CoordinationColumns.of(brokerRecord.status()))
                         .bind("clusterId", clusterId)
-                        .bind("brokerId", coordination.brokerId())
-                        .bind("counter", coordination.counter()));
+                        .bind("brokerId", brokerRecord.brokerId())
+                        .bind("counter", brokerRecord.counter()));
     }
 
     /** Replaces a broker's registration. */

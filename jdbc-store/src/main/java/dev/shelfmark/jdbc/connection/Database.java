@@ -39,7 +39,7 @@ public final class Database implements AutoCloseable {
     private final StampColumn stampColumn = new StampColumn();
     private @Nullable Database longTimeouts;
 
-    /** How many changes may not be on the standby. Reading them back would not prove that they are. */
+    /** The number of changes that the standby has not confirmed. Reading them back does not prove replication. */
     private final AtomicLong uncertain = new AtomicLong();
 
     /** How many of them were followed by a change that is on the standby. */
@@ -84,12 +84,12 @@ public final class Database implements AutoCloseable {
         return config;
     }
 
-    /** Returns what knows the server that the connections lead to. */
+    /** Returns the tracker of the server that the connections lead to. */
     public ServerWatch servers() {
         return pool.servers();
     }
 
-    /** Returns what knows whether the schema has a place for the stamps of commits. */
+    /** Returns the tracker of whether the schema has the column for commit stamps. */
     public StampColumn stampColumn() {
         return stampColumn;
     }
@@ -190,7 +190,7 @@ public final class Database implements AutoCloseable {
     /**
      * Rejects the answer to a read if the server has become read-only: another server may be the primary by now, and
      * the answer may be old. PostgreSQL 14 and newer report these parameters unasked when they change; with older
-     * versions the check always passes. A pooler's report may be out of date, so the server has the last word.
+     * versions the check always passes. A pooler's report may be out of date, so the server itself is asked.
      */
     private void requireStillPrimary(Request request, Session session) throws SQLException {
         if (request.changes()) {

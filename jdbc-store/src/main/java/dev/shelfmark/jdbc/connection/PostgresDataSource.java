@@ -85,7 +85,7 @@ public final class PostgresDataSource extends PGSimpleDataSource {
         }
     }
 
-    /** Opens a connection, and shows it to the watch before anything else runs on it. */
+    /** Opens a connection, and identifies its server before anything else runs on it. */
     Connection getExaminedConnection(ServerWatch servers) throws ConnectionFailedException {
         Connection connection = getConnection();
         try {
@@ -97,7 +97,7 @@ public final class PostgresDataSource extends PGSimpleDataSource {
             } catch (SQLException closing) {
                 e.addSuppressed(closing);
             }
-            throw failure("the server did not say which it is: " + e.getMessage(), e);
+            throw failure("cannot identify the server: " + e.getMessage(), e);
         }
     }
 
@@ -112,9 +112,9 @@ public final class PostgresDataSource extends PGSimpleDataSource {
             return credentials.login(url.firstServer(defaultUser));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw failure("interrupted while it was asked for a login", e);
+            throw failure("interrupted while waiting for the credentials", e);
         } catch (Exception e) {
-            throw failure("there is no login now: " + e.getMessage(), e);
+            throw failure("cannot get the credentials: " + e.getMessage(), e);
         }
     }
 

@@ -89,7 +89,7 @@ record PostgresUrl(String text, Properties parsed) {
         return new PostgresUrl(url, parsed);
     }
 
-    /** Whether TLS proves whose server it is. Any other server could ask for the password itself, and would get it. */
+    /** Whether TLS verifies the server's identity. An impostor could otherwise ask for the password in clear text. */
     boolean verifiesServer() {
         String mode = PGProperty.SSL_MODE.getOrDefault(parsed);
         if (mode != null) {

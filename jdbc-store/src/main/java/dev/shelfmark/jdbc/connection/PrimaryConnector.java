@@ -92,7 +92,7 @@ final class PrimaryConnector {
         }
     }
 
-    /** A refused login says more than a standby, and a standby more than a host that is down. */
+    /** Ranks failures for the message: a refused login first, then a standby, then a host that is down. */
     private static SQLException mostTelling(List<SQLException> failures) {
         List<SQLException> answers = failures.stream()
                 .filter(failure -> !SqlErrors.state(failure).equals("08001"))

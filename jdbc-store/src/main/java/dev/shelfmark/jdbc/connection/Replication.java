@@ -11,8 +11,7 @@ import org.postgresql.util.PSQLWarning;
 import org.postgresql.util.ServerErrorMessage;
 
 /**
- * Notices a commit that no standby has. If somebody cancels a commit that waits for its synchronous standby,
- * PostgreSQL applies it on the primary and reports success with a warning. A failover would then take it back.
+ * Notices a commit that no standby has. If a commit is cancelled while it waits for its synchronous standby, PostgreSQL applies it on the primary and reports success with a warning. A failover would then lose the commit.
  */
 public final class Replication {
 
@@ -57,7 +56,7 @@ public final class Replication {
         session.update(WAIT).addCustomizer(CHECK).execute();
     }
 
-    /** Whether a warning may mean that the wait for the standby was cancelled. One of unknown origin may. */
+    /** Whether a warning may mean that the wait for the standby was cancelled. True for a warning of unknown origin. */
     static boolean isCancelledWait(SQLWarning warning) {
         if (!SqlErrors.state(warning).startsWith("01")) {
             return false;
@@ -68,8 +67,7 @@ public final class Replication {
 
     /**
      * Throws if a commit of this role has waited for the standby for longer than {@code limit}. Such a session outlives its
-     * connection and the statement timeout, so every further commit would leave another one behind. Cancelling it is no
-     * way out: other brokers would then see a change that a failover can take back.
+     * connection and the statement timeout, so every further commit would leave another one behind. Cancelling the session does not help: other brokers would then see a change that a failover can lose.
      */
     static void requireNoStalledCommits(Session session, Duration limit) throws SQLException {
         if (!session.query(SEES_SESSIONS).mapTo(Boolean.class).one()) {

@@ -11,7 +11,7 @@ import org.postgresql.PGConnection;
  * saw first, such as {@code in_hot_standby=on} after a promotion.
  *
  * @param writable whether the server is a primary that accepts changes
- * @param pooled whether a pooler stands before the server
+ * @param pooled whether the connection goes through a pooler
  */
 record ServerStatus(boolean writable, boolean pooled) {
 
@@ -24,7 +24,7 @@ record ServerStatus(boolean writable, boolean pooled) {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(SELECT)) {
             row.next();
-            // A pooler tells its clients process ids of its own.
+            // A pooler gives its clients process ids of its own.
             int announcedPid = connection.unwrap(PGConnection.class).getBackendPID();
             return new ServerStatus("off".equals(row.getString(1)), row.getInt(2) != announcedPid);
         }

@@ -12,8 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows which server a pool leads to, and counts how often that has changed. Each new connection is examined. Polls tell
- * it too, because a pooler can change the server behind a connection. Thread-safe.
+ * Tracks which server a pool leads to, and counts how often that has changed. Each new connection is examined. So is each poll, because a pooler can change the server behind a connection. Thread-safe.
  */
 public final class ServerWatch {
 
@@ -46,7 +45,7 @@ public final class ServerWatch {
         this.dropConnections = dropConnections;
     }
 
-    /** Returns how often another server has answered than before. */
+    /** Returns how often the server has changed. */
     public long changes() {
         return changes;
     }
@@ -76,8 +75,7 @@ public final class ServerWatch {
             }
             if (isIdentifiable()) {
                 LOG.info(
-                        "The database does not say which server answers ({}). A failover is noticed only by what it has"
-                                + " lost; see docs/postgresql.md#failover",
+                        "Cannot identify the PostgreSQL server ({}). A failover is detected only if it" + " loses commits; see docs/postgresql.md#failover",
                         e.getMessage());
             }
             switchTo(DatabaseServer.UNKNOWN);
@@ -85,13 +83,13 @@ public final class ServerWatch {
     }
 
     /**
-     * Takes note of the server that has answered a request.
+     * Records the server that has answered a request.
      *
      * @param changesAtStart the count of changes when the request began
-     * @throws StoreException.Unavailable if it is another server than before
+     * @throws StoreException.Unavailable if the server has changed
      */
     public synchronized void confirm(DatabaseServer answered, long changesAtStart) {
-        // A late answer of the former server must not lead back to it.
+        // A late response from the former server must not count as another change.
         requireUnchanged(changesAtStart);
         switchTo(answered);
         requireUnchanged(changesAtStart);
@@ -101,7 +99,7 @@ public final class ServerWatch {
     void requireUnchanged(long changesAtStart) {
         if (changes != changesAtStart) {
             throw new StoreException.Unavailable(
-                    "another PostgreSQL server answers than before, as after a failover; this request changed nothing",
+                    "the PostgreSQL server has changed, as after a failover; this request changed nothing",
                     null);
         }
     }
@@ -113,7 +111,7 @@ public final class ServerWatch {
             // First, so that a request that sees the new count gets no connection to the former server.
             dropConnections.run();
             changes = changes + 1;
-            LOG.info("Another PostgreSQL server answers: '{}' in the place of '{}'", server.id(), former);
+            LOG.info("The PostgreSQL server has changed: it is now '{}', and was '{}'", server.id(), former);
         }
     }
 }

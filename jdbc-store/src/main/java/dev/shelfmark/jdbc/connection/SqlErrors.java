@@ -127,7 +127,7 @@ public final class SqlErrors {
                 new StoreException.AccessDenied(
                         what
                                 + (request.owners()
-                                        ? "; this is for the owner of the schema: log in as the owner (--user). If the "
+                                        ? "; only the owner of the schema may do this: log in as the owner (--user). If the "
                                                 + "schema is missing, an administrator creates it with --create-roles or roles.sql"
                                         : "; the owner grants what is missing with 'shelfmark upgrade-schema'. Name a role of your own in "
                                                 + JdbcStoreConfig.GRANT_BROKER + " or, for read-only access, in "

@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * Knows whether the schema has the column {@code topic_partition.stamp}, which version 2 lacks. That changes under running
+ * Tracks whether the schema has the column {@code topic_partition.stamp}, which version 2 lacks. That changes under running
  * brokers: with {@code shelfmark upgrade-schema}, and back with a failover that loses the upgrade. Every read of a head shows
  * it, so no request asks for the version. Thread-safe.
  */
@@ -21,7 +21,7 @@ public final class StampColumn {
 
     StampColumn() {}
 
-    /** Takes note of a schema version that was just read. */
+    /** Records a schema version that was just read. */
     public void onSchemaVersion(int version) {
         exists = version >= FIRST_SCHEMA_VERSION;
     }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * lock of a concurrent commit. The other parts use the id that the first one returns, so without it they do nothing.
  *
  * <p>At READ COMMITTED, the first part sees what the concurrent commit wrote, while the other parts see the snapshot
- * taken when the statement began. That is safe: whoever expects a version has read it, so the snapshot contains
+ * taken when the statement began. That is safe: a writer has read the version that it expects, so the snapshot contains
  * everything up to that version, and at any later version the commit does not apply. So the snapshot shows correctly
  * whether a segment that the commit declares new has a record, and which rows of known segments exist.
  */

@@ -159,7 +159,7 @@ public final class StartupChecks {
         String role = server.getString("role");
         if (client == Role.BROKER && server.getBoolean("owner")) {
             LOG.warn(
-                    "The role {} has the owner's privileges, so whoever reads this broker's settings can open, close or drop the"
+                    "The role {} has the owner's privileges, so anyone who reads this broker's settings can open, close or drop the"
                             + " catalogue: use the broker's role in {}",
                     role,
                     JdbcStoreConfig.USER);
@@ -167,7 +167,7 @@ public final class StartupChecks {
         if (server.getString("synchronous_commit").equals("off")) {
             LOG.warn(
                     "synchronous_commit is off for the role {}: PostgreSQL then acknowledges changes of the catalogue that a"
-                            + " crash of the server can take back, while the segments that they name stay or are gone. Set it to on.",
+                            + " crash of the server can lose, although their segments were already uploaded or deleted. Set it to on.",
                     role);
         }
         long statementTimeoutMillis =

@@ -163,7 +163,7 @@ final class FencedServerTest {
                     .hasMessageContaining("25006");
             assertThatThrownBy(() -> Fixtures.commit(store, key, 1))
                     .isInstanceOf(StoreException.Unavailable.class)
-                    .hasMessageContaining("another PostgreSQL server answers");
+                    .hasMessageContaining("the PostgreSQL server has changed");
             assertThat(store.serverChanges()).isOne();
             assertThat(Fixtures.commit(store, key, 1)).isEqualTo(new CommitResult.Committed());
         }

@@ -77,7 +77,7 @@ public sealed interface MetadataEvent {
     record DeletePartition(PartitionDeletion state, int brokerId, long eventTimestampMs) implements MetadataEvent {
         public DeletePartition {
             if (state == PartitionDeletion.NONE) {
-                throw new IllegalArgumentException("a partition's deletion cannot be taken back");
+                throw new IllegalArgumentException("a partition's deletion cannot be undone");
             }
         }
     }

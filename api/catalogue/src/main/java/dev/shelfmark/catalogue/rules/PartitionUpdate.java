@@ -162,7 +162,7 @@ public final class PartitionUpdate {
         version = firstVersion;
     }
 
-    /** Raises highest offsets that no segment of this update accounts for. Those that are higher already stay. */
+    /** Raises highest offsets that no segment of this update accounts for. Offsets that are already higher stay. */
     public void raiseHighestOffsets(String topic, Map<Integer, Long> offsetsByEpoch) {
         offsetsByEpoch.forEach((epoch, offset) -> {
             if (raised.raise(epoch, offset)) {
@@ -191,12 +191,12 @@ public final class PartitionUpdate {
         return base;
     }
 
-    /** Returns the segments whose finished upload the events have reported, in order, also if that was no news. */
+    /** Returns the segments whose finished upload the events have reported, in order, including repeated reports. */
     public List<SegmentRecord> finishedUploads() {
         return List.copyOf(finishedUploads);
     }
 
-    /** Returns the segments whose deletion with their whole partition the events have reported, also if that was no news. */
+    /** Returns the segments whose deletion with their whole partition the events have reported, including repeated reports. */
     public List<SegmentRecord> partitionDeletions() {
         return List.copyOf(partitionDeletions);
     }
@@ -221,7 +221,7 @@ public final class PartitionUpdate {
     /**
      * Whether {@code later}, which started from a newer read, shows that this update was applied. A commit is atomic,
      * so one record that is exactly as this update would write it proves the whole update. An update without segments
-     * can only have moved the partition's deletion; it is done if the deletion is in the same state, whoever moved it.
+     * can only have moved the partition's deletion; it is done if the deletion is in the same state, whichever broker moved it.
      */
     public boolean isFoundBy(PartitionUpdate later) {
         if (later.base.version() < version) {

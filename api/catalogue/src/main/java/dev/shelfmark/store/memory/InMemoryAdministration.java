@@ -27,7 +27,7 @@ public class InMemoryAdministration implements StoreAdministration {
         this.database = database;
     }
 
-    /** Runs before each request to the database. A subclass may throw what a server would refuse it with. */
+    /** Runs before each request to the database. A subclass may throw to simulate a server's error. */
     protected void connect() {}
 
     private InMemoryCluster of(String clusterId) {

@@ -105,7 +105,7 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
         }
     }
 
-    /** Returns the database for a request, and tells the listener. */
+    /** Returns the database for a request, and notifies the listener. */
     private Database request(String operation, long rows) {
         if (closed) {
             throw new StoreException.Unavailable("the store is closed", null);
@@ -251,8 +251,8 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
     }
 
     @Override
-    public void putBrokerRecord(String clusterId, BrokerRecord coordination) {
-        request("progress.put", 1).of(clusterId).putBrokerRecord(coordination);
+    public void putBrokerRecord(String clusterId, BrokerRecord brokerRecord) {
+        request("progress.put", 1).of(clusterId).putBrokerRecord(brokerRecord);
     }
 
     @Override

@@ -32,7 +32,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that the reference store keeps of one cluster. Whoever uses the partitions or the claim holds its lock. */
+/** Everything that the reference store keeps of one cluster. The partitions and the claim are guarded by this object's lock. */
 final class InMemoryCluster {
 
     final Map<PartitionKey, Partition> partitions = new HashMap<>();

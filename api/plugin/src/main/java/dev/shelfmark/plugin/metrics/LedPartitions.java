@@ -37,7 +37,7 @@ public final class LedPartitions implements LedPartitionsMXBean {
         this.ticker = ticker;
     }
 
-    /** Starts to track partitions. Those that were led before keep their figures, as Kafka keeps their tasks. */
+    /** Starts to track partitions. Partitions that were already led keep their figures, as Kafka keeps their tasks. */
     public void onBecomeLeader(Set<TopicIdPartition> partitions) {
         partitions.forEach(partition -> led.putIfAbsent(partition, new Led()));
     }

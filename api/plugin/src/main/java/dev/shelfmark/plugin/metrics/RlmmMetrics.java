@@ -106,7 +106,7 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
      */
     private void register(BiConsumer<Metric, Gauge<?>> publisher, Published each) {
         if (closed) {
-            // Nobody would unregister it.
+            // The metric would never be unregistered.
             return;
         }
         try {

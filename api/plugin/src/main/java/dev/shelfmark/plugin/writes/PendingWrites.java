@@ -68,7 +68,7 @@ public final class PendingWrites {
         pending.add(write);
         CompletableFuture<Void> result = write.whenComplete((done, failure) -> pending.remove(write));
         if (!accepting) {
-            // Check this only after adding the write to the open ones. If it is accepted now, close() finds it there.
+            // Check this only after registering the write, so that close() finds every write that was accepted.
             write.fail("the plugin is closed", null);
             return result;
         }
@@ -100,7 +100,7 @@ public final class PendingWrites {
         return pending.size();
     }
 
-    /** Accepts no more writes, waits until the deadline for those under way, stops their threads, and fails the rest. */
+    /** Accepts no more writes, waits until the deadline for writes in flight, stops their threads, and fails the rest. */
     public void close(Deadline deadline, ExecutorService writers) {
         accepting = false;
         deadline.await(pending::isEmpty);

@@ -65,7 +65,7 @@ public final class WriteQueues {
         this.commits = commits;
         this.maxBatch = maxBatch;
         this.writers = environment.pool(config.brokerId(), "writer", config.writeThreads(), Integer.MAX_VALUE);
-        // After the close there is nothing to write: it fails what is left.
+        // There is nothing to write after close(), which fails the remaining writes.
         this.writers.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         this.deadlines = environment.scheduler(config.brokerId(), "deadlines");
         this.pendingWrites = new PendingWrites(deadlines, () -> LIMIT, environment.ticker());
@@ -132,7 +132,7 @@ public final class WriteQueues {
         queues.computeIfPresent(key, (partition, queue) -> {
             while (batch.size() < maxBatch && !queue.isEmpty()) {
                 Write next = queue.poll();
-                // The caller was already told that this one failed, so do not write it.
+                // This write has already failed for its caller, so skip it.
                 if (!next.isDone()) {
                     batch.add(next);
                 }
@@ -197,7 +197,7 @@ public final class WriteQueues {
                 "the catalogue was not changed, or the outcome is unknown: " + failure.getMessage(), failure));
     }
 
-    /** Accepts no more calls, waits until the deadline for those under way, and fails the rest. */
+    /** Accepts no more calls, waits until the deadline for calls in flight, and fails the rest. */
     public void close(Deadline deadline) {
         pendingWrites.close(deadline, writers);
     }

@@ -9,8 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts writes in order, and keeps a limited number of them under way. The others wait without a time limit of their
- * own: each starts when an earlier one ends, or fails together with one that the store did not answer. Thread-safe.
+ * Starts writes in order, and limits how many are in flight. Queued writes have no time limit of their own: each starts when an earlier write ends, or fails together with a write that the store did not answer. Thread-safe.
  */
 public final class WriteWindow {
 
@@ -26,7 +25,7 @@ public final class WriteWindow {
 
     private record Waiting(Supplier<CompletableFuture<Void>> write, CompletableFuture<Void> outcome) {}
 
-    /** Creates a window that keeps at most so many writes under way. */
+    /** Creates a window that keeps at most so many writes in flight. */
     public WriteWindow(int size) {
         this.size = size;
     }

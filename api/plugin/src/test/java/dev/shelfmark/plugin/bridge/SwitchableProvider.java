@@ -164,9 +164,9 @@ public final class SwitchableProvider implements StoreProvider {
         }
 
         @Override
-        public void putBrokerRecord(String clusterId, BrokerRecord coordination) {
+        public void putBrokerRecord(String clusterId, BrokerRecord brokerRecord) {
             ensureUp();
-            store.putBrokerRecord(clusterId, coordination);
+            store.putBrokerRecord(clusterId, brokerRecord);
         }
 
         @Override

@@ -5,7 +5,7 @@ import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 
 /**
- * What a listing tells of a partition. Not every store keeps the highest offsets with it; for the whole head, call
+ * A partition's row in a listing. Not every store keeps the highest offsets with it; for the whole head, call
  * {@link CatalogueListing#head}. For the fields, see {@link PartitionHead}.
  *
  * @param key the partition

@@ -96,7 +96,7 @@ public interface StoreAdministration extends AutoCloseable {
      * Removes everything of a cluster, its record last. Not atomic: the caller first sets a state in which no broker
      * answers. A later call completes one that was interrupted.
      *
-     * @param deleted is told now and then how many partitions this call has removed
+     * @param deleted periodically receives the number of partitions that this call has removed
      */
     void deleteCluster(String clusterId, LongConsumer deleted);
 
@@ -108,7 +108,7 @@ public interface StoreAdministration extends AutoCloseable {
     void discardUnreadable(PartitionKey key);
 
     /**
-     * Makes a cluster's {@link #coordination} readable: empties each status, registration and fence that cannot be understood,
+     * Makes a cluster's {@link #coordination} readable: empties each status, registration and repair lock that cannot be understood,
      * and keeps all else. Not atomic, but idempotent. They may have held closures and quarantines, so the caller first sets
      * a state in which no broker answers, and ends it only with a new id for a catalogue that is proved complete. The
      * default is for a store that can read all that it holds.
@@ -135,8 +135,7 @@ public interface StoreAdministration extends AutoCloseable {
     boolean replaceCatalogueId(String clusterId, Optional<String> current, String next, Set<String> replaces);
 
     /**
-     * Replaces the fence of a catalogue if the current one has the preceding revision. It ends, with its revision kept,
-     * when the catalogue gets another id.
+     * Replaces a catalogue's repair lock if the current lock has the preceding revision. The lock is released, and keeps its revision, when the catalogue gets another id.
      *
      * @return false if the current revision is another, or the catalogue has no id; nothing is changed then
      */

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  *     alive; no clock is needed
  * @param mode how the broker uses the catalogue
  * @param version the plugin's version
- * @param acknowledged the cluster's state on which the broker acts, with no write of an earlier revision under way;
+ * @param acknowledged the cluster's state that the broker follows, with no write of an earlier revision under way;
  *     null before the first acknowledgement
  * @param acknowledgedRevision the revision of the cluster's record that belongs to {@code acknowledged}, or 0
- * @param lease how long the broker may act on the cluster's record after it last read it
+ * @param lease how long the broker may rely on the cluster's record after it last read it
  * @param at when the heartbeat was written, by the store's clock
  * @param waitingFor what keeps the broker from acknowledging a later revision, for display; may be empty
  * @param topicManager whether Kafka's own metadata manager runs on the broker, or could start

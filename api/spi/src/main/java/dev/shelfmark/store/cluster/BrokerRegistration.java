@@ -4,8 +4,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process that works as a broker. Whoever wants to know whether it is still running writes a question, which the
- * process removes when it next reads it. No clock is needed.
+ * The process that is registered under a broker id. To find out whether it is still running, another process writes a question, which the registered process removes at its next poll. No clock is needed.
  *
  * @param state whether there is such a process
  * @param process names the process and its host; empty unless the state is {@link State#RUNNING}
@@ -23,15 +22,15 @@ public record BrokerRegistration(
     /** The broker has never used the catalogue, or was removed permanently. */
     public static final BrokerRegistration NONE = new BrokerRegistration(State.NONE, "", "", "", null);
 
-    /** Whether a process works as the broker. Stores keep the names. */
+    /** Whether a process is registered under the broker id. Stores keep the names. */
     public enum State {
-        /** None ever has, or the broker was removed permanently. */
+        /** No process has ever registered, or the broker was removed permanently. */
         NONE,
 
-        /** One has begun to, and has not said that it stopped. It may have been killed. */
+        /** A process has registered, and has not recorded a shutdown. It may have been killed. */
         RUNNING,
 
-        /** The last one has shut down, or has been silent for minutes. */
+        /** The last process has shut down, or has been silent for minutes. */
         STOPPED
     }
 

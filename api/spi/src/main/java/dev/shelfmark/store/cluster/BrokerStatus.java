@@ -4,9 +4,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a broker tells the other brokers and the command.
+ * The status that a broker publishes to the other brokers and the command.
  *
- * @param catalogueId the catalogue that it is about. Once the catalogue has another id, it says nothing
+ * @param catalogueId the catalogue that the status applies to. The status is ignored once the catalogue has another id
  * @param beat rises at least once a minute while the broker works
  * @param closure why the broker has closed the whole cluster, or null. It lasts until the catalogue has another id
  * @param quarantine the partitions that the broker refuses
@@ -17,12 +17,12 @@ public record BrokerStatus(
     /** The status of a broker that has written none. */
     public static final BrokerStatus NONE = of("");
 
-    /** Returns a status that says nothing about a catalogue. */
+    /** Returns an empty status for a catalogue. */
     public static BrokerStatus of(String catalogueId) {
         return new BrokerStatus(catalogueId, 0, null, QuarantineNotice.NONE);
     }
 
-    /** Returns what this status says about a catalogue: nothing, if it is about another one. */
+    /** Returns this status if it applies to the given catalogue, otherwise an empty status. */
     public BrokerStatus about(String id) {
         return id.equals(catalogueId) ? this : of(id);
     }

@@ -5,19 +5,19 @@ public enum CatalogueCondition {
     /** Nothing in particular. */
     ORDINARY,
 
-    /** It was registered as ready without an import, and its record has not changed since. */
+    /** The cluster was registered as ready without an import, and its record has not changed since. */
     REGISTERED_AS_NEW,
 
     /** A repair is under way, or has stopped half way. Only a finished repair ends this. */
     REPAIR_UNFINISHED,
 
-    /** A repair has made it agree with the remote storage, and its record has not changed since. */
+    /** A repair has reconciled the catalogue with the remote storage, and its record has not changed since. */
     RECONCILED,
 
-    /** It is the copy of a lost cluster's catalogue, and no broker has used it yet. */
+    /** The catalogue is a copy of a lost cluster's catalogue, and no broker has used it yet. */
     RESTORE_UNFINISHED,
 
-    /** Its cluster was lost, and another one has taken over the segments. */
+    /** The cluster was lost, and another cluster has taken over the segments. */
     REPLACED;
 
     /** Returns the condition after a change of the record that neither repairs nor restores anything. */

@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The identity of a cluster's catalogue and each broker's progress on it.
+ * The state through which a cluster's brokers and the command coordinate: the catalogue's identity, each broker's record, and the repair lock.
  *
  * @param catalogueId a random id in Kafka's textual form. A restored backup has the id of the original
  * @param replaces the ids of the catalogues that an operator has accepted this one as a replacement for
- * @param brokers each broker's progress, by broker id
+ * @param brokers each broker's record, by broker id
  * @param repairLock the partitions that are under repair
  * @param server the server that this was read from
  */
@@ -33,7 +33,7 @@ public record CoordinationState(
     }
 
     /**
-     * Returns the failure for a part of a cluster's progress that a store cannot understand.
+     * Returns the failure for a part of the coordination state that a store cannot understand.
      *
      * @param part names it in the store's terms, such as a table and a row
      */
@@ -44,7 +44,7 @@ public record CoordinationState(
                 cause);
     }
 
-    /** Returns a broker's progress. If it has no record, its counter is 0, and it has no status or registration. */
+    /** Returns a broker's record. An unknown broker has the counter 0, and no status or registration. */
     public BrokerRecord broker(int brokerId) {
         for (BrokerRecord broker : brokers) {
             if (broker.brokerId() == brokerId) {
@@ -54,12 +54,12 @@ public record CoordinationState(
         return new BrokerRecord(brokerId, 0, BrokerStatus.NONE);
     }
 
-    /** Returns what a broker says about this catalogue. What it has said about an earlier one is left out. */
+    /** Returns a broker's status for this catalogue. A status for an earlier catalogue is ignored. */
     public BrokerStatus statusOf(int brokerId) {
         return broker(brokerId).status().about(catalogueId);
     }
 
-    /** Returns what each broker says about this catalogue, by broker id. */
+    /** Returns each broker's status for this catalogue, by broker id. */
     public Map<Integer, BrokerStatus> statuses() {
         Map<Integer, BrokerStatus> statuses = new TreeMap<>();
         for (BrokerRecord broker : brokers) {
@@ -68,7 +68,7 @@ public record CoordinationState(
         return statuses;
     }
 
-    /** Returns this progress after a broker's record was replaced. */
+    /** Returns this state after a broker's record was replaced. */
     public CoordinationState with(BrokerRecord next) {
         List<BrokerRecord> all = new ArrayList<>(brokers);
         all.removeIf(broker -> broker.brokerId() == next.brokerId());

@@ -6,7 +6,7 @@ import java.util.List;
  * The partitions that one broker refuses.
  *
  * @param partitions at most {@link #MAX_NAMED} entries
- * @param omitted how many further entries there are. The broker names them as the first ones end
+ * @param omitted how many further entries there are. The broker names them as earlier quarantines end
  * @param acknowledgedLock the {@link RepairLock#revision} whose partitions the broker refuses too
  */
 public record QuarantineNotice(List<QuarantinedPartition> partitions, int omitted, long acknowledgedLock) {

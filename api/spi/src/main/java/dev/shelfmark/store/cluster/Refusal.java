@@ -6,8 +6,8 @@ import java.util.Set;
  * Why a broker does not use a catalogue at all.
  *
  * @param kind what is wrong
- * @param catalogueId the catalogue that it refuses
- * @param seenIds the catalogues that it has worked with before. It accepts a catalogue that replaces them
+ * @param catalogueId the catalogue that the broker refuses
+ * @param seenIds the catalogues that the broker has used before. The broker accepts a catalogue that replaces them
  * @param reason what was expected and what was found; for display only
  */
 public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String reason) {
@@ -27,7 +27,7 @@ public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String
         /** Only release 0.2 writes it: after a failover, too few brokers answer, or none remembers what was lost. */
         CANNOT_HEAL,
 
-        /** Another process works as this broker. */
+        /** Another process is running with this broker's id. */
         DUPLICATE_BROKER,
 
         /** The broker's disks are an older copy. */

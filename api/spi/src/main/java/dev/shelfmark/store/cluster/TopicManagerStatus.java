@@ -9,7 +9,7 @@ public enum TopicManagerStatus {
     NOT_REPORTED,
     /** The broker has not tried the topic since the cluster's record changed. */
     CHECKING,
-    /** The manager does not run, and nothing stands in its way. */
+    /** The manager is not running, but could start. */
     STARTABLE,
     /** The manager is started, and has not read all of the broker's partitions yet. */
     LOADING,
