@@ -269,7 +269,7 @@ final class DynamoDbWholeVersionsTest {
         return key;
     }
 
-    /** A store to which this item appears after its third request. */
+    /** Returns a store that sees this item only after its third request. */
     private CatalogueStore storePutting(Map<String, AttributeValue> item) {
         ScriptedAnswers answers = new ScriptedAnswers();
         answers.before(() ->

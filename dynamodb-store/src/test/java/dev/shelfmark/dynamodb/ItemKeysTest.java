@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Keys sort as the records do, and never meet. */
+/** Keys sort as the records do, and never collide. */
 final class ItemKeysTest {
 
     private static final long[] OFFSETS = {0, 1, 9, 10, 99, 1_000_000, 1L << 40, Long.MAX_VALUE - 1, Long.MAX_VALUE};

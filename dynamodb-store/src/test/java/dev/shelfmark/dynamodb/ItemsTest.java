@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
-/** Every item, there and back, and every way of being broken. */
+/** Every kind of item round-trips, and a damaged item is reported as corrupt. */
 final class ItemsTest {
 
     private static final String PARTITION = ItemKeys.partition(new PartitionKey("lkc-1 / Ünïcode", new UUID(0, 1), 7));

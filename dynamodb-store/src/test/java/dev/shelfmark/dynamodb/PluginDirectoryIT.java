@@ -46,7 +46,7 @@ final class PluginDirectoryIT {
 
     private HttpServer server;
 
-    /** Knows no item, as far as DynamoDB goes, and gives no credentials, as far as STS goes. */
+    /** Stands in for a DynamoDB without items, and for an STS that issues no credentials. */
     @BeforeAll
     void startServer() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -170,7 +170,7 @@ final class PluginDirectoryIT {
         }
     }
 
-    /** The class behind it is looked for by the thread's class loader, which on a broker knows nothing of the SDK. */
+    /** The SDK loads this class through the thread's class loader, which on a broker does not have the SDK. */
     @Test
     void findsWebIdentitiesInAClassLoaderOfItsOwn() throws IOException {
         try (ChildFirst loader = new ChildFirst(urls());

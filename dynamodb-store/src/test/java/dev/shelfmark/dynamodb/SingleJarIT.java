@@ -25,7 +25,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The plugin as one jar works alone, by Kafka's own plugin class loader and on a class path, and shares with the broker what it must. */
+/** The single jar works in Kafka's plugin class loader and on the broker's class path, and shares only Kafka and SLF4J with the broker. */
 @Timeout(120)
 final class SingleJarIT {
 
@@ -37,7 +37,7 @@ final class SingleJarIT {
         return Objects.requireNonNull(System.getProperty(name), "run by Maven only");
     }
 
-    /** What a broker has, as far as the plugin goes: Kafka and SLF4J. */
+    /** The classes that a broker provides to the plugin: Kafka and SLF4J. */
     private static final class BrokerClasses extends ClassLoader {
         BrokerClasses() {
             super("broker", ClassLoader.getPlatformClassLoader());

@@ -76,7 +76,7 @@ final class PluginDirectoryIT {
     @Test
     void worksInKafkasPluginClassLoader() throws Exception {
         try (URLClassLoader loader = new ChildFirstClassLoader(DIRECTORY + "/*", new SingleJarIT.BrokerClasses())) {
-            SingleJarIT.becomesReadyAndTellsItsVersion(loader, "directory");
+            SingleJarIT.becomesReadyAndReportsItsVersion(loader, "directory");
         }
     }
 }

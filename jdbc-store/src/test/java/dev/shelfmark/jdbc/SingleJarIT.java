@@ -24,7 +24,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The plugin as one jar works alone, by Kafka's own plugin class loader and on a class path, and shares with the broker what it must. */
+/** The single jar works in Kafka's plugin class loader and on the broker's class path, and shares only Kafka and SLF4J with the broker. */
 @Timeout(120)
 final class SingleJarIT {
 
@@ -36,7 +36,7 @@ final class SingleJarIT {
         return Objects.requireNonNull(System.getProperty(name), "run by Maven only");
     }
 
-    /** What a broker has, as far as the plugin goes: Kafka and SLF4J. */
+    /** The classes that a broker provides to the plugin: Kafka and SLF4J. */
     static final class BrokerClasses extends ClassLoader {
         BrokerClasses() {
             super("broker", ClassLoader.getPlatformClassLoader());
@@ -65,7 +65,7 @@ final class SingleJarIT {
     @Test
     void worksInKafkasPluginClassLoader() throws Exception {
         try (URLClassLoader loader = new ChildFirstClassLoader(JAR.toString(), new BrokerClasses())) {
-            becomesReadyAndTellsItsVersion(loader, "by-class-path-setting");
+            becomesReadyAndReportsItsVersion(loader, "by-class-path-setting");
         }
     }
 
@@ -73,11 +73,11 @@ final class SingleJarIT {
     void worksOnTheBrokersClassPath() throws Exception {
         URL[] jar = {JAR.toUri().toURL()};
         try (URLClassLoader loader = new URLClassLoader(jar, new BrokerClasses())) {
-            becomesReadyAndTellsItsVersion(loader, "on-class-path");
+            becomesReadyAndReportsItsVersion(loader, "on-class-path");
         }
     }
 
-    static void becomesReadyAndTellsItsVersion(ClassLoader loader, String cluster) throws Exception {
+    static void becomesReadyAndReportsItsVersion(ClassLoader loader, String cluster) throws Exception {
         TestDatabase database = TestServer.shared().database();
         database.execute("insert into shelfmark.cluster (cluster_id, state, revision, changed_at, changed_by, note)"
                 + " values ('" + cluster + "', 'ready', 1, now(), 'test', 'new')");

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Lists and lookups of many partitions that are led, over a store that tells many versions at once. */
+/** Lists and lookups of many led partitions, on a store that reads versions in batches. */
 class BatchedVersionCheckTest {
 
     private static final Duration LONG = Duration.ofHours(1);
@@ -52,37 +52,37 @@ class BatchedVersionCheckTest {
         return ids;
     }
 
-    private List<String> askedByListingAll() {
+    private List<String> requestsOfListingAll() {
         store.asked.clear();
         PARTITIONS.forEach(this::list);
         return List.copyOf(store.asked);
     }
 
-    /** Told again that it leads, a broker trusts nothing that it read before. */
-    private void leadAnew() {
+    /** After a re-election, a broker trusts nothing that it read before. */
+    private void reelect() {
         broker.onBecomeLeader(Set.copyOf(PARTITIONS));
     }
 
     @BeforeEach
     void fill() {
         PARTITIONS.forEach(key -> add(otherBroker, key, 1));
-        leadAnew();
-        assertThat(askedByListingAll()).containsOnly("All").hasSize(5);
-        assertThat(askedByListingAll()).isEmpty();
-        leadAnew();
+        reelect();
+        assertThat(requestsOfListingAll()).containsOnly("All").hasSize(5);
+        assertThat(requestsOfListingAll()).isEmpty();
+        reelect();
     }
 
     @Test
     void oneRequestConfirmsAllLedPartitions() {
-        assertThat(askedByListingAll()).containsExactly("versions of 5");
-        assertThat(askedByListingAll()).isEmpty();
+        assertThat(requestsOfListingAll()).containsExactly("versions of 5");
+        assertThat(requestsOfListingAll()).isEmpty();
     }
 
     @Test
     void onlyChangedPartitionsAreReloaded() {
         add(otherBroker, PARTITIONS.get(3), 2);
 
-        assertThat(askedByListingAll()).containsExactly("versions of 5", "ChangedSince", "All");
+        assertThat(requestsOfListingAll()).containsExactly("versions of 5", "ChangedSince", "All");
         assertThat(list(PARTITIONS.get(3))).containsExactly(id(1), id(2));
     }
 
@@ -90,7 +90,7 @@ class BatchedVersionCheckTest {
     void aCommitAfterTheBatchedCheckIsSeenAtTheNextCheck() {
         list(PARTITIONS.get(0));
         add(otherBroker, PARTITIONS.get(3), 2);
-        leadAnew();
+        reelect();
 
         assertThat(list(PARTITIONS.get(3))).containsExactly(id(1), id(2));
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A store that hangs until the test ends: whoever asks is told long before. */
+/** Every call ends in bounded time, although the store hangs until the test ends. */
 @Timeout(30)
 class BoundedWaitTest {
 

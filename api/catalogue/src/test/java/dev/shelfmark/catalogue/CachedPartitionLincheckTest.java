@@ -20,8 +20,7 @@ import org.jetbrains.lincheck.datastructures.StressOptions;
 import org.junit.jupiter.api.Test;
 
 /**
- * A partition in memory with several readers, writers and another broker's writes: whoever wants a check that begins now gets the version that the store
- * has at some moment of the call, as if there were no memory. Stressed rather than model-checked, as clocks decide.
+ * A cached partition with concurrent readers, local writes and another broker's writes. A read that allows no staleness gets a version that the store had during the call. A stress test, because model checking cannot control the clock.
  */
 public class CachedPartitionLincheckTest {
 
@@ -66,7 +65,7 @@ public class CachedPartitionLincheckTest {
         return commit(true);
     }
 
-    /** Another broker's. */
+    /** Another broker's write. */
     @Operation
     public long writeElsewhere() {
         return commit(false);
@@ -77,7 +76,7 @@ public class CachedPartitionLincheckTest {
         return cached.refresh(System.nanoTime(), LONG).head().version();
     }
 
-    /** What a check shared by many partitions does. */
+    /** A batched version check. */
     @Operation
     public void check() {
         long began = System.nanoTime();
@@ -90,7 +89,7 @@ public class CachedPartitionLincheckTest {
         cached.expire();
     }
 
-    /** One number, whatever is remembered of it. */
+    /** The sequential specification: a single version, without a cache. */
     public static class Register {
 
         private long version;

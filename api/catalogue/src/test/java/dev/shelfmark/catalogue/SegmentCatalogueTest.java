@@ -57,7 +57,7 @@ class SegmentCatalogueTest {
     private static final CatalogueSettings PATIENT =
             new CatalogueSettings(1_000_000, LONG, Duration.ZERO, LONG, Duration.ofSeconds(10));
 
-    /** Asks the store before each answer, as long as it is there. */
+    /** Checks the store before each answer, while the store is up. */
     private static final CatalogueSettings STRICT =
             new CatalogueSettings(1_000, Duration.ZERO, Duration.ZERO, LONG, Duration.ofSeconds(10));
 
@@ -70,7 +70,7 @@ class SegmentCatalogueTest {
         return new SegmentCatalogue(store, settings, CatalogueListener.NONE, Runnable::run);
     }
 
-    /** One that leads the partition and has read it. */
+    /** Returns a strict catalogue that leads the partition and has loaded it. */
     private SegmentCatalogue strict() {
         SegmentCatalogue strict = catalogue(store, STRICT);
         strict.onBecomeLeader(Set.of(PARTITION));
@@ -92,8 +92,8 @@ class SegmentCatalogueTest {
         return ids;
     }
 
-    /** What the store is asked for while something runs. */
-    private List<String> askedBy(Runnable action) {
+    /** Returns the requests that the store receives during an action. */
+    private List<String> requestsDuring(Runnable action) {
         store.asked.clear();
         action.run();
         return List.copyOf(store.asked);
@@ -110,9 +110,9 @@ class SegmentCatalogueTest {
 
         @Test
         void isLoadedOnceAndThenServedFromTheCache() {
-            assertThat(askedBy(() -> list(broker))).containsExactly("All");
+            assertThat(requestsDuring(() -> list(broker))).containsExactly("All");
 
-            assertThat(askedBy(() -> {
+            assertThat(requestsDuring(() -> {
                         for (int i = 0; i < 100; i++) {
                             assertThat(lookup(broker, 0, 5)).contains(id(1));
                             assertThat(lookup(broker, 0, 15)).isEmpty();
@@ -129,9 +129,9 @@ class SegmentCatalogueTest {
 
         @Test
         void servesItsFirstLookupWithoutWaitingForTheFullLoad() {
-            assertThat(askedBy(() -> assertThat(lookup(broker, 0, 5)).contains(id(1))))
+            assertThat(requestsDuring(() -> assertThat(lookup(broker, 0, 5)).contains(id(1))))
                     .containsExactly("Holding", "All");
-            assertThat(askedBy(() -> lookup(broker, 0, 5))).isEmpty();
+            assertThat(requestsDuring(() -> lookup(broker, 0, 5))).isEmpty();
         }
 
         @Test
@@ -140,7 +140,7 @@ class SegmentCatalogueTest {
                     catalogue(store, new CatalogueSettings(1, LONG, Duration.ZERO, LONG, Duration.ofSeconds(10)));
             small.onBecomeLeader(Set.of(PARTITION));
             for (int i = 0; i < 2; i++) {
-                assertThat(askedBy(() -> assertThat(lookup(small, 0, 5)).contains(id(1))))
+                assertThat(requestsDuring(() -> assertThat(lookup(small, 0, 5)).contains(id(1))))
                         .containsExactly("Holding");
             }
         }
@@ -161,7 +161,7 @@ class SegmentCatalogueTest {
             PartitionKey other = new PartitionKey("cluster-a", new UUID(1, 2), 4);
             hurried.onBecomeLeader(Set.of(PARTITION, other));
             for (int i = 0; i < 2; i++) {
-                assertThat(askedBy(() -> assertThat(hurried.lookup(PARTITION, 0, 5, SegmentRecord::segmentId))
+                assertThat(requestsDuring(() -> assertThat(hurried.lookup(PARTITION, 0, 5, SegmentRecord::segmentId))
                                 .contains(id(1))))
                         .containsExactly("Holding");
             }
@@ -173,7 +173,7 @@ class SegmentCatalogueTest {
 
             ends.set(true);
             hurried.invalidateCache();
-            assertThat(askedBy(() -> lookup(hurried, 0, 5))).containsExactly("Holding", "All");
+            assertThat(requestsDuring(() -> lookup(hurried, 0, 5))).containsExactly("Holding", "All");
         }
 
         @Test
@@ -196,8 +196,8 @@ class SegmentCatalogueTest {
         void showsItsOwnWritesWithoutReadingTheStore() {
             list(broker);
 
-            assertThat(askedBy(() -> write(broker, finish(2)))).containsExactly("commit of 1");
-            assertThat(askedBy(() -> {
+            assertThat(requestsDuring(() -> write(broker, finish(2)))).containsExactly("commit of 1");
+            assertThat(requestsDuring(() -> {
                         assertThat(lookup(broker, 0, 15)).contains(id(2));
                         assertThat(broker.highestOffset(PARTITION, 0)).contains(19L);
                     }))
@@ -211,7 +211,7 @@ class SegmentCatalogueTest {
             write(otherBroker, finish(2));
             write(otherBroker, to(1, SegmentState.DELETE_SEGMENT_STARTED), to(1, SegmentState.DELETE_SEGMENT_FINISHED));
 
-            assertThat(askedBy(() -> assertThat(list(strict)).containsExactly(id(2))))
+            assertThat(requestsDuring(() -> assertThat(list(strict)).containsExactly(id(2))))
                     .containsExactly("ChangedSince", "All");
             assertThat(lookup(strict, 0, 5)).isEmpty();
             assertThat(lookup(strict, 0, 15)).contains(id(2));
@@ -243,7 +243,7 @@ class SegmentCatalogueTest {
             SegmentCatalogue strict = strict();
             store.afterCommit = () -> assertThat(lookup(strict, 0, 15)).contains(id(2));
 
-            assertThat(askedBy(() -> write(strict, finish(2)))).containsExactly("commit of 1", "ChangedSince");
+            assertThat(requestsDuring(() -> write(strict, finish(2)))).containsExactly("commit of 1", "ChangedSince");
         }
 
         @Test
@@ -253,7 +253,7 @@ class SegmentCatalogueTest {
 
             broker.onBecomeLeader(Set.of(PARTITION));
 
-            assertThat(askedBy(() -> assertThat(lookup(broker, 0, 15)).contains(id(2))))
+            assertThat(requestsDuring(() -> assertThat(lookup(broker, 0, 15)).contains(id(2))))
                     .containsExactly("ChangedSince", "All");
         }
 
@@ -266,7 +266,7 @@ class SegmentCatalogueTest {
 
             broker.onBecomeLeader(Set.of(PARTITION));
 
-            assertThat(askedBy(() -> assertThat(list(broker)).containsExactly(id(2))))
+            assertThat(requestsDuring(() -> assertThat(list(broker)).containsExactly(id(2))))
                     .containsExactly("ChangedSince", "All");
         }
 
@@ -283,7 +283,7 @@ class SegmentCatalogueTest {
             assertUnanswered(broker);
             store.beforeNextSegment = () -> {};
 
-            // As many are gone as were not read: to count them tells nothing.
+            // As many segments are purged as the load missed, so the count alone would match.
             forget(forgetful, 1);
 
             assertThat(list(broker)).containsExactly(id(2));
@@ -386,7 +386,7 @@ class SegmentCatalogueTest {
             assertThat(reader.get(10, TimeUnit.SECONDS)).isOne();
         }
 
-        /** As in a network that swallows everything: the first to find out spares the others the wait. */
+        /** As when the network drops all packets: the first timeout spares later readers the wait. */
         @Test
         void isServedFromTheCacheWithoutWaitingOnceAnotherReadHasTimedOut() throws Exception {
             PartitionKey other = new PartitionKey(PARTITION.clusterId(), PARTITION.topicId(), 99);
@@ -411,7 +411,7 @@ class SegmentCatalogueTest {
             assertThat(reader.get(10, TimeUnit.SECONDS)).isOne();
         }
 
-        /** A broker that looks each time, with both partitions in memory. */
+        /** A broker that checks the store for each read, with both partitions cached. */
         private SegmentCatalogue bothHeld(WatchedStore half, PartitionKey other) {
             return bothHeld(half, other, Runnable::run);
         }
@@ -441,13 +441,13 @@ class SegmentCatalogueTest {
             assertThat(list(fresh)).containsExactly(id(1), id(2));
             write(otherBroker, add(3, 20, 29));
 
-            CompletableFuture<Throwable> told = new CompletableFuture<>();
+            CompletableFuture<Throwable> failure = new CompletableFuture<>();
             Thread cancelled = new Thread(() -> {
                 Thread.currentThread().interrupt();
-                told.complete(catchThrowable(() -> fresh.list(other, SegmentRecord::segmentId)));
+                failure.complete(catchThrowable(() -> fresh.list(other, SegmentRecord::segmentId)));
             });
             cancelled.start();
-            assertThat(told.get(10, TimeUnit.SECONDS)).isInstanceOf(StoreException.class);
+            assertThat(failure.get(10, TimeUnit.SECONDS)).isInstanceOf(StoreException.class);
 
             assertThat(list(fresh)).containsExactly(id(1), id(2), id(3));
         }
@@ -515,7 +515,7 @@ class SegmentCatalogueTest {
                     if (decided[0]) {
                         loads.add(CompletableFuture.supplyAsync(() -> list(broker)));
                         await(half);
-                        // The commit that was lost on its way: it arrives, as it was sent.
+                        // The delayed commit now reaches the store.
                         write(otherBroker, finish(2));
                     }
                     decided[0] = true;
@@ -557,7 +557,7 @@ class SegmentCatalogueTest {
             assertThat(lookup(broker, 0, 5)).contains(id(1));
         }
 
-        /** Stands for a moment without memory while an index is made: whoever looks at the epochs meanwhile fails. */
+        /** Simulates an OutOfMemoryError while an index is built: every access to the epochs fails meanwhile. */
         private void failsBecauseOf(LeaderEpochs epochs, Runnable action) throws ReflectiveOperationException {
             Field field = LeaderEpochs.class.getDeclaredField("epochs");
             field.setAccessible(true);
@@ -613,10 +613,10 @@ class SegmentCatalogueTest {
                     to(2, SegmentState.DELETE_SEGMENT_FINISHED));
             list(broker);
 
-            assertThat(askedBy(() ->
+            assertThat(requestsDuring(() ->
                             assertThat(write(broker, add(7, 70, 79))).containsExactly(new WriteOutcome.Done(true))))
                     .containsExactly("commit of 1");
-            assertThat(askedBy(() -> assertThat(write(broker, add(2, 10, 19)))
+            assertThat(requestsDuring(() -> assertThat(write(broker, add(2, 10, 19)))
                             .doesNotHaveAnyElementsOfTypes(WriteOutcome.Done.class)))
                     .containsExactly("commit of 1", "ById of 1");
             assertThat(list(broker)).containsExactly(id(1), id(7));
@@ -630,7 +630,7 @@ class SegmentCatalogueTest {
         void isServedFromTheStoreWithoutAFullLoad() {
             write(otherBroker, add(1, 0, 9), finish(1));
 
-            assertThat(askedBy(() -> {
+            assertThat(requestsDuring(() -> {
                         assertThat(lookup(broker, 0, 5)).contains(id(1));
                         assertThat(broker.highestOffset(PARTITION, 0)).contains(9L);
                         assertThat(broker.nextWithTxnIndex(PARTITION, 0, 0, SegmentRecord::segmentId))
@@ -660,7 +660,7 @@ class SegmentCatalogueTest {
             assertThatThrownBy(() -> broker.nextWithTxnIndex(PARTITION, 0, 10, SegmentRecord::segmentId))
                     .as("the lost segment may abort a transaction")
                     .isInstanceOf(StoreException.Corrupt.class);
-            assertThat(askedBy(() -> assertThat(lookup(broker, 0, 30)).isEmpty()))
+            assertThat(requestsDuring(() -> assertThat(lookup(broker, 0, 30)).isEmpty()))
                     .containsExactly("Holding");
         }
 
@@ -671,7 +671,7 @@ class SegmentCatalogueTest {
 
             write(otherBroker, add(2, 10, 19), finish(2));
 
-            assertThat(askedBy(() -> assertThat(lookup(broker, 0, 15)).contains(id(2))))
+            assertThat(requestsDuring(() -> assertThat(lookup(broker, 0, 15)).contains(id(2))))
                     .containsExactly("ChangedSince", "All");
         }
 
@@ -696,8 +696,9 @@ class SegmentCatalogueTest {
             }
             write(broker, events.toArray(new MetadataEvent[0]));
 
-            assertThat(askedBy(() -> assertThat(broker.nextWithTxnIndex(PARTITION, 1, 0, SegmentRecord::segmentId))
-                            .contains(id(299))))
+            assertThat(requestsDuring(
+                            () -> assertThat(broker.nextWithTxnIndex(PARTITION, 1, 0, SegmentRecord::segmentId))
+                                    .contains(id(299))))
                     .hasSize(5)
                     .containsOnly("WithTxnIndex");
             assertThat(broker.nextWithTxnIndex(PARTITION, 2, 0, SegmentRecord::segmentId))
@@ -714,7 +715,7 @@ class SegmentCatalogueTest {
             }
             write(broker, events.toArray(new MetadataEvent[0]));
 
-            assertThat(askedBy(() -> {
+            assertThat(requestsDuring(() -> {
                         assertThat(broker.nextWithTxnIndex(PARTITION, 0, 95, SegmentRecord::segmentId))
                                 .contains(id(9));
                         assertThat(broker.nextWithTxnIndex(PARTITION, 0, 100, SegmentRecord::segmentId))
@@ -822,7 +823,7 @@ class SegmentCatalogueTest {
                 events.add(finish(i));
             }
 
-            assertThat(askedBy(() -> write(broker, events.toArray(new MetadataEvent[0]))))
+            assertThat(requestsDuring(() -> write(broker, events.toArray(new MetadataEvent[0]))))
                     .containsExactly(
                             "ById of 0", "commit of 50", "ById of 0", "commit of 50", "ById of 0", "commit of 50");
             assertThat(lookup(broker, 0, 5)).contains(id(149));
@@ -832,7 +833,7 @@ class SegmentCatalogueTest {
         void readsANewSegmentsRecordOnlyAfterAConflict() {
             write(otherBroker, add(1, 0, 9), finish(1));
 
-            assertThat(askedBy(() -> assertThat(write(broker, add(1, 0, 9), add(2, 10, 19)))
+            assertThat(requestsDuring(() -> assertThat(write(broker, add(1, 0, 9), add(2, 10, 19)))
                             .satisfiesExactly(
                                     outcome -> assertThat(outcome).isInstanceOf(WriteOutcome.Refused.class),
                                     outcome -> assertThat(outcome).isEqualTo(new WriteOutcome.Done(true)))))
@@ -858,7 +859,7 @@ class SegmentCatalogueTest {
         void readsOnlyTheSegmentsThatItUpdates() {
             write(otherBroker, add(1, 0, 9));
 
-            assertThat(askedBy(() -> assertThat(write(broker, add(2, 10, 19), finish(1), finish(2)))
+            assertThat(requestsDuring(() -> assertThat(write(broker, add(2, 10, 19), finish(1), finish(2)))
                             .containsOnly(new WriteOutcome.Done(true))))
                     .containsExactly("ById of 1", "commit of 2");
         }

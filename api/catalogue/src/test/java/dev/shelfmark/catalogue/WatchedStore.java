@@ -33,7 +33,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** The reference store, which writes down what it is asked for and fails on demand. */
+/** The reference store, which records its requests and fails on demand. */
 class WatchedStore implements CatalogueStore {
 
     /** What happens to a commit. */
@@ -69,7 +69,7 @@ class WatchedStore implements CatalogueStore {
         return new InMemoryCatalogueStore.Database(Clock.systemUTC());
     }
 
-    /** One that tells many versions at once. */
+    /** A store that also reads versions in batches. */
     static final class OfVersions extends WatchedStore implements BatchVersionReader {
         OfVersions(InMemoryCatalogueStore.Database database, Duration retention) {
             super(database, retention);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Many write the highest number for "never": what cannot be counted in nanoseconds is refused at start-up, not with every call. */
+/** Operators often write the largest long for "never". A duration that overflows in nanoseconds is refused at start-up, instead of failing every call. */
 class DurationSettingsTest {
 
     @AutoClose

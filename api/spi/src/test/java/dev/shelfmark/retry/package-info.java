@@ -1,4 +1,4 @@
-/** Waiting, without any waiting. */
+/** Tests of the pauses between attempts. */
 @NullMarked
 package dev.shelfmark.retry;
 

@@ -8,7 +8,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What names a partition, and the order of ids. */
+/** The equality of partition keys, and the order of ids. */
 final class KeysTest {
 
     private static final UUID TOPIC = new UUID(1, 2);

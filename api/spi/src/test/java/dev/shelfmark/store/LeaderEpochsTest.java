@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Where an epoch ends: the one statement of the rule. */
+/** Where a leader epoch ends within a segment. */
 final class LeaderEpochsTest {
 
     private static final long SEGMENT_END = 99;
@@ -40,7 +40,7 @@ final class LeaderEpochsTest {
         assertThat(epochs.holds(epochs.position(3), 50, SEGMENT_END)).isFalse();
     }
 
-    /** As Kafka answers from its topic; only what is said to be held is cut off. */
+    /** Follows Kafka's own manager, which does not clamp an epoch's end. */
     @Test
     void onlyHeldEndOffsetIsClampedToTheSegmentsEnd() {
         LeaderEpochs epochs = LeaderEpochs.of(new int[] {1, 2}, new long[] {0, 200});

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The heap in which a short history is brought in and verified is enough for a long one, most of whose segments were deleted. {@code
+ * The heap in which a short history is imported and verified is enough for a long one, most of whose segments were deleted. {@code
  * -Dcompat.import.deleted=3000000} makes it longer; the heap stays the same.
  */
 @Tag("long")
@@ -39,15 +39,15 @@ final class ImportHeapTest {
     void theHeapDoesNotGrowWithTheHistory() throws Exception {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
-                        // The broker itself keeps out of it.
+                        // The broker's own manager does not read the topic.
                         .brokerConfig("remote.log.storage.system.enable", "false")
                         .start();
                 TopicFiller topic = filler(cluster)) {
             topic.fill(new Layout("short", 1, 0, LIVE));
-            bringIn(command(catalogue, cluster, "short"), LIVE);
+            runImport(command(catalogue, cluster, "short"), LIVE);
 
             topic.fill(new Layout("long", 1, DELETED, LIVE));
-            bringIn(command(catalogue, cluster, "long"), 2 * LIVE);
+            runImport(command(catalogue, cluster, "long"), 2 * LIVE);
         }
     }
 
@@ -61,7 +61,7 @@ final class ImportHeapTest {
         return ShelfmarkCommand.in(directory.resolve(name), catalogue.ownerSettings(name), cluster.bootstrapServers());
     }
 
-    private static void bringIn(ShelfmarkCommand command, int live) {
+    private static void runImport(ShelfmarkCommand command, int live) {
         ShelfmarkCommand.Result result = command.withJavaOptions(HEAP + " -XX:+ExitOnOutOfMemoryError")
                 .start("migrate", "--import-only")
                 .await(Duration.ofMinutes(8));

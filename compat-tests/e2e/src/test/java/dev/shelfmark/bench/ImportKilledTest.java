@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An import that is killed half-way, within the transaction of a window, ends with the rows of one that was not. */
+/** An import that is killed half-way, within the transaction of a window, ends with the same rows as an uninterrupted import. */
 @Tag("long")
 @Timeout(600)
 final class ImportKilledTest {
@@ -108,7 +108,7 @@ final class ImportKilledTest {
             }
             statement.execute("select pg_terminate_backend(pid)" + waiting);
         }
-        // As if its term were over.
+        // Expire the claim.
         server.execute("parts", "delete from shelfmark.import_claim");
     }
 }

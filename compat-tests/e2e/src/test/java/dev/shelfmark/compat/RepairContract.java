@@ -154,7 +154,7 @@ abstract class RepairContract extends StoreContract {
     }
 
     /** A partition without its head, and with a segment that has no row. */
-    private void beheaded() throws IOException {
+    private void partitionWithoutHead() throws IOException {
         row(upload(segment(0)));
         upload(segment(100));
         row(upload(segment(200)));
@@ -164,7 +164,7 @@ abstract class RepairContract extends StoreContract {
 
     @Test
     void aLostHeadIsRebuiltWhereverTheRunIsKilled() throws IOException {
-        beheaded();
+        partitionWithoutHead();
         AtomicInteger commits = new AtomicInteger();
         afterCommit = commits::incrementAndGet;
         repair(0);
@@ -172,7 +172,7 @@ abstract class RepairContract extends StoreContract {
 
         for (int kill = commits.get(); kill > 0; kill--) {
             newWorld(directory);
-            beheaded();
+            partitionWithoutHead();
             AtomicInteger left = new AtomicInteger(kill);
             afterCommit = () -> {
                 if (left.decrementAndGet() == 0) {
@@ -188,7 +188,7 @@ abstract class RepairContract extends StoreContract {
 
     @Test
     void thePreviewDoesNotCallALostHeadALossOfRecords() throws IOException {
-        beheaded();
+        partitionWithoutHead();
 
         assertThat(run(
                         0,
@@ -255,7 +255,7 @@ abstract class RepairContract extends StoreContract {
 
     @Test
     void lostResponsesAreReadBackAndLargePartitionsTakeSeveralCommits() throws IOException {
-        beheaded();
+        partitionWithoutHead();
         int segments = store().maxSegmentsPerCommit() + 3;
         for (int i = 3; i < segments; i++) {
             upload(segment(100L * i));

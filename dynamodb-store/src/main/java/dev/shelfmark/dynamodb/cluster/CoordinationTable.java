@@ -145,8 +145,9 @@ public final class CoordinationTable {
      * @return false if it has another id
      */
     public boolean putId(String clusterId, @Nullable String current, String id, Set<String> replaces) {
-        Item item =
-                Item.of(ItemKeys.coordination(clusterId), CATALOGUE).with(ID, id).with(REPLACES, TextualId.join(replaces));
+        Item item = Item.of(ItemKeys.coordination(clusterId), CATALOGUE)
+                .with(ID, id)
+                .with(REPLACES, TextualId.join(replaces));
         Write write = current == null
                 ? Write.put(item).ifAbsent()
                 : Write.update(item.with(ItemKeys.LOCK_PARTITIONS, List.of())).onlyIf("#id = ?", current);

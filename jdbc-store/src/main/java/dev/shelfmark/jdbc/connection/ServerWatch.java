@@ -75,7 +75,8 @@ public final class ServerWatch {
             }
             if (isIdentifiable()) {
                 LOG.info(
-                        "Cannot identify the PostgreSQL server ({}). A failover is detected only if it" + " loses commits; see docs/postgresql.md#failover",
+                        "Cannot identify the PostgreSQL server ({}). A failover is detected only if it"
+                                + " loses commits; see docs/postgresql.md#failover",
                         e.getMessage());
             }
             switchTo(DatabaseServer.UNKNOWN);
@@ -99,8 +100,7 @@ public final class ServerWatch {
     void requireUnchanged(long changesAtStart) {
         if (changes != changesAtStart) {
             throw new StoreException.Unavailable(
-                    "the PostgreSQL server has changed, as after a failover; this request changed nothing",
-                    null);
+                    "the PostgreSQL server has changed, as after a failover; this request changed nothing", null);
         }
     }
 

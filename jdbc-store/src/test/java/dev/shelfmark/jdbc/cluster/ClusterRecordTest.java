@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The clusters' records: revised in order, dated alike in every time zone, never guessed at. */
+/** Cluster records on PostgreSQL: revisions, timestamps and unknown states. */
 final class ClusterRecordTest {
 
     private final TestDatabase database = TestServer.shared().database();

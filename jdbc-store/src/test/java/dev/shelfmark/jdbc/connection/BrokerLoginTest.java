@@ -17,7 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a broker says about a login that is not the right one. */
+/** A broker's messages about a wrong password or role. */
 final class BrokerLoginTest {
 
     private final TestDatabase database = TestServer.shared().database();

@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Getting a connection, not getting one, and giving it up. */
+/** Opening and closing connections, and the errors when connecting fails. */
 @Timeout(180)
 final class ConnectingTest {
 
@@ -45,7 +45,7 @@ final class ConnectingTest {
 
     private final TestDatabase database = TestServer.shared().database();
 
-    private static String everythingSaid(Throwable failure) {
+    private static String allMessages(Throwable failure) {
         StringWriter text = new StringWriter();
         failure.printStackTrace(new PrintWriter(text));
         return text.toString();
@@ -201,7 +201,7 @@ final class ConnectingTest {
                     .hasMessageContaining("password authentication failed")
                     .hasMessageContaining("28P01")
                     .hasMessageContaining("correct jdbc.user or its password");
-            assertThat(everythingSaid(failure)).doesNotContain(SECRET);
+            assertThat(allMessages(failure)).doesNotContain(SECRET);
         }
     }
 
@@ -215,7 +215,7 @@ final class ConnectingTest {
         }
     }
 
-    private static String nobodysUrl() throws IOException {
+    private static String unreachableUrl() throws IOException {
         try (ServerSocket socket = new ServerSocket(0)) {
             return "jdbc:postgresql://localhost:" + socket.getLocalPort() + "/none";
         }
@@ -223,7 +223,7 @@ final class ConnectingTest {
 
     @Test
     void anUnreachableServerIsUnavailableForAdministration() throws IOException {
-        try (StoreAdministration administration = database.administration(JdbcStoreConfig.URL, nobodysUrl())) {
+        try (StoreAdministration administration = database.administration(JdbcStoreConfig.URL, unreachableUrl())) {
             assertThatThrownBy(administration::migrate)
                     .isInstanceOf(StoreException.Unavailable.class)
                     .hasMessageStartingWith("cannot connect to PostgreSQL at localhost:")
@@ -249,7 +249,7 @@ final class ConnectingTest {
     @Test
     void anUnreachableServerIsUnavailableForReadsAndCommits() throws IOException {
         try (CatalogueStore store =
-                database.store(JdbcStoreConfig.URL, nobodysUrl(), JdbcStoreConfig.POOL_WAIT, "500")) {
+                database.store(JdbcStoreConfig.URL, unreachableUrl(), JdbcStoreConfig.POOL_WAIT, "500")) {
             assertThat(refusal(store))
                     .isInstanceOf(StoreException.Unavailable.class)
                     .hasMessageContaining("refused")
@@ -289,7 +289,7 @@ final class ConnectingTest {
         }
     }
 
-    /** Without a certificate that proves the server, it may be anybody's. */
+    /** Without a verified certificate, the server may be an impostor. */
     @Test
     void anUnverifiedServerGetsNoClearTextPassword() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {

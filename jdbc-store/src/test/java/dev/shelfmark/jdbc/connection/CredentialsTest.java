@@ -58,7 +58,7 @@ final class CredentialsTest {
         }
     }
 
-    /** A connection that was cut fails once where it was used just now. */
+    /** A terminated connection fails once if it was used recently. */
     private static boolean catchUntilConnected(CatalogueStore store) {
         try {
             store.verify();

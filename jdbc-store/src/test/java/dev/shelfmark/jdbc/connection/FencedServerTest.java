@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/** A primary that is kept from changes while another one takes its place, as switchovers do it; connections to it stay open. */
+/** A switchover: the old primary becomes read-only and keeps its connections, while a new primary takes over. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class FencedServerTest {
@@ -50,7 +50,7 @@ final class FencedServerTest {
         after.close();
     }
 
-    /** What both have. */
+    /** Data that both servers have. */
     @BeforeEach
     void aPartition() throws SQLException {
         fence(old, "off");
@@ -72,7 +72,7 @@ final class FencedServerTest {
         await().until(() -> database.query("show default_transaction_read_only").equals(List.of(value)));
     }
 
-    /** The old one takes no changes any more, and someone else has gone on with the new one. */
+    /** Makes the old primary read-only, and commits on the new primary as another broker. */
     private void switchOver() throws SQLException {
         fence(old, "on");
         try (CatalogueStore elsewhere = young.store()) {
@@ -105,7 +105,7 @@ final class FencedServerTest {
         }
     }
 
-    /** Before, a server does not report that it became read-only; docs/postgresql.md says what to do there. */
+    /** Before PostgreSQL 14, a server does not report that it became read-only; docs/postgresql.md says what to do there. */
     private void assumePostgres14() {
         assumeThat(Integer.parseInt(old.query("show server_version_num").get(0)))
                 .isGreaterThanOrEqualTo(140_000);

@@ -82,7 +82,7 @@ final class JdbcStoreConfigTest {
                 .doesNotContain("hunter2");
     }
 
-    /** The driver takes no notice of them: of encryption that is asked for by a wrong name, nothing is heard or seen. */
+    /** The driver silently ignores unknown parameters, so a misspelt TLS parameter would mean no encryption. */
     @ParameterizedTest
     @CsvSource({
         "sslMode=verify-full, did you mean sslmode?",
@@ -92,11 +92,11 @@ final class JdbcStoreConfigTest {
         "Password=hunter2, did you mean password?",
         "target_server_type=any, did you mean targetServerType?"
     })
-    void aParameterThatTheDriverDoesNotKnowIsRefused(String parameters, String told) {
+    void aParameterThatTheDriverDoesNotKnowIsRefused(String parameters, String message) {
         assertThatThrownBy(() -> parse(JdbcStoreConfig.URL, PLAIN + "?" + parameters))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("jdbc.url")
-                .hasMessageContaining(told)
+                .hasMessageContaining(message)
                 .message()
                 .doesNotContain("hunter2");
     }
@@ -185,7 +185,7 @@ final class JdbcStoreConfigTest {
                 .hasSeconds(120);
     }
 
-    /** As after a comma too many. */
+    /** For example after an extra comma. */
     @ParameterizedTest
     @ValueSource(strings = {"shelfmark_broker,", ", ", "one,,two"})
     void anEmptyRoleNameIsRefused(String roles) {

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A server that ends the sessions of a busy pool: one line of ours in the log, none of the pool's. */
+/** When the server terminates a busy pool's sessions, Shelfmark logs one line and HikariCP logs nothing. */
 @Timeout(60)
 final class LostConnectionsTest {
 
@@ -62,7 +62,7 @@ final class LostConnectionsTest {
             }));
         }
         for (Future<?> read : reads) {
-            // One that was cut may fail; whoever hangs fails the test.
+            // A request on a terminated connection may fail, but must not hang.
             assertThat(catchThrowable(() -> read.get(20, TimeUnit.SECONDS)) instanceof TimeoutException)
                     .isFalse();
         }

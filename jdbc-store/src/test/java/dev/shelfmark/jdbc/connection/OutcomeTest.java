@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.PSQLState;
 
-/** What a failed request leaves behind, and that the store says so: nothing, or nobody knows. */
+/** The store reports each failed request correctly: as not applied, or with an unknown outcome. */
 @Timeout(60)
 final class OutcomeTest {
 
@@ -334,7 +334,7 @@ final class OutcomeTest {
         }
     }
 
-    /** The driver has codes of its own for what befalls it while an answer comes, and they are those of the server. */
+    /** The driver reuses the server's SQLSTATEs for its own failures while it reads a response. */
     @Test
     void aResponseThatTheDriverCannotReadLeavesAWriteUnknown() {
         SQLException missed = new PSQLException("Ran out of memory retrieving query results.", PSQLState.OUT_OF_MEMORY);

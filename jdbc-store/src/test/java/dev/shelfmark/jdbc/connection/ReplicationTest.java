@@ -29,7 +29,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A commit must be on the synchronous standby before it counts, or a failover takes it back. */
+/** A commit must be on the synchronous standby before it counts, or a failover loses it. */
 @Timeout(120)
 final class ReplicationTest {
 
@@ -78,9 +78,9 @@ final class ReplicationTest {
                 owner.putCluster(new ClusterRecord(cluster, ClusterState.IMPORTING, 1, Instant.EPOCH, "test", ""));
                 standby(database, "ghost");
 
-                BrokerRecord coordination = new BrokerRecord(1, 1, BrokerStatus.NONE);
+                BrokerRecord brokerRecord = new BrokerRecord(1, 1, BrokerStatus.NONE);
                 List<Throwable> ends = Arrays.asList(
-                        cancelled(database, () -> counting.putBrokerRecord(cluster, coordination)),
+                        cancelled(database, () -> counting.putBrokerRecord(cluster, brokerRecord)),
                         cancelled(database, () -> loader.checkpoint(0, new BulkLoader.Checkpoint("topic", 1))),
                         ended(database, "pg_terminate_backend", () -> Fixtures.commit(committing, key, 0)));
                 Throwable readBack = cancelled(database, () -> head(committing));
@@ -142,7 +142,7 @@ final class ReplicationTest {
         }
     }
 
-    /** How a change ends whose wait for the standby somebody cancels. */
+    /** Runs a change, cancels its wait for the standby, and returns its failure. */
     private static Throwable cancelled(TestDatabase database, ThrowingCallable change) throws Exception {
         return ended(database, "pg_cancel_backend", change);
     }

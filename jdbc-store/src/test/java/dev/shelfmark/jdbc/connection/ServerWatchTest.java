@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A store knows which server answers, and runs no request on another one unnoticed. */
+/** A store detects a change of server before it runs a request there. */
 @Timeout(180)
 final class ServerWatchTest {
 

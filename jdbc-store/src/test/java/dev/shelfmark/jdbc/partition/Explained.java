@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What PostgreSQL does to run a statement: its plan, after it was run and what it did was taken back.
+ * The plan of a statement that PostgreSQL has executed and rolled back.
  *
  * @param lines the plan, a line each
  */
@@ -27,7 +27,7 @@ record Explained(List<String> lines) {
     /**
      * Runs a statement as a server-side prepared one.
      *
-     * @param generic whether with the plan for any value, or with the one for these
+     * @param generic whether to use a generic plan instead of a custom plan
      * @param values SQL expressions with their types, by parameter
      */
     static Explained of(TestDatabase database, String sql, boolean generic, Map<String, String> values) {
@@ -40,7 +40,7 @@ record Explained(List<String> lines) {
         }
     }
 
-    /** The same, on a connection as it is. */
+    /** Runs the statement on a given connection, with that connection's settings. */
     static Explained of(Connection connection, String sql, Map<String, String> values) throws SQLException {
         Matcher parameters = NAMED.matcher(sql.replace("<schema>", "shelfmark"));
         List<String> names = new ArrayList<>();
@@ -76,7 +76,7 @@ record Explained(List<String> lines) {
         }
     }
 
-    /** How many pages the whole statement looked at. */
+    /** Returns how many pages the whole statement accessed. */
     int pages() {
         Matcher buffers = BUFFERS.matcher(lines.stream()
                 .filter(line -> line.contains("Buffers: shared"))

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What only PostgreSQL's history has: privileges, rows of several changes, rows that somebody holds. */
+/** The history on PostgreSQL: privileges, rows with several changes, and locked rows. */
 final class HistoryTest {
 
     private final TestDatabase database = TestServer.shared().database();
@@ -56,7 +56,7 @@ final class HistoryTest {
                 .size();
     }
 
-    /** Lets the time of all that is kept be over. */
+    /** Expires the whole history. */
     private void age() {
         for (String table : new String[] {"state_change", "state_change_group"}) {
             database.execute("update shelfmark." + table + " set expires_at = now() - interval '1 second'");
@@ -198,7 +198,7 @@ final class HistoryTest {
         assertThat(Integer.parseInt(bytes.get(0))).isBetween(130, 190);
     }
 
-    /** Likewise of commits as large as can be. */
+    /** The same measurement for the largest commits. */
     @Test
     void aGroupedChangeTakesAbout50Bytes() {
         try (CatalogueStore store = database.store()) {

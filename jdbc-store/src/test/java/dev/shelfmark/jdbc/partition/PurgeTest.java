@@ -26,7 +26,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Deleted segments leave after their time, unreadable ones when the owner says so, and nothing else does. */
+/** A purge removes only expired tombstones. Only the owner discards unreadable rows. */
 final class PurgeTest {
 
     private final TestDatabase database = TestServer.shared().database();

@@ -28,8 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The statements of the broker's paths find their rows through indexes, in a table where that matters: 100000 segments, half of them in
- * one partition. Each is tried with a plan for the values at hand and with one for any value, as a server may come to use
- * after a few executions.
+ * one partition. Each is tested with a custom plan, and with the generic plan that the server may choose after a few executions.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class QueryPlanTest {
@@ -318,7 +317,7 @@ final class QueryPlanTest {
         assertThat(explained.pages()).as(explained.toString()).isLessThan(200);
     }
 
-    /** Who asks the view for one topic's reads no other's, but the partitions': there is no index on the topic's name. */
+    /** A query for one topic reads no other topic's history. It scans the partitions, because topic names have no index. */
     @Test
     void theHistoryViewOfOneTopicReadsFewPages() {
         Explained explained = Explained.of(
@@ -338,7 +337,7 @@ final class QueryPlanTest {
                         """).get(0) + "'";
     }
 
-    /** An update of many finds each by its key, however large the partition: the plan for these values knows how many they are. */
+    /** An update of many segments finds each by its key, however large the partition: the custom plan knows their number. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aFullCommitOfUpdatesReadsNoMoreThanItsSegments(boolean generic) {
@@ -365,7 +364,7 @@ final class QueryPlanTest {
         assertThat(explained.pages()).as(explained.toString()).isLessThan(20 * 500);
     }
 
-    /** Plans that were made when there was nothing yet are kept until the tables are analysed. */
+    /** Plans that were made for empty tables are kept until the tables are analysed. */
     @Test
     void brokersUseNoSequentialScanEvenInAnEmptyCatalogue() throws SQLException {
         TestDatabase empty = TestServer.shared().database();

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Everything comes back as it was put in. */
+/** Every value is read back as it was written. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RoundTripTest {
 
@@ -151,7 +151,7 @@ final class RoundTripTest {
         }
     }
 
-    /** Many that continue update rows that are there; nothing may be lost, or half done, where one is not. */
+    /** A batch of updates expects its rows to exist. If one row is missing, the commit must still apply completely. */
     @Test
     void anUpdateRecreatesARowThatWasDeletedByHand() {
         PartitionKey key = Fixtures.partition();

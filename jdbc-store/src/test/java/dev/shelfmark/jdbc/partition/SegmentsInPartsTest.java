@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The table of segments by hash of the partition, as docs/performance.md has it for very many: a row's place is then one in each part. */
+/** The segment table with hash partitioning, as docs/performance.md describes it for large catalogues. A row's ctid is then not unique. */
 final class SegmentsInPartsTest {
 
     private final TestDatabase database = TestServer.shared().database();
@@ -78,7 +78,7 @@ final class SegmentsInPartsTest {
                         .containsExactlyInAnyOrderElementsOf(other.segments()));
     }
 
-    /** With one row missing, one too many would not be noticed. */
+    /** With one row missing, the row count would not reveal an update of a wrong row. */
     @Test
     void updatesDoNotTouchOtherPartitionsRows() {
         Began first = began.get(0);
@@ -99,7 +99,7 @@ final class SegmentsInPartsTest {
         assertThat(store.commit(first.key(), first.deleted())).isEqualTo(new CommitResult.Committed());
         database.execute(
                 "update shelfmark.segment set deleted_at = now() - interval '8 days' where deleted_at is not null");
-        // What is due comes to stand at the first places.
+        // The expired rows get the lowest ctids.
         database.execute("update shelfmark.segment set broker_id = broker_id where deleted_at is null");
         database.execute("vacuum full shelfmark.segment");
 

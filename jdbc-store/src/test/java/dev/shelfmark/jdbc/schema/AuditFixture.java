@@ -27,7 +27,7 @@ record AuditFixture(CatalogueStore store, PartitionKey key, String topic) {
         return new AuditFixture(store, new PartitionKey("cluster-a", topicId, partition), topic);
     }
 
-    /** Changed so long ago. */
+    /** Returns a segment that last changed so long ago. */
     static SegmentRecord segment(
             SegmentState state, long start, long end, Map<Integer, Long> epochs, Duration changedAgo) {
         long changed = System.currentTimeMillis() - changedAgo.toMillis();
@@ -41,12 +41,12 @@ record AuditFixture(CatalogueStore store, PartitionKey key, String topic) {
                 .build();
     }
 
-    /** Of one epoch, finished a month ago. */
+    /** Returns a segment with one epoch that finished a month ago. */
     static SegmentRecord finished(int epoch, long start, long end) {
         return segment(COPY_SEGMENT_FINISHED, start, end, Map.of(epoch, start), Duration.ofDays(30));
     }
 
-    /** Writes records, each with a version of its own, and a head that is true of them. */
+    /** Writes records, each with a version of its own, and a head that matches them. */
     void put(SegmentRecord... segments) {
         for (SegmentRecord segment : segments) {
             PartitionHead head = store.read(key, new Selection.HeadOnly(), unused -> {});

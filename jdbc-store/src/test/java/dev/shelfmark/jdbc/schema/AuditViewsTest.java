@@ -63,7 +63,7 @@ final class AuditViewsTest {
         AuditFixture.of(store, UUID.randomUUID(), 0, "orders").put(AuditFixture.finished(1, 0, 99));
     }
 
-    /** As of a producer that takes nanoseconds for milliseconds, and of one that takes what it gets. */
+    /** For example from a producer that sends nanoseconds instead of milliseconds. */
     @Test
     void aTimestampOutOfPostgresRangeFailsNoQuery() {
         TestDatabase other = TestServer.shared().database();
@@ -83,7 +83,7 @@ final class AuditViewsTest {
             assertThat(other.query("select coalesce(newest, '-infinity') from shelfmark_audit.topics"))
                     .containsExactly(odd > 0 ? "infinity" : "-infinity");
         }
-        // The last and the first that it has.
+        // PostgreSQL's latest and earliest year.
         other.execute("update shelfmark.segment set max_timestamp_ms = 9224318015999999,"
                 + " event_timestamp_ms = -210866803200000");
         assertThat(other.query("select concat_ws(' ', extract(year from max_timestamp at time zone 'UTC'),"

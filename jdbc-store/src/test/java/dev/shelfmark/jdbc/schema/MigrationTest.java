@@ -40,7 +40,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Test;
 
-/** The schema comes to be, stays, and is refused when it is not ours. */
+/** Creating and upgrading the schema, and refusing a schema that is not Shelfmark's. */
 final class MigrationTest {
 
     private static final List<String> STEPS = List.of(

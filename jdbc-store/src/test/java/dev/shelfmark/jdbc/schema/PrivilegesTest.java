@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who may do what. */
+/** The privileges of each role. */
 final class PrivilegesTest {
 
     private final TestDatabase database = TestServer.shared().database();
@@ -264,7 +264,7 @@ final class PrivilegesTest {
         }
     }
 
-    /** A policy that hides rows hides them without a word, and what is hidden would be taken for what is not there. */
+    /** Row-level security hides rows silently, and a hidden row would look like a missing row. */
     @Test
     void rowsHiddenByRowLevelSecurityFailTheRead() {
         for (String table : List.of("segment", "topic_partition", "epoch_highest_offset", "cluster")) {
@@ -306,7 +306,7 @@ final class PrivilegesTest {
         }
     }
 
-    /** As through a pooler, which is told nothing by the connection. */
+    /** As behind a pooler, where the connection sets no session options. */
     @Test
     void rowLevelSecurityIsDetectedWithoutSessionOptions() {
         TestDatabase hiding = TestServer.shared().database();
@@ -331,7 +331,7 @@ final class PrivilegesTest {
 
     /**
      * Up to PostgreSQL 14 every role may create functions and operators in the schema public, and PostgreSQL prefers
-     * one whose parameters fit better, wherever it is. What a login plants there must never run as somebody else.
+     * one whose parameters fit better, wherever it is. What a login plants there must never run as another role.
      */
     @Test
     void functionsPlantedInThePublicSchemaAreNeverRun() throws SQLException {

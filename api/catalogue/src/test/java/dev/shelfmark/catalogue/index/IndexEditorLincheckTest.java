@@ -12,7 +12,7 @@ import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
 import org.junit.jupiter.api.Test;
 
-/** An index that was handed out stays as it is while the editor that made it continues: who reads it without a lock sees one state or the next, never both. */
+/** A published index never changes while its editor continues. A reader without a lock sees one state or the next, never a mix. */
 @Param(name = "segment", gen = IntGen.class, conf = "1:4")
 public class IndexEditorLincheckTest {
 
@@ -48,7 +48,7 @@ public class IndexEditorLincheckTest {
         put(number, SegmentState.DELETE_SEGMENT_FINISHED);
     }
 
-    /** What a list gives, and how many there are. */
+    /** Returns the listed segments and their number. */
     @Operation
     public String list() {
         PartitionIndex index = published;
@@ -60,7 +60,7 @@ public class IndexEditorLincheckTest {
         return offsets.toString();
     }
 
-    /** What a lookup gives. */
+    /** Returns the result of a lookup. */
     @Operation
     public boolean holds(@Param(name = "segment") int number) {
         return published.lookup(0, number * 10L, SegmentRecord::startOffset).isPresent();

@@ -108,7 +108,7 @@ class PartitionIndexTest {
                 .build();
     }
 
-    /** No broker reports epochs beyond its segment; whatever else was brought in must not have two answers, or none that ends. */
+    /** No broker reports epochs beyond its segment; an imported record that does must still give one answer, and no endless search. */
     @Test
     void aLookupStaysWithinASegmentWhoseEpochsExceedIt() {
         PartitionIndex index = index(finished(1, 10, 19, 1, Map.of(0, 5L, 1, 30L)));
@@ -122,7 +122,7 @@ class PartitionIndexTest {
         assertThat(index.lookup(0, 7, reader)).isEmpty();
     }
 
-    /** The broker asks for what comes after the end of what it got, and would do so forever. */
+    /** Kafka continues after the end of the segment that it got, and would loop forever. */
     @Test
     void skipsTheTransactionIndexOfASegmentThatEndsBeforeTheOffset() {
         SegmentRecord segment = Segments.segment(1, 10, 19, Map.of(0, 10L, 1, 30L));
@@ -192,7 +192,7 @@ class PartitionIndexTest {
                             .sum());
             long offset = 0;
             for (int probe = 0; probe < 60; probe++) {
-                // Here and there, and then on from there, as consumers do.
+                // Seek to a random offset and read on from there, as consumers do.
                 offset =
                         probe % 6 == 0 ? (long) (random.nextDouble() * (offsets + 20)) - 2 : offset + random.nextInt(2);
                 long at = offset;

@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** The steps that a commit carries for the history. */
+/** The state changes that a commit carries for the history. */
 final class PartitionUpdateTest {
 
     private final Map<UUID, SegmentRecord> stored = new HashMap<>();

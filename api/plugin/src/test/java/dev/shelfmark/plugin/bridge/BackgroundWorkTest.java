@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a broker does in the background continues, whatever one turn of it comes to. */
+/** A broker's polls and purges continue after any failure. */
 class BackgroundWorkTest {
 
     private static final String BOOTSTRAP = "remote.log.metadata.common.client.bootstrap.servers";
@@ -101,11 +101,11 @@ class BackgroundWorkTest {
         assertThat(list).succeedsWithin(SOON).isEqualTo(true);
     }
 
-    /** Such as the first use of a class of a damaged jar, or a moment without memory. */
+    /** Such as the first use of a class of a damaged jar, or an OutOfMemoryError. */
     @Test
     void pollingContinuesAfterAnError() {
         AtomicInteger polls = new AtomicInteger();
-        server.beforeLook = () -> {
+        server.beforePoll = () -> {
             if (polls.incrementAndGet() == 1) {
                 throw new NoClassDefFoundError("once");
             }
@@ -130,7 +130,7 @@ class BackgroundWorkTest {
         Awaitility.await().atMost(SOON).until(() -> purges.get() > 1);
     }
 
-    /** A failure that cannot even be told, such as for want of memory: to make its message fails too. */
+    /** An error whose message cannot be built, as when memory has run out. */
     static final class Untold extends Error {
         private static final long serialVersionUID = 1;
 
@@ -157,7 +157,7 @@ class BackgroundWorkTest {
     @Test
     void pollingContinuesAfterAnUnprintableError() {
         AtomicInteger polls = new AtomicInteger();
-        server.beforeLook = () -> {
+        server.beforePoll = () -> {
             if (polls.incrementAndGet() == 1) {
                 throw new Untold();
             }
@@ -184,23 +184,23 @@ class BackgroundWorkTest {
 
         try {
             broker.close();
-        } catch (IllegalStateException told) {
-            assertThat(told).hasMessage("cannot be closed");
+        } catch (IllegalStateException e) {
+            assertThat(e).hasMessage("cannot be closed");
         }
 
         assertThat(beans()).isFalse();
     }
 
-    /** The gate stands open from one poll to the next, also when nothing may be answered from memory in an outage. */
+    /** The gate stays open from one poll to the next, also when nothing may be answered from memory in an outage. */
     @ParameterizedTest
     @ValueSource(ints = {0, 300})
-    void thePluginStaysReadyBetweenPolls(int lookTakesMs) {
+    void thePluginStaysReadyBetweenPolls(int pollTakesMs) {
         start("cache.outage.max.staleness.ms", "0");
         awaitReady();
         AtomicInteger polls = new AtomicInteger();
-        server.beforeLook = () -> {
+        server.beforePoll = () -> {
             polls.incrementAndGet();
-            LockSupport.parkNanos(Duration.ofMillis(lookTakesMs).toNanos());
+            LockSupport.parkNanos(Duration.ofMillis(pollTakesMs).toNanos());
         };
 
         Awaitility.await()
@@ -209,7 +209,7 @@ class BackgroundWorkTest {
                 .until(() -> polls.get() > 10);
     }
 
-    /** The database would refuse a login that nobody has, for as long as the broker runs. */
+    /** Otherwise the database would reject the placeholder as a login for as long as the broker runs. */
     @Test
     void anUnresolvedConfigProviderPlaceholderIsRefusedByName() {
         assertThatThrownBy(() -> start("switchable.server", "${file:/run/secrets/shelfmark:password}"))
@@ -223,7 +223,7 @@ class BackgroundWorkTest {
     @Test
     void aRepeatedPollErrorIsLoggedOnce() {
         AtomicInteger polls = new AtomicInteger();
-        server.beforeLook = () -> {
+        server.beforePoll = () -> {
             polls.incrementAndGet();
             throw new NoClassDefFoundError("always");
         };
@@ -236,12 +236,12 @@ class BackgroundWorkTest {
                 .hasSize(1);
     }
 
-    /** A pool says how long it waited, which is never the same, and now and then has the driver's own word. */
+    /** The pool's message has a different duration each time, and is sometimes the driver's message. */
     @ParameterizedTest
     @ValueSource(strings = {"none", "bridge"})
     void anOutageAtStartupIsLoggedOnceEvenIfItsDurationsDiffer(String mode) {
         AtomicInteger polls = new AtomicInteger();
-        server.beforeLook = () -> {
+        server.beforePoll = () -> {
             int poll = polls.incrementAndGet();
             throw new StoreException.Unavailable(
                     poll % 3 == 0
@@ -271,7 +271,7 @@ class BackgroundWorkTest {
         return log.toString(StandardCharsets.UTF_8);
     }
 
-    /** Else failures would be more than calls. */
+    /** Otherwise the metrics would show more failures than calls. */
     @Test
     void aFailedCallAlsoCountsAsACall() {
         server.down = true;

@@ -416,7 +416,7 @@ final class BridgeTest {
     void aSilentStoreIsWaitedForOnceAndNotForEachRead() {
         start(ClusterState.IMPORTING);
         CountDownLatch silence = new CountDownLatch(1);
-        server.beforeLook = () -> {
+        server.beforePoll = () -> {
             try {
                 silence.await();
             } catch (InterruptedException e) {
@@ -439,7 +439,7 @@ final class BridgeTest {
         done(broker.addRemoteLogSegmentMetadata(segment));
         server.down = true;
         soon(() -> assertThat(broker.isReady(partition)).isFalse());
-        server.beforeLook = BridgeTest::slowPoll;
+        server.beforePoll = BridgeTest::slowPoll;
         onMetadataThread(() -> {
             assertThatThrownBy(() -> update(finished(segment)).get(30, TimeUnit.SECONDS))
                     .isInstanceOf(ExecutionException.class);
@@ -459,7 +459,7 @@ final class BridgeTest {
         start(ClusterState.READY);
         RemoteLogSegmentMetadata segment = started(0);
         done(broker.addRemoteLogSegmentMetadata(segment));
-        server.beforeLook = BridgeTest::slowPoll;
+        server.beforePoll = BridgeTest::slowPoll;
         onMetadataThread(() -> {
             assertThatThrownBy(() -> done(update(finished(started(10))))).hasMessageContaining("segment");
             done(update(finished(segment)));
@@ -879,7 +879,7 @@ final class BridgeTest {
         start(ClusterState.DRAINING_TO_READY);
         CountDownLatch looking = new CountDownLatch(1);
         CountDownLatch never = new CountDownLatch(1);
-        server.beforeLook = () -> {
+        server.beforePoll = () -> {
             looking.countDown();
             try {
                 assertThat(never.await(30, TimeUnit.SECONDS)).isTrue();

@@ -39,23 +39,23 @@ public final class SwitchableProvider implements StoreProvider {
     /** For {@link java.util.ServiceLoader}. */
     public SwitchableProvider() {}
 
-    /** What a name stands for. */
+    /** The database behind a name. */
     public static final class Server {
         public final Database database = new Database(Clock.systemUTC());
         volatile boolean down;
         volatile Duration clockOffset = Duration.ZERO;
-        /** Answered in the place of the cluster's record, as by a database that was restored from a backup. */
+        /** Returned instead of the cluster's record, as by a database that was restored from a backup. */
         volatile Optional<ClusterRecord> restored = Optional.empty();
 
         volatile CountDownLatch sleep = new CountDownLatch(0);
         volatile boolean asleep;
-        volatile Runnable beforeLook = () -> {};
+        volatile Runnable beforePoll = () -> {};
         volatile Runnable beforePurge = () -> {};
         volatile Runnable beforeHeartbeat = () -> {};
         volatile Runnable beforeClose = () -> {};
     }
 
-    /** The server of a name, made when it is first asked for. */
+    /** Returns the server with this name, and creates it on first use. */
     public static Server server(String name) {
         return SERVERS.computeIfAbsent(name, unused -> new Server());
     }
@@ -101,7 +101,7 @@ public final class SwitchableProvider implements StoreProvider {
 
         @Override
         public Optional<ClusterRecord> cluster(String clusterId) {
-            server.beforeLook.run();
+            server.beforePoll.run();
             ensureUp();
             return server.restored.or(() -> store.cluster(clusterId));
         }

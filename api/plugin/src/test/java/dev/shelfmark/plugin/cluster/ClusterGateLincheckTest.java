@@ -10,7 +10,7 @@ import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
 import org.junit.jupiter.api.Test;
 
-/** Who asks a gate while its cluster is seen to change, or while it is closed, gets the answer of before or of after; once closed, it stays so. */
+/** A caller that races with a poll or with the gate's close sees the state before or after it. A closed gate stays closed. */
 public class ClusterGateLincheckTest {
 
     private final ClusterGate gate = new ClusterGate("a", Duration.ofDays(1), BrokerHeartbeat.Mode.CATALOGUE, () -> {});

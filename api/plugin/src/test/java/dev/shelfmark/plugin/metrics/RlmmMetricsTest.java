@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Metrics come into being in the middle of reads and writes. */
+/** Metrics are created during reads and writes. */
 final class RlmmMetricsTest {
 
     private final RlmmMetrics metrics = new RlmmMetrics(Ticker.SYSTEM);
@@ -27,7 +27,7 @@ final class RlmmMetricsTest {
         assertThat(taken).contains("store-requests-total", "store-rows-total").doesNotHaveDuplicates();
     }
 
-    /** Nobody would take it back. */
+    /** A late metric would never be unregistered. */
     @Test
     void nothingIsPublishedAfterClose() {
         List<String> taken = new ArrayList<>();

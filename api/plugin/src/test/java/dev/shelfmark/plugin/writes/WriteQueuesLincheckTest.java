@@ -28,8 +28,7 @@ import org.jetbrains.lincheck.datastructures.StressOptions;
 import org.junit.jupiter.api.Test;
 
 /**
- * Reports of a partition that wait and are written together: whoever reads after one was acknowledged sees it, as if they had been written one after the
- * other. Stressed rather than model-checked, as the writers are threads of their own.
+ * Group commit is linearizable: a read after an acknowledged report sees that report. A stress test, because model checking cannot control the writer threads.
  */
 public class WriteQueuesLincheckTest {
 
@@ -80,7 +79,7 @@ public class WriteQueuesLincheckTest {
         return count;
     }
 
-    /** One report after the other. */
+    /** The sequential specification. */
     public static class OneByOne {
 
         private int segments;

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Every future ends, whatever happens to the threads that are to end it. */
+/** Every future completes, whatever happens to the writer and timer threads. */
 @Timeout(60)
 final class WriteQueuesTest {
 
@@ -126,7 +126,7 @@ final class WriteQueuesTest {
                 });
     }
 
-    /** As a driver that does not listen to interrupts. */
+    /** Ignores interrupts, as a driver does. */
     private static void waitFor(CountDownLatch latch) {
         boolean interrupted = false;
         while (latch.getCount() > 0) {
@@ -161,7 +161,7 @@ final class WriteQueuesTest {
         List.of(submit(), submit()).forEach(write -> fails(write, "not written within 200 ms"));
     }
 
-    /** A failure that cannot even be told, such as for want of memory: to make its message fails too. */
+    /** An error whose message cannot be built, as when memory has run out. */
     private static final class UnprintableError extends Error {
         private static final long serialVersionUID = 1;
 
@@ -183,7 +183,7 @@ final class WriteQueuesTest {
         assertThat(queues.submit(key, report(EVENT), Duration.ofMinutes(1))).succeedsWithin(Duration.ofSeconds(10));
     }
 
-    /** Such as a moment without memory. */
+    /** For example an OutOfMemoryError. */
     @Test
     void aWriteStillTimesOutAfterAnErrorInItsTimer() {
         AtomicInteger turns = new AtomicInteger();
@@ -211,7 +211,7 @@ final class WriteQueuesTest {
         assertThat(queues.waiting()).isZero();
     }
 
-    /** The caller's thread sleeps on its way into the queue, and finds there what the closing left. */
+    /** The caller's thread pauses just before it registers its write, and continues after the close. */
     @Test
     void aWriteSubmittedDuringCloseFails() throws Exception {
         PendingWrites writes = new PendingWrites(timer, () -> "", Ticker.SYSTEM, open);

@@ -88,13 +88,13 @@ abstract class AuditScenarios {
             TieredTopic kept = cluster.create(TopicSpec.named("kept", 1, 2));
             TieredTopic expiring =
                     cluster.create(TopicSpec.named("expiring", 2, 1).with("retention.bytes", "60000"));
-            ExecutorService looking = Executors.newSingleThreadExecutor();
+            ExecutorService checking = Executors.newSingleThreadExecutor();
             Future<?> checker;
             try (Traffic first = new Traffic(kept, false);
                     Traffic second = new Traffic(expiring, false)) {
                 // Until then there is no bucket to check.
                 kept.await(0, "tiered", now -> now.latestTiered() >= 0);
-                checker = looking.submit(this::lookAgainAndAgain);
+                checker = checking.submit(this::checkRepeatedly);
                 while (checks.get() < CHECKS && !checker.isDone()) {
                     work(kept, expiring);
                 }
@@ -102,7 +102,7 @@ abstract class AuditScenarios {
                 second.stop();
             } finally {
                 over.set(true);
-                looking.shutdown();
+                checking.shutdown();
             }
             assertThat(found(checker)).as("checks while brokers worked").isGreaterThanOrEqualTo(CHECKS);
 
@@ -144,7 +144,7 @@ abstract class AuditScenarios {
             other.lead(0, otherLeader, List.of(otherLeader, leader));
         }
 
-        private void lookAgainAndAgain() {
+        private void checkRepeatedly() {
             while (!over.get()) {
                 assertThat(check("6h")).isEmpty();
                 checks.incrementAndGet();

@@ -83,7 +83,7 @@ class MigrationBrokerTest {
                 migrate(ledger);
                 tierMore(ledger);
 
-                meetTheFence(ledger);
+                readTheCutoverMarker(ledger);
 
                 rollBackWithoutTheManagersSettings(ledger);
 
@@ -108,8 +108,8 @@ class MigrationBrokerTest {
             }
         }
 
-        /** Without the fence, the broker would answer from a topic that lacks what was tiered since the cutover. */
-        private void meetTheFence(Ledger ledger) {
+        /** Without the cutover marker, the broker would answer from a topic that lacks what was tiered since the cutover. */
+        private void readTheCutoverMarker(Ledger ledger) {
             Broker broker = topic.cluster().broker(1);
             String refusal = "unknown frame version 83";
             int before = broker.logLines(refusal).size();
@@ -117,7 +117,7 @@ class MigrationBrokerTest {
             topic.lead(0, 1, replicas);
 
             TwoBrokers.eventually(
-                    "the broker to meet the fence",
+                    "the broker to read the cutover marker",
                     () -> assertThat(broker.logLines(refusal)).hasSizeGreaterThan(before));
             assertThat(shelfmark.run("migrate", "--yes").exits(1).output())
                     .contains("not every broker uses the catalogue: broker 1");

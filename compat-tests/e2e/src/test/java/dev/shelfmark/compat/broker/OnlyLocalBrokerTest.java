@@ -50,7 +50,7 @@ final class OnlyLocalBrokerTest {
         long known = writeAndAwaitUploads(topic, ledger);
         RecoveryBrokerTest.copy(catalogue.server(), JdbcCatalogue.DATABASE, "backup");
         long latest = writeAndAwaitUploads(topic, ledger);
-        // An open broker would replay its journal, so it is closed first, and does not see the backup before that is
+        // An open broker would replay its journal. So close the cluster first, and hide the backup until it is closed
         // too.
         Broker leader = topic.leader(0);
         close(topic.cluster());

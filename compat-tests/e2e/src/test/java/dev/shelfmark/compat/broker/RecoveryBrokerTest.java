@@ -491,7 +491,7 @@ class RecoveryBrokerTest {
         catalogue.createDatabase(JdbcCatalogue.DATABASE);
     }
 
-    /** Makes a database that has what another has; what is there of its name goes. */
+    /** Copies a database, and drops any existing database with the target's name. */
     static void copy(LocalPostgres server, String from, String to) {
         String closing = "alter database " + from + " allow_connections ";
         server.execute("postgres", "drop database if exists " + to + " with (force)");

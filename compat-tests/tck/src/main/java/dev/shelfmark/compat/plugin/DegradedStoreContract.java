@@ -42,13 +42,13 @@ public abstract class DegradedStoreContract extends PluginContract {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("While writes fail, retention by size gives up no more than its limit says")
+    @DisplayName("While writes fail, retention by size deletes no more than its limit requires")
     void retentionWhileWritesFail(WriteFault fault) throws Exception {
         assertRetentionIsExact(fault, "kafka-rlm-expiration-thread-pool-0");
     }
 
     @Test
-    @DisplayName("The same holds if Kafka renames the threads of retention")
+    @DisplayName("Retention stays exact if Kafka renames its retention threads")
     void retentionOnAnUnknownThread() throws Exception {
         assertRetentionIsExact(WriteFault.PRIVILEGE_REVOKED, "pool-7-thread-1");
     }
@@ -189,7 +189,7 @@ public abstract class DegradedStoreContract extends PluginContract {
         assertThat(onThread("kafka-rlm-follower-thread-pool-0", () -> replica.highestOffsetForEpoch(orders, 0)))
                 .contains(9L);
         replica.onPartitionLeadershipChanges(Set.of(orders), Set.of());
-        // As the leader, it first raises the head to what it was told.
+        // As the leader, it first raises the head to its watermark.
         assertThat(Awaitility.await()
                         .atMost(SLACK)
                         .ignoreExceptionsInstanceOf(RetriableException.class)

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real database loses commits, unnoticed, as behind a pooler or after the restore of a backup. */
-@DisplayName("Failovers: a broker refuses a partition that lacks what Kafka was told, and replays that when it leads")
+@DisplayName("Failovers: a broker refuses a partition that lacks acknowledged writes, and replays them when it leads")
 public abstract class FailoverContract extends PluginContract {
 
     private static final Duration SOON = SLACK.multipliedBy(2);
@@ -255,7 +255,7 @@ public abstract class FailoverContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("Whoever has deleted a whole partition replays that, although it no longer has the partition")
+    @DisplayName("A broker replays its deletion of a whole partition, although it no longer has the partition")
     void lostDeletion() throws Exception {
         CatalogueRemoteLogMetadataManager leader = leader(1);
         RemoteLogSegmentMetadata segment = copy(leader, started(orders, 0, 9));

@@ -132,7 +132,7 @@ public abstract class FreshnessContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("Idle followers poll at a fraction of the cost, and a new leader acts on no old answer")
+    @DisplayName("Idle followers poll at a fraction of the cost, and a new leader uses no stale answer")
     void idleFollower() throws Exception {
         CatalogueRemoteLogMetadataManager leader = broker(2);
         CatalogueRemoteLogMetadataManager follower = counted(counted, Map.of());

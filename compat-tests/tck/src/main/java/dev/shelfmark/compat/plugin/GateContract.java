@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 public abstract class GateContract extends PluginContract {
 
     private static final Duration SOON = SLACK.multipliedBy(2);
-    private static final String PROGRESS = "shelfmark-catalogue-checkpoint";
+    private static final String CHECKPOINT = "shelfmark-catalogue-checkpoint";
 
     private Path directory;
     /** The settings of a broker that keeps its checkpoints in {@link #directory}. */
@@ -88,17 +88,17 @@ public abstract class GateContract extends PluginContract {
     }
 
     /** What the store knows about broker 1. */
-    private BrokerRecord coordination() {
+    private BrokerRecord brokerRecord() {
         List<BrokerRecord> brokers = store().coordination(cluster).orElseThrow().brokers();
         return brokers.isEmpty() ? new BrokerRecord(1, 0, BrokerStatus.NONE) : brokers.get(0);
     }
 
     /** Uploads a segment, and waits until broker 1 has counted the change in the store and on its disk. */
     private void uploadAndCount(CatalogueRemoteLogMetadataManager manager) throws Exception {
-        long before = coordination().counter();
+        long before = brokerRecord().counter();
         copy(manager, started(anotherPartition(), 0, 9));
-        Awaitility.await().atMost(SOON).until(() -> coordination().counter() > before);
-        awaitFile(PROGRESS, "counter 1 ");
+        Awaitility.await().atMost(SOON).until(() -> brokerRecord().counter() > before);
+        awaitFile(CHECKPOINT, "counter 1 ");
     }
 
     /** Waits until the command can read why a process of broker 1 stays closed. */
@@ -106,7 +106,7 @@ public abstract class GateContract extends PluginContract {
         Awaitility.await()
                 .atMost(SOON)
                 .until(
-                        () -> coordination()
+                        () -> brokerRecord()
                                 .registration()
                                 .refusedBecause()
                                 .map(notice -> notice.refusal().reason())
@@ -166,7 +166,7 @@ public abstract class GateContract extends PluginContract {
     void copiedDisks(@TempDir Path copy) throws Exception {
         CatalogueRemoteLogMetadataManager manager = broker(1, onDisk);
         uploadAndCount(manager);
-        Files.copy(directory.resolve(PROGRESS), copy.resolve(PROGRESS));
+        Files.copy(directory.resolve(CHECKPOINT), copy.resolve(CHECKPOINT));
         for (int i = 0; i < 3; i++) {
             uploadAndCount(manager);
         }
@@ -176,7 +176,7 @@ public abstract class GateContract extends PluginContract {
         awaitRefusal("these disks do not know");
         assertThat(manager.isReady(anotherPartition())).isTrue();
 
-        Files.delete(copy.resolve(PROGRESS));
+        Files.delete(copy.resolve(CHECKPOINT));
         awaitReady(twin);
     }
 
@@ -233,7 +233,7 @@ public abstract class GateContract extends PluginContract {
     @DisplayName("A broker that was given another database waits until the other brokers answer there")
     void aloneOnAnotherDatabase() throws Exception {
         broker(1, onDisk).close();
-        Path file = directory.resolve(PROGRESS);
+        Path file = directory.resolve(CHECKPOINT);
         Files.writeString(file, Files.readString(file).replaceAll("(?m)^(address|server) .*$", "$1 the-original"));
         store().putRegistration(cluster, 2, BrokerRegistration.running("2@the-original", ""));
         store().putRegistration(cluster, 3, BrokerRegistration.stopped(""));
@@ -266,7 +266,7 @@ public abstract class GateContract extends PluginContract {
     @DisplayName("A different database at the same address is detected after a restart")
     void anotherDatabase() throws Exception {
         broker(1, onDisk).close();
-        awaitFile(PROGRESS, "source-of-truth yes");
+        awaitFile(CHECKPOINT, "source-of-truth yes");
         try (StoreHarness another = another()) {
             CatalogueRemoteLogMetadataManager moved = start(another::open, 1, onDisk);
             awaitClosed(moved, "is unknown to the database");
@@ -289,13 +289,13 @@ public abstract class GateContract extends PluginContract {
 
         Awaitility.await("the real broker calls it a stranger")
                 .atMost(SOON)
-                .until(() -> coordination()
+                .until(() -> brokerRecord()
                         .registration()
                         .refusedBecause()
                         .filter(notice -> notice.refusal().kind() == Refusal.Kind.STRANGER)
                         .filter(notice -> notice.process().contains("@"))
                         .isPresent());
-        assertThat(coordination().status().closedBecause()).isEmpty();
+        assertThat(brokerRecord().status().closedBecause()).isEmpty();
         copy(real, started(orders, 0, 9));
         copy(broker(2), started(orders, 10, 19));
     }
@@ -348,11 +348,11 @@ public abstract class GateContract extends PluginContract {
     @DisplayName("A damaged or foreign checkpoint file keeps the plugin closed until it is removed")
     void badFile() throws Exception {
         broker(1, onDisk).close();
-        awaitFile(PROGRESS, "source-of-truth yes");
+        awaitFile(CHECKPOINT, "source-of-truth yes");
         CatalogueRemoteLogMetadataManager other = start(2, onDisk);
         awaitClosed(other, "copied from elsewhere");
         other.close();
-        Path file = directory.resolve(PROGRESS);
+        Path file = directory.resolve(CHECKPOINT);
         Files.writeString(file, "version 1\ncluster");
         CatalogueRemoteLogMetadataManager damaged = start(1, onDisk);
         awaitClosed(damaged, "damaged");

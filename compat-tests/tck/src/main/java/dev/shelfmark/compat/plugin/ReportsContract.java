@@ -308,7 +308,7 @@ public abstract class ReportsContract extends PluginContract {
             throws Exception {
         for (RemoteLogSegmentState state :
                 List.of(RemoteLogSegmentState.DELETE_SEGMENT_STARTED, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED)) {
-            // The time of the last report numbers the generation, which voids what other replicas were told before.
+            // The time of the last report numbers the generation, which invalidates the other replicas' watermarks.
             RemoteLogSegmentMetadataUpdate report = new RemoteLogSegmentMetadataUpdate(
                     segment.remoteLogSegmentId(), System.currentTimeMillis(), Optional.empty(), state, 2);
             done(onThread(thread, () -> manager.updateRemoteLogSegmentMetadata(report)));

@@ -35,8 +35,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Cluster records, heartbeats and brokers' progress. */
-@DisplayName("Clusters: records, heartbeats and brokers' progress")
+/** Cluster records, heartbeats and the coordination state. */
+@DisplayName("Clusters: records, heartbeats and the coordination state")
 public abstract class ClustersContract extends StoreContract {
 
     private static final Instant WHEN = Instant.parse("2026-02-03T04:05:06.789Z");
@@ -155,26 +155,26 @@ public abstract class ClustersContract extends StoreContract {
         assertThat(administration.heartbeats(other)).containsExactly(beat(other, 7, 1, null));
     }
 
-    private static BrokerRecord coordination(int broker, long counter) {
+    private static BrokerRecord brokerRecord(int broker, long counter) {
         return new BrokerRecord(broker, counter, BrokerStatus.NONE);
     }
 
-    private void assertProgress(CatalogueStore store, BrokerRecord... brokers) {
+    private void assertBrokerRecords(CatalogueStore store, BrokerRecord... brokers) {
         CoordinationState found = store.coordination(clusterId).orElseThrow();
         assertThat(found.catalogueId()).isEqualTo("first");
         assertThat(found.brokers()).containsExactly(brokers);
     }
 
     @Test
-    @DisplayName("A catalogue gets its id once, and a broker's progress is visible at once in every field")
+    @DisplayName("A catalogue gets its id once, and a broker's record is visible at once in every field")
     void keepsCoordinationState() {
         CatalogueStore other = open();
         assertThat(store().coordination(clusterId)).isEmpty();
-        store().putBrokerRecord(clusterId, coordination(10, 4));
+        store().putBrokerRecord(clusterId, brokerRecord(10, 4));
         assertThat(store().coordination(clusterId)).isEmpty();
         store().initCatalogueId(clusterId, "first");
         other.initCatalogueId(clusterId, "second");
-        assertProgress(other, coordination(10, 4));
+        assertBrokerRecords(other, brokerRecord(10, 4));
         BrokerRecord noticed = new BrokerRecord(
                 9,
                 3,
@@ -182,8 +182,8 @@ public abstract class ClustersContract extends StoreContract {
                         .withClosure(new Refusal(
                                 Refusal.Kind.OLDER_CATALOGUE, "first", Set.of("a", "b"), "it \"was rolled back\" ✓")));
         other.putBrokerRecord(clusterId, noticed);
-        other.putBrokerRecord(clusterId, coordination(10, Long.MAX_VALUE));
-        assertProgress(store(), noticed, coordination(10, Long.MAX_VALUE));
+        other.putBrokerRecord(clusterId, brokerRecord(10, Long.MAX_VALUE));
+        assertBrokerRecords(store(), noticed, brokerRecord(10, Long.MAX_VALUE));
         assertThat(store().coordination(newClusterId())).isEmpty();
     }
 
@@ -194,10 +194,10 @@ public abstract class ClustersContract extends StoreContract {
         BrokerRegistration asked = BrokerRegistration.running("4711@host/1", "").withQuestion("12@other/2");
         store().putRegistration(clusterId, 10, asked);
         store().putRegistration(clusterId, 9, BrokerRegistration.running("1@a", ""));
-        store().putBrokerRecord(clusterId, coordination(10, 5));
+        store().putBrokerRecord(clusterId, brokerRecord(10, 5));
         CatalogueStore other = open();
         other.putRegistration(clusterId, 9, BrokerRegistration.NONE);
-        assertProgress(other, coordination(9, 0), new BrokerRecord(10, 5, BrokerStatus.NONE, asked));
+        assertBrokerRecords(other, brokerRecord(9, 0), new BrokerRecord(10, 5, BrokerStatus.NONE, asked));
         assertThat(other.address()).isNotEmpty().isEqualTo(store().address());
     }
 
@@ -234,16 +234,16 @@ public abstract class ClustersContract extends StoreContract {
                     new ProcessRefusal("12@other/2", WHEN, new Refusal(kind, "other", Set.of("c"), "why")));
             store().putRegistration(clusterId, 1, registration);
             store().putBrokerRecord(clusterId, new BrokerRecord(1, 2, fullStatus(clusterId)));
-            assertProgress(store(), new BrokerRecord(1, 2, fullStatus(clusterId), registration));
+            assertBrokerRecords(store(), new BrokerRecord(1, 2, fullStatus(clusterId), registration));
         }
 
-        store().putBrokerRecord(clusterId, coordination(1, 2));
+        store().putBrokerRecord(clusterId, brokerRecord(1, 2));
         administration.forgetBroker(clusterId, 1);
-        assertProgress(store(), coordination(1, 2));
+        assertBrokerRecords(store(), brokerRecord(1, 2));
     }
 
     @Test
-    @DisplayName("A fence is written only after the preceding revision, and ends with the catalogue's id")
+    @DisplayName("A repair lock is written only after the preceding revision, and a new catalogue id releases it")
     void keepsRepairLock() {
         RepairLock first = new RepairLock(1, quarantined(clusterId));
         assertThat(administration.putRepairLock(clusterId, first))
@@ -257,8 +257,8 @@ public abstract class ClustersContract extends StoreContract {
         assertThat(administration.putRepairLock(clusterId, first)).isTrue();
         assertThat(repairLock()).isEqualTo(first);
 
-        store().putBrokerRecord(clusterId, coordination(7, 1));
-        store().putBrokerRecord(clusterId, coordination(3, 1));
+        store().putBrokerRecord(clusterId, brokerRecord(7, 1));
+        store().putBrokerRecord(clusterId, brokerRecord(3, 1));
         store().initCatalogueId(clusterId, "late");
         assertThat(administration.putRepairLock(clusterId, new RepairLock(1, List.of())))
                 .isFalse();
@@ -279,7 +279,8 @@ public abstract class ClustersContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A notice and a fence hold as many partitions as they may, with the longest names that Kafka allows")
+    @DisplayName(
+            "A notice and a repair lock hold as many partitions as they may, with the longest names that Kafka allows")
     void keepsLongestLists() {
         long version = Long.MAX_VALUE;
         List<QuarantinedPartition> most = IntStream.range(0, QuarantineNotice.MAX_NAMED)
@@ -289,14 +290,14 @@ public abstract class ClustersContract extends StoreContract {
                         new Quarantine(Quarantine.Cause.UNDER_REPAIR, version)))
                 .toList();
         store().initCatalogueId(clusterId, "first");
-        BrokerRecord coordination =
+        BrokerRecord longest =
                 new BrokerRecord(1, 1, fullStatus(clusterId).withQuarantine(new QuarantineNotice(most, 1, 1)));
 
-        store().putBrokerRecord(clusterId, coordination);
+        store().putBrokerRecord(clusterId, longest);
         assertThat(administration.putRepairLock(clusterId, new RepairLock(1, most)))
                 .isTrue();
 
-        assertProgress(store(), coordination);
+        assertBrokerRecords(store(), longest);
         assertThat(repairLock().partitions()).isEqualTo(most);
     }
 
@@ -304,9 +305,9 @@ public abstract class ClustersContract extends StoreContract {
     @DisplayName("A late write never lowers a broker's counter; a write with the same counter replaces the record")
     void counterNeverFalls() {
         store().initCatalogueId(clusterId, "first");
-        store().putBrokerRecord(clusterId, coordination(10, 5));
-        store().putBrokerRecord(clusterId, coordination(10, 4));
-        assertProgress(store(), coordination(10, 5));
+        store().putBrokerRecord(clusterId, brokerRecord(10, 5));
+        store().putBrokerRecord(clusterId, brokerRecord(10, 4));
+        assertBrokerRecords(store(), brokerRecord(10, 5));
         BrokerRecord noticed = new BrokerRecord(
                 10,
                 5,
@@ -314,14 +315,14 @@ public abstract class ClustersContract extends StoreContract {
                         .withClosure(
                                 new Refusal(Refusal.Kind.OLDER_CATALOGUE, "first", Set.of("a"), "it was rolled back")));
         store().putBrokerRecord(clusterId, noticed);
-        store().putBrokerRecord(clusterId, coordination(10, 4));
-        assertProgress(store(), noticed);
-        store().putBrokerRecord(clusterId, coordination(10, 6));
-        assertProgress(store(), coordination(10, 6));
+        store().putBrokerRecord(clusterId, brokerRecord(10, 4));
+        assertBrokerRecords(store(), noticed);
+        store().putBrokerRecord(clusterId, brokerRecord(10, 6));
+        assertBrokerRecords(store(), brokerRecord(10, 6));
     }
 
     @Test
-    @DisplayName("The catalogue's id is replaced only if it is the expected one, and the progress stays")
+    @DisplayName("The catalogue's id is replaced only if it is the expected one, and brokers' records stay")
     void replacesCatalogueId() {
         assertThat(administration.coordination(clusterId)).isEmpty();
         assertThat(administration.replaceCatalogueId(clusterId, Optional.of("none"), "first", Set.of()))
@@ -329,12 +330,12 @@ public abstract class ClustersContract extends StoreContract {
         assertThat(store().coordination(clusterId)).isEmpty();
         assertThat(administration.replaceCatalogueId(clusterId, Optional.empty(), "first", Set.of("lost")))
                 .isTrue();
-        store().putBrokerRecord(clusterId, coordination(1, 7));
+        store().putBrokerRecord(clusterId, brokerRecord(1, 7));
         assertThat(administration.replaceCatalogueId(clusterId, Optional.empty(), "second", Set.of()))
                 .isFalse();
         assertThat(administration.replaceCatalogueId(clusterId, Optional.of("other"), "second", Set.of()))
                 .isFalse();
-        assertProgress(store(), coordination(1, 7));
+        assertBrokerRecords(store(), brokerRecord(1, 7));
         CoordinationState first = store().coordination(clusterId).orElseThrow();
         assertThat(first.replaces()).containsExactly("lost");
         assertThat(administration.coordination(clusterId)).contains(first);
@@ -344,7 +345,7 @@ public abstract class ClustersContract extends StoreContract {
         CoordinationState second = store().coordination(clusterId).orElseThrow();
         assertThat(second.catalogueId()).isEqualTo("second");
         assertThat(second.replaces()).containsExactlyInAnyOrder("first", "lost");
-        assertThat(second.brokers()).containsExactly(coordination(1, 7));
+        assertThat(second.brokers()).containsExactly(brokerRecord(1, 7));
     }
 
     @Test

@@ -19,28 +19,28 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate
 import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
 
 /**
- * Stands where Kafka's class of this name stands on a broker's class path: keeps a topic for each cluster in memory, and can be made to sleep between a
+ * Stands in for Kafka's class of this name. It keeps a topic for each cluster in memory, and can be made to sleep between a
  * call and its record, as a process that is stopped there does.
  */
 public final class TopicBasedRemoteLogMetadataManager implements RemoteLogMetadataManager {
 
     private static final Map<String, Topic> TOPICS = new ConcurrentHashMap<>();
 
-    /** A cluster's topic, and who was made to read it. */
+    /** A cluster's topic, and the managers that were created for it. */
     public static final class Topic {
         public final Map<Uuid, RemoteLogSegmentMetadata> segments = new ConcurrentHashMap<>();
         public final List<TopicBasedRemoteLogMetadataManager> managers = new CopyOnWriteArrayList<>();
-        /** Calls sleep before their record is written for as long as it is not open. */
+        /** Until this latch opens, calls wait before their record is written. */
         public volatile CountDownLatch sleep = new CountDownLatch(0);
-        /** Records are written, but not acknowledged, for as long as it is not open. */
+        /** Until this latch opens, records are written but not acknowledged. */
         public volatile CountDownLatch acknowledgement = new CountDownLatch(0);
 
         public final AtomicInteger asleep = new AtomicInteger();
         /** Runs in each manager's configure. */
         public volatile Runnable beforeConfigure = () -> {};
-        /** Runs when a manager is told of partitions. */
+        /** Runs when a manager is assigned partitions. */
         public volatile Runnable beforeLeadership = () -> {};
-        /** Runs when a manager is told that the broker is ready. */
+        /** Runs when a manager is notified that the broker is ready. */
         public volatile Runnable beforeReady = () -> {};
         /** Runs when a manager is given a report. */
         public volatile Runnable beforeWrite = () -> {};

@@ -2,7 +2,7 @@ package org.apache.kafka.server.log.remote.metadata.storage;
 
 import java.util.Map;
 
-/** Stands where Kafka's class of this name stands on a broker's class path. */
+/** Stands in for Kafka's class of this name. */
 public final class TopicBasedRemoteLogMetadataManagerConfig {
 
     /** Refuses one value, as Kafka's refuses many. */

@@ -25,13 +25,14 @@ public final class TopicBasedRemoteLogMetadataManager extends CatalogueRemoteLog
 
     private static final TopicIdPartition ANY = new TopicIdPartition(Uuid.ONE_UUID, 0, "any");
 
-    private final RemotePartitionMetadataStore told;
+    private final RemotePartitionMetadataStore spiedStore;
     private boolean configured;
 
     /** Called by the builder of Kafka's tests. */
     TopicBasedRemoteLogMetadataManager(
-            Function<Integer, RemoteLogMetadataTopicPartitioner> unused, Supplier<RemotePartitionMetadataStore> told) {
-        this.told = told.get();
+            Function<Integer, RemoteLogMetadataTopicPartitioner> unused,
+            Supplier<RemotePartitionMetadataStore> spiedStore) {
+        this.spiedStore = spiedStore.get();
     }
 
     /**
@@ -61,25 +62,26 @@ public final class TopicBasedRemoteLogMetadataManager extends CatalogueRemoteLog
     public void onPartitionLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
         super.onPartitionLeadershipChanges(leaders, followers);
         for (Set<TopicIdPartition> partitions : List.of(leaders, followers)) {
-            partitions.forEach(told::maybeLoadPartition);
-            partitions.forEach(told::markInitialized);
+            partitions.forEach(spiedStore::maybeLoadPartition);
+            partitions.forEach(spiedStore::markInitialized);
         }
     }
 
     @Override
     public CompletableFuture<Void> addRemoteLogSegmentMetadata(RemoteLogSegmentMetadata segment) {
-        return super.addRemoteLogSegmentMetadata(segment).thenRun(() -> told.handleRemoteLogSegmentMetadata(segment));
+        return super.addRemoteLogSegmentMetadata(segment)
+                .thenRun(() -> spiedStore.handleRemoteLogSegmentMetadata(segment));
     }
 
     @Override
     public CompletableFuture<Void> updateRemoteLogSegmentMetadata(RemoteLogSegmentMetadataUpdate update) {
         return super.updateRemoteLogSegmentMetadata(update)
-                .thenRun(() -> told.handleRemoteLogSegmentMetadataUpdate(update));
+                .thenRun(() -> spiedStore.handleRemoteLogSegmentMetadataUpdate(update));
     }
 
     @Override
     public CompletableFuture<Void> putRemotePartitionDeleteMetadata(RemotePartitionDeleteMetadata deletion) {
         return super.putRemotePartitionDeleteMetadata(deletion)
-                .thenRun(() -> told.handleRemotePartitionDeleteMetadata(deletion));
+                .thenRun(() -> spiedStore.handleRemotePartitionDeleteMetadata(deletion));
     }
 }
