@@ -38,7 +38,7 @@ public final class DynamoDbTable implements AutoCloseable {
     final StoreListener listener;
     private final DynamoDbStoreConfig config;
     private final DynamoDbClients clients;
-    private final boolean ofBroker;
+    private final boolean isBroker;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     private volatile Duration clockOffset = Duration.ZERO;
@@ -47,7 +47,7 @@ public final class DynamoDbTable implements AutoCloseable {
     public DynamoDbTable(StoreContext context, ExecutionInterceptor... interceptors) {
         this.listener = context.listener();
         this.config = new DynamoDbStoreConfig(context.config());
-        this.ofBroker = context.role() == StoreContext.Role.BROKER;
+        this.isBroker = context.role() == StoreContext.Role.BROKER;
         this.clients = DynamoDbClients.of(config, context.applicationName(), interceptors);
     }
 
@@ -149,7 +149,7 @@ public final class DynamoDbTable implements AutoCloseable {
      * repeats it, and needs the thread meanwhile. A command's call is not repeated, so it uses its whole time limit.
      */
     private boolean mayKeepWaiting(Deadline deadline) {
-        return !ofBroker && deadline.nanosLeft() > ANOTHER_ATTEMPT.toNanos();
+        return !isBroker && deadline.nanosLeft() > ANOTHER_ATTEMPT.toNanos();
     }
 
     private <Q, R> R sendOnce(Call call, SdkBuilder<?, Q> request, BiFunction<DynamoDbClient, Q, R> api) {

@@ -59,7 +59,7 @@ final class PrimaryConnector {
                 first = index;
             }
         } while (failures.size() < hosts.size() && !deadline.passed());
-        throw mostTelling(failures);
+        throw mostInformative(failures);
     }
 
     private Connection connect(String host, Properties properties, Deadline deadline) throws SQLException {
@@ -93,7 +93,7 @@ final class PrimaryConnector {
     }
 
     /** Ranks failures for the message: a refused login first, then a standby, then a host that is down. */
-    private static SQLException mostTelling(List<SQLException> failures) {
+    private static SQLException mostInformative(List<SQLException> failures) {
         List<SQLException> answers = failures.stream()
                 .filter(failure -> !SqlErrors.state(failure).equals("08001"))
                 .toList();

@@ -96,11 +96,11 @@ final class BulkStep {
         deleteSegments(loads);
         copySegments(loads);
         raiseHighestOffsets(loads);
-        putBrokerRecord(loads.stream().filter(checkpointed.negate()).toList());
+        putProgress(loads.stream().filter(checkpointed.negate()).toList());
         return LoadResult.LOADED;
     }
 
-    private void putBrokerRecord(List<PartitionLoad> loads) {
+    private void putProgress(List<PartitionLoad> loads) {
         if (loads.isEmpty()) {
             return;
         }

@@ -98,7 +98,7 @@ public final class SchemaMigrator {
         return guarded(Request.ownersChange("migration", schema.name()), lock -> {
             // The pool rolls this transaction back when it gets the connection back, which releases the lock.
             lock.handle().begin();
-            awaitOthers(lock);
+            awaitOtherMigrations(lock);
             int found = database.withConnection(this::readVersion);
             if (found > version.supported()) {
                 throw version.newer(found, schema);
@@ -116,7 +116,7 @@ public final class SchemaMigrator {
         });
     }
 
-    private void awaitOthers(Session lock) {
+    private void awaitOtherMigrations(Session lock) {
         String timeout =
                 database.config().duration(JdbcStoreConfig.MIGRATION_TIMEOUT).toMillis() + "ms";
         try {

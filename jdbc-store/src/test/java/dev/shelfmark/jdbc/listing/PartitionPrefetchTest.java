@@ -70,7 +70,7 @@ final class PartitionPrefetchTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"plain", "it's \\' <schema> %s :name \"é\" ); --"})
-    void everyFieldArrivesWhateverTheClusterIsCalled(String clusterId) {
+    void everyFieldIsReadForAnyClusterId(String clusterId) {
         PartitionKey key = new PartitionKey(clusterId, UUID.randomUUID(), 7);
         LeaderEpochs epochs = LeaderEpochs.of(new int[] {2, 5}, new long[] {10, 15});
         SegmentRecord segment = SegmentRecord.builder(UUID.randomUUID(), 10, 19, epochs)
@@ -96,7 +96,7 @@ final class PartitionPrefetchTest {
     }
 
     @Test
-    void keysKeepTheirPlacesWhereSomeWereNeverWritten() {
+    void resultsKeepTheOrderOfTheKeysEvenForUnwrittenPartitions() {
         UUID topicId = UUID.randomUUID();
         for (int number : List.of(1, 2, 4, 5, 7, Integer.MAX_VALUE)) {
             Fixtures.commit(
@@ -174,7 +174,7 @@ final class PartitionPrefetchTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1 / state > 0", "pg_terminate_backend(pg_backend_pid())"})
-    void aStatementThatFailsHalfWayIsNoAnswer(String failure) {
+    void aStatementThatFailsHalfWayReturnsNoPartialResult(String failure) {
         List<PartitionKey> keys =
                 List.of(partitionWith(900, COPY_SEGMENT_FINISHED), partitionWith(1, COPY_SEGMENT_STARTED));
         database.execute("alter table shelfmark.segment enable row level security");

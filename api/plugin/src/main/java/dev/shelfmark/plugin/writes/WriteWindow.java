@@ -18,7 +18,7 @@ public final class WriteWindow {
     /** This and the following fields are guarded by this object's lock. */
     private final Deque<Waiting> waiting = new ArrayDeque<>();
 
-    private int underWay;
+    private int inFlight;
 
     /** Whether a thread is starting writes. Only one does at a time, which keeps their order. */
     private boolean starting;
@@ -58,11 +58,11 @@ public final class WriteWindow {
 
     /** Returns the next write to start. If there is none, or no room, the calling thread's turn ends. */
     private synchronized @Nullable Waiting takeNext() {
-        if (waiting.isEmpty() || underWay >= size) {
+        if (waiting.isEmpty() || inFlight >= size) {
             starting = false;
             return null;
         }
-        underWay++;
+        inFlight++;
         return waiting.remove();
     }
 
@@ -85,7 +85,7 @@ public final class WriteWindow {
             }
         }
         synchronized (this) {
-            underWay--;
+            inFlight--;
         }
         fill();
     }

@@ -131,12 +131,12 @@ class BackgroundWorkTest {
     }
 
     /** An error whose message cannot be built, as when memory has run out. */
-    static final class Untold extends Error {
+    static final class UnprintableError extends Error {
         private static final long serialVersionUID = 1;
 
         @Override
         public String getMessage() {
-            throw new Untold();
+            throw new UnprintableError();
         }
     }
 
@@ -145,7 +145,7 @@ class BackgroundWorkTest {
         AtomicInteger purges = new AtomicInteger();
         server.beforePurge = () -> {
             if (purges.incrementAndGet() == 1) {
-                throw new Untold();
+                throw new UnprintableError();
             }
         };
 
@@ -159,7 +159,7 @@ class BackgroundWorkTest {
         AtomicInteger polls = new AtomicInteger();
         server.beforePoll = () -> {
             if (polls.incrementAndGet() == 1) {
-                throw new Untold();
+                throw new UnprintableError();
             }
         };
 

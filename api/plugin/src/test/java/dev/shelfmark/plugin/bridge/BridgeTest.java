@@ -708,7 +708,7 @@ final class BridgeTest {
         AtomicInteger tries = new AtomicInteger();
         topic.beforeConfigure = () -> {
             if (tries.incrementAndGet() == 1) {
-                throw new BackgroundWorkTest.Untold();
+                throw new BackgroundWorkTest.UnprintableError();
             }
         };
 
@@ -748,7 +748,7 @@ final class BridgeTest {
         start(ClusterState.IMPORTING);
         topic.beforeLeadership = () -> {
             topic.beforeLeadership = () -> {};
-            throw new BackgroundWorkTest.Untold();
+            throw new BackgroundWorkTest.UnprintableError();
         };
 
         Throwable told = catchThrowable(() -> broker.onPartitionLeadershipChanges(Set.of(partition), Set.of()));

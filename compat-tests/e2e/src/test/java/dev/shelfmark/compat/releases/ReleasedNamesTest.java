@@ -64,7 +64,7 @@ class ReleasedNamesTest {
 
     @ParameterizedTest
     @MethodSource("dev.shelfmark.compat.releases.Releases#all")
-    void every_command_and_option_of_a_release_is_accepted(Path release) throws IOException {
+    void everyCommandAndOptionOfAReleaseIsAccepted(Path release) throws IOException {
         List<String> lines = released(release, "shelfmark ");
 
         assertThat(lines).hasSizeGreaterThan(100).allMatch(ReleasedNamesTest::isAccepted);
@@ -74,7 +74,7 @@ class ReleasedNamesTest {
 
     @ParameterizedTest
     @MethodSource("dev.shelfmark.compat.releases.Releases#all")
-    void every_setting_of_a_release_is_accepted(Path release) throws IOException {
+    void everySettingOfAReleaseIsAccepted(Path release) throws IOException {
         List<String> keys = released(release, "setting ");
 
         assertThat(keys).hasSizeGreaterThan(10).allMatch(ReleasedNamesTest::isKnownToABroker);
@@ -85,7 +85,7 @@ class ReleasedNamesTest {
     /** The command's file may be a copy of the plugin's settings. */
     @ParameterizedTest
     @MethodSource("dev.shelfmark.compat.releases.Releases#all")
-    void the_command_accepts_a_file_with_every_setting(Path release, @TempDir Path directory) throws IOException {
+    void theCommandAcceptsAFileWithEverySetting(Path release, @TempDir Path directory) throws IOException {
         Set<String> keys = new TreeSet<>(released(release, "setting "));
 
         keys.removeIf(key -> key.startsWith("jdbc.") || key.startsWith("dynamodb."));

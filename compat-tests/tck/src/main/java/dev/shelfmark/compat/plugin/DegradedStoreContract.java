@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The plugin on a database that works only in part. Needs a {@link CorruptibleHarness}. */
-@DisplayName("A database that half works costs no record")
+@DisplayName("Degraded store: a database that works only in part loses no record")
 public abstract class DegradedStoreContract extends PluginContract {
 
     private static final int SEGMENTS = 8;

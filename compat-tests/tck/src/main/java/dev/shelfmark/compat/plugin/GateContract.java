@@ -287,7 +287,7 @@ public abstract class GateContract extends PluginContract {
 
         awaitClosed(start(1, onDisk), "but this broker has worked with");
 
-        Awaitility.await("the real broker calls it a stranger")
+        Awaitility.await("the real broker reports an unregistered process")
                 .atMost(SOON)
                 .until(() -> brokerRecord()
                         .registration()
