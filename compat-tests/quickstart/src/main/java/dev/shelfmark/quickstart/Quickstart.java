@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -287,13 +288,17 @@ public final class Quickstart implements Callable<Integer> {
                 ? "users owner, broker and auditor; password in " + workspace.directory() + "/postgres/password"
                 : "region eu-central-1, any credentials";
         narrator.say(String.format("    %-12s %s  (%s)", store.product(), database.address(), login));
-        String options = " --config " + workspace.directory().resolve(ShelfmarkCommand.CONFIG) + " --bootstrap-server "
-                + kafka.bootstrapServers();
-        narrator.say("    inspect it   bin/shelfmark explain " + TOPIC + options);
-        narrator.say("    check it     bin/shelfmark check" + options + " \\");
-        narrator.say("                   --bucket " + kafka.remoteTier()
-                + " --aiven-custom-metadata REMOTE_SIZE,OBJECT_KEY");
-        narrator.say("                 ('repair' needs the same options)");
+        Path config = workspace.directory().resolve(ShelfmarkCommand.CONFIG);
+        Files.write(
+                config,
+                List.of(
+                        "kafka.bootstrap.servers=" + kafka.bootstrapServers(),
+                        "bucket=" + kafka.remoteTier(),
+                        "bucket.aiven.custom.metadata=REMOTE_SIZE,OBJECT_KEY"),
+                StandardOpenOption.APPEND);
+        narrator.say("    inspect it   export SHELFMARK_CONFIG=" + config);
+        narrator.say("                 bin/shelfmark explain " + TOPIC);
+        narrator.say("                 docs/tutorial.md goes on from here");
         narrator.say("    stop it      bin/quickstart --stop");
     }
 

@@ -28,7 +28,7 @@ final class Installation implements AutoCloseable {
     /** The password of the administrator, and of each role after {@link #choosePasswords}. */
     static final String PASSWORD = "installed";
 
-    private static final String README = Pages.read(Pages.ROOT.resolve("README.md"));
+    private static final String PAGE = Pages.read(Pages.ROOT.resolve("docs/install.md"));
     private static final Path ROLES =
             Pages.ROOT.resolve("jdbc-store/src/main/resources/dev/shelfmark/jdbc/schema/roles.sql");
     private static final Pattern BLOCK = Pattern.compile("(?s)```(?:sh|sql)\n(.*?)```");
@@ -89,9 +89,9 @@ final class Installation implements AutoCloseable {
         return shell(blocksAfter(page, "### Create the roles yourself").get(0).replace("kafka", database), PASSWORD);
     }
 
-    /** Runs step 2 of README's installation, in its form for a cluster whose brokers do not run yet. */
+    /** Runs step 2 of docs/install.md, in its form for a cluster whose brokers do not run yet. */
     String install() throws IOException {
-        String step = blocksAfter(README, "**2. ")
+        String step = blocksAfter(PAGE, "**2. ")
                 .get(0)
                 .replaceAll("\\?sslmode=.*", "")
                 .replace("--bootstrap-server broker-1:9092", "--no-broker-check --cluster-id " + CLUSTER);

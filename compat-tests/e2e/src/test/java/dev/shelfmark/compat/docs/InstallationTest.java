@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** README's installation and the SQL of docs/postgresql.md need no superuser, on the oldest and the newest PostgreSQL. */
+/** The installation and the SQL of docs/postgresql.md need no superuser, on the oldest and the newest PostgreSQL. */
 final class InstallationTest {
 
     private static final String ROLES = "psql -d %s -f sql/roles.sql";
@@ -52,8 +52,8 @@ final class InstallationTest {
     }
 
     private static void thePrintedBlockIsThatOfThePage(String printed, LocalPostgres server) {
-        String readme = Pages.read(Pages.ROOT.resolve("README.md"));
-        String block = readme.substring(readme.indexOf("**3. ")).split("```(properties\\n)?", -1)[1];
+        String page = Pages.read(Pages.ROOT.resolve("docs/install.md"));
+        String block = page.substring(page.indexOf("**3. ")).split("```(properties\\n)?", -1)[1];
         assertThat(printed)
                 .contains(block.replaceAll("\\?sslmode=.*", "")
                         .replace("db.example.com:5432", server.host() + ":" + server.port()));
