@@ -66,15 +66,18 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--shape",
             description =
-                    "Measures only this shape, at the full size: standard (1,000 partitions), wide (ten segments in"
-                            + " each) or deep (one partition). Default: standard, and the reads of the others at a tenth of"
-                            + " the size.")
+                    "Measures only this shape, at the full size and three times: standard (1,000 partitions), wide (ten"
+                            + " segments in each) or deep (one partition). Default: standard once, and the start of the others"
+                            + " at a tenth of the size.")
     private @Nullable Shape shape;
 
     @Option(
             names = "--reads-only",
             description = "Measures the start, the heap and the reads once, and leaves out the brokers' writes.")
     private boolean readsOnly;
+
+    @Option(names = "--commands", description = "Measures 'repair' and 'check --read-data' instead.")
+    private boolean commands;
 
     @Option(
             names = "--fleet",
@@ -99,13 +102,16 @@ public final class Bench implements Callable<Integer> {
     /**
      * How much is measured of one catalogue.
      *
+     * @param lookups how many lookups are timed; 0 for only the start and the heap
      * @param writeSeconds how long reports are counted; 0 for none
      * @param deletedSegments the size of the topic that is deleted; 0 for none
      */
-    private record Series(int rounds, int lookups, int passes, int writeSeconds, int deletedSegments) {
-        static final Series FULL = new Series(3, 250_000, 1, 5, 5_000);
-        static final Series READS_ONLY = new Series(1, 100_000, 1, 0, 0);
-        static final Series QUICK = new Series(1, 5_000, 1, 1, 200);
+    private record Series(int rounds, int lookups, int writeSeconds, int deletedSegments) {
+        static final Series THOROUGH = new Series(3, 250_000, 5, 5_000);
+        static final Series ONCE = new Series(1, 100_000, 5, 5_000);
+        static final Series READS_ONLY = new Series(1, 100_000, 0, 0);
+        static final Series STARTS = new Series(3, 0, 0, 0);
+        static final Series QUICK = new Series(1, 5_000, 1, 200);
     }
 
     Results results() {
@@ -134,6 +140,8 @@ public final class Bench implements Callable<Integer> {
         try {
             if (fleet) {
                 Fleet.measure(fleetSize(), directory, results);
+            } else if (commands) {
+                measureCommands(directory);
             } else if (shape != null) {
                 compare(shape, shape.layout(quick ? QUICK_SIZE : size), series(), directory, results);
             } else {
@@ -152,7 +160,10 @@ public final class Bench implements Callable<Integer> {
         if (quick) {
             return Series.QUICK;
         }
-        return readsOnly ? Series.READS_ONLY : Series.FULL;
+        if (readsOnly) {
+            return Series.READS_ONLY;
+        }
+        return shape == null ? Series.ONCE : Series.THOROUGH;
     }
 
     private Fleet.Size fleetSize() {
@@ -161,13 +172,18 @@ public final class Bench implements Callable<Integer> {
 
     private void measureAll(Path directory) throws Exception {
         compare(Shape.STANDARD, Shape.STANDARD.layout(quick ? QUICK_SIZE : size), series(), directory, results);
-        if (!quick) {
-            for (Shape other : List.of(Shape.WIDE, Shape.DEEP)) {
-                Layout layout = other.layout(size / 10);
-                String heading = other + ", " + layout.partitions() + " x " + layout.live();
-                compare(other, layout, Series.READS_ONLY, directory, results.under(heading));
-            }
+        if (quick) {
+            measureCommands(directory);
+            return;
         }
+        for (Shape other : List.of(Shape.WIDE, Shape.DEEP)) {
+            Layout layout = other.layout(size / 10);
+            String heading = other + ", " + layout.partitions() + " x " + layout.live();
+            compare(other, layout, Series.STARTS, directory, results.under(heading));
+        }
+    }
+
+    private void measureCommands(Path directory) throws Exception {
         step("repair from a bucket");
         try (JdbcCatalogue database = JdbcCatalogue.startDurable()) {
             Rebuilding.measure(database, directory, quick ? 100 : 10_000, results);
@@ -186,14 +202,10 @@ public final class Bench implements Callable<Integer> {
                         .start()) {
             fillTopic(kafka, layout, into);
             importInto(database, kafka, directory, into);
-            if (spread == Shape.WIDE) {
+            if (spread == Shape.WIDE && series.equals(Series.THOROUGH)) {
                 Audits.measure(database, layout, directory, into);
             }
             for (int round = 1; round <= series.rounds(); round++) {
-                // Each replay follows an import, because a machine's speed drifts from minute to minute.
-                if (round > 1) {
-                    importAndDiscard(database, kafka, directory, into);
-                }
                 step("measure Kafka's default, round " + round);
                 measure(layout, series, directory, kafkasDefault(kafka), into::kafka);
                 step("measure Shelfmark, round " + round);
@@ -226,26 +238,6 @@ public final class Bench implements Callable<Integer> {
         }
     }
 
-    /** Measures an import into a database that is dropped afterwards. Does not wait for the comparison with Kafka's cache. */
-    private static void importAndDiscard(JdbcCatalogue database, TestCluster kafka, Path directory, Results into)
-            throws IOException {
-        step("import them on trial");
-        String name = "trial";
-        database.addEmpty(name);
-        Path home = Files.createTempDirectory(directory, name);
-        ShelfmarkCommand command = ShelfmarkCommand.in(home, database.ownerSettings(name), kafka.bootstrapServers());
-        timeImport(command.asInProduction(""), into).kill();
-        database.server().dropDatabase(name);
-    }
-
-    /** Returns the command once it has imported everything. It then compares the result with Kafka's cache. */
-    private static ShelfmarkCommand.Run timeImport(ShelfmarkCommand command, Results into) {
-        long begin = System.nanoTime();
-        ShelfmarkCommand.Run run = command.start("migrate", "--import-only").awaitOutput("comparing the catalogue");
-        into.shelfmark(ManagerMeasurement.IMPORT_ROW, (System.nanoTime() - begin) / 1e9);
-        return run;
-    }
-
     /** Runs {@code shelfmark migrate --import-only}, which also fills the catalogue for what follows. */
     private void importInto(JdbcCatalogue database, TestCluster kafka, Path directory, Results into)
             throws IOException {
@@ -253,7 +245,9 @@ public final class Bench implements Callable<Integer> {
         Path collections = directory.resolve("import.gc");
         ShelfmarkCommand command = ShelfmarkCommand.in(directory, database.ownerSettings(), kafka.bootstrapServers())
                 .asInProduction("-Xlog:gc:file=" + collections + ":none:filecount=0");
-        ShelfmarkCommand.Run run = timeImport(command, into);
+        long begin = System.nanoTime();
+        ShelfmarkCommand.Run run = command.start("migrate", "--import-only").awaitOutput("comparing the catalogue");
+        into.shelfmark(ManagerMeasurement.IMPORT_ROW, (System.nanoTime() - begin) / 1e9);
         Matcher collection = COLLECTION.matcher(Files.readString(collections));
         run.await(LIMIT).exits(0);
         IntStream heaps = collection.results().mapToInt(found -> Integer.parseInt(found.group(1)));
@@ -310,7 +304,7 @@ public final class Bench implements Callable<Integer> {
         probe.put(ManagerMeasurement.PARTITIONS, Integer.toString(layout.partitions()));
         probe.put(ManagerMeasurement.SEGMENTS, Integer.toString(layout.live()));
         probe.put(ManagerMeasurement.LOOKUPS, Integer.toString(series.lookups()));
-        probe.put(ManagerMeasurement.PASSES, Integer.toString(series.passes()));
+
         probe.put(ManagerMeasurement.WRITE_SECONDS, Integer.toString(series.writeSeconds()));
         probe.put(ManagerMeasurement.DELETED_SEGMENTS, Integer.toString(series.deletedSegments()));
         TestCluster.Builder broker = TestCluster.builder()

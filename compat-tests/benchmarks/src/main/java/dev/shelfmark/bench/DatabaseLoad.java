@@ -13,7 +13,7 @@ final class DatabaseLoad {
 
     private static final String CONNECTIONS = "select count(*) from pg_stat_activity where usename = 'broker'";
 
-    /** A broker's statements are transactions of their own, except while it loads a partition. */
+    /** A broker's statements are transactions of their own. */
     private static final String TRANSACTIONS = "select xact_commit + xact_rollback from pg_stat_database"
             + " where datname = '" + JdbcCatalogue.DATABASE + "'";
 

@@ -1,34 +1,34 @@
 package dev.shelfmark.bench;
 
-import dev.shelfmark.catalogue.CatalogueListener;
-import dev.shelfmark.catalogue.CatalogueSettings;
-import dev.shelfmark.catalogue.CommitLoop;
-import dev.shelfmark.catalogue.SegmentCatalogue;
-import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.Retention;
-import dev.shelfmark.store.StoreContext;
-import dev.shelfmark.store.StoreListener;
-import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.admin.BulkLoader;
+import dev.shelfmark.store.admin.LoadClaim;
+import dev.shelfmark.store.admin.PartitionLoad;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 
-/** Measures many plugins on one PostgreSQL: while they all start at once, and afterwards. They share this JVM. */
+/** Measures many plugins on one PostgreSQL: while they all start at once and without a journal, and afterwards. They share this JVM. */
 final class Fleet {
 
     static final int REPLICAS = 3;
@@ -93,35 +93,47 @@ final class Fleet {
         }
     }
 
-    /** Writes all segments, without a history of their changes. */
+    /** Writes all segments as an import does, which is much faster than commits. */
     private void fill() {
-        database.register(CLUSTER);
-        StoreProvider provider = database.provider();
-        StoreContext context = new StoreContext(
-                provider.configDef().parse(database.ownerSettings()), Retention.NONE, "bench", StoreListener.NONE);
-        try (CatalogueStore store = provider.open(context)) {
-            CommitLoop writer = new SegmentCatalogue(
-                            store, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run)
-                    .writer();
-            for (int broker = 0; broker < size.brokers(); broker++) {
-                Bench.step("write the segments of broker " + (broker + 1) + " of " + size.brokers());
-                size.ledBy(broker).parallelStream().forEach(partition -> fill(writer, partition));
+        try (StoreAdministration administration = database.administration()) {
+            setState(administration, ClusterState.IMPORTING, 1);
+            LoadClaim claim = administration.claimLoad(CLUSTER, ClusterState.IMPORTING, "bench", LIMIT);
+            try (BulkLoader loader = ((LoadClaim.Granted) claim).loader()) {
+                for (int broker = 0; broker < size.brokers(); broker++) {
+                    Bench.step("write the segments of broker " + (broker + 1) + " of " + size.brokers());
+                    BulkLoader.LoadResult result = loader.load(size.ledBy(broker).parallelStream()
+                            .map(this::loadOf)
+                            .toList());
+                    if (result != BulkLoader.LoadResult.LOADED) {
+                        throw new IllegalStateException("the fleet's segments were not written: " + result);
+                    }
+                }
             }
+            setState(administration, ClusterState.READY, 2);
         }
         database.server().execute(JdbcCatalogue.DATABASE, "vacuum analyze");
         database.server().execute(JdbcCatalogue.DATABASE, "checkpoint");
     }
 
-    private void fill(CommitLoop writer, TopicIdPartition partition) {
+    private static void setState(StoreAdministration administration, ClusterState state, long revision) {
+        if (!administration.putCluster(new ClusterRecord(CLUSTER, state, revision, Instant.now(), "bench", ""))) {
+            throw new IllegalStateException("the fleet's cluster cannot be made " + state);
+        }
+    }
+
+    private PartitionLoad loadOf(TopicIdPartition partition) {
         Layout layout = size.layout();
-        List<MetadataEvent> events = new ArrayList<>();
+        PartitionUpdate update = new PartitionUpdate(PartitionHead.NEW, id -> null);
         for (int segment = 0; segment < layout.live(); segment++) {
-            events.add(
+            update.apply(
+                    partition.topic(),
                     KafkaMapping.event(layout.segment(partition, segment, RemoteLogSegmentState.COPY_SEGMENT_STARTED)));
-            events.add(
+            update.apply(
+                    partition.topic(),
                     KafkaMapping.event(layout.update(partition, segment, RemoteLogSegmentState.COPY_SEGMENT_FINISHED)));
         }
-        writer.write(KafkaMapping.key(CLUSTER, partition), partition.topic(), events, Deadline.in(LIMIT));
+        return new PartitionLoad(
+                KafkaMapping.key(CLUSTER, partition), 0, update.head(), update.segments(), List.of(), Set.of(), 0, 1);
     }
 
     private void measureStart(Path directory, Results results) throws IOException {
@@ -150,13 +162,13 @@ final class Fleet {
         return settings;
     }
 
-    /** Lets one interval of Kafka's tasks pass, so that nothing of the start is counted, and measures four. */
+    /** Lets one interval of Kafka's tasks pass, so that nothing of the start is counted, and measures two. */
     private void measureSteadyState(Results results) throws IOException {
         Bench.step("measure the running fleet");
         observeUntil(Deadline.in(size.taskInterval())::passed, new DatabaseLoad(database.server()));
         calls.clear();
         DatabaseLoad load = new DatabaseLoad(database.server());
-        observeUntil(Deadline.in(size.taskInterval().multipliedBy(4))::passed, load);
+        observeUntil(Deadline.in(size.taskInterval().multipliedBy(2))::passed, load);
         load.addTo(results);
         calls.addTo(results);
     }

@@ -5,6 +5,7 @@ import dev.shelfmark.bench.FleetCalls.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +28,7 @@ import org.awaitility.Awaitility;
 /** A real plugin, called as a broker's tasks and consumers call it, on threads with Kafka's names. Checks each answer. */
 final class FleetBroker implements AutoCloseable {
 
-    /** Kafka has ten threads for retention, but a fleet shares one machine. */
+    /** Kafka has ten threads for copying and ten for retention, but a fleet shares one machine. */
     private static final int TASK_THREADS = 2;
 
     private static final Duration BETWEEN_LEADER_LOOKUPS = Duration.ofMillis(50);
@@ -42,7 +43,10 @@ final class FleetBroker implements AutoCloseable {
     private final List<TopicIdPartition> followed = new ArrayList<>();
     private final List<ScheduledExecutorService> pools = new ArrayList<>();
 
-    /** The partitions whose task has not succeeded yet. */
+    /** The led partitions whose copy task has not found its start yet. */
+    private final Set<TopicIdPartition> notCopying = ConcurrentHashMap.newKeySet();
+
+    /** The partitions whose retention or poll has not succeeded yet. */
     private final Set<TopicIdPartition> unanswered = ConcurrentHashMap.newKeySet();
 
     /** Used by the copy thread only. */
@@ -62,6 +66,7 @@ final class FleetBroker implements AutoCloseable {
         for (int replica = 1; replica < Fleet.REPLICAS; replica++) {
             followed.addAll(size.ledBy((id + replica) % size.brokers()));
         }
+        notCopying.addAll(led);
         unanswered.addAll(led);
         unanswered.addAll(followed);
     }
@@ -69,12 +74,17 @@ final class FleetBroker implements AutoCloseable {
     /** Configures the plugin, waits until it is ready, and starts all tasks at once, as a starting broker does. */
     void start(Map<String, ?> settings) {
         plugin.configure(settings);
-        plugin.onPartitionLeadershipChanges(Set.copyOf(led), Set.copyOf(followed));
+        // Kafka starts its tasks in the order of the sets that it announces.
+        plugin.onPartitionLeadershipChanges(new LinkedHashSet<>(led), new LinkedHashSet<>(followed));
         Awaitility.await("a ready plugin").atMost(LIMIT).until(() -> plugin.isReady(led.get(0)));
+        ScheduledExecutorService copying = pool("kafka-rlm-copy-thread-pool", TASK_THREADS);
         ScheduledExecutorService retention = pool("kafka-rlm-expiration-thread-pool", TASK_THREADS);
-        led.forEach(partition -> repeat(retention, size.taskInterval(), () -> expire(partition)));
         ScheduledExecutorService followers = pool("kafka-rlm-follower-thread-pool", TASK_THREADS);
-        followed.forEach(partition -> repeat(followers, size.taskInterval(), () -> poll(partition)));
+        for (TopicIdPartition partition : led) {
+            repeatIfReady(copying, partition, () -> findStartOfCopying(partition));
+            repeatIfReady(retention, partition, () -> expire(partition));
+        }
+        followed.forEach(partition -> repeatIfReady(followers, partition, () -> poll(partition)));
         repeat(pool("kafka-rlm-copy-thread-pool", 1), size.uploadInterval(), this::uploadAndDelete);
         ScheduledExecutorService readers = pool("remote-log-reader", TASK_THREADS);
         repeat(readers, BETWEEN_LEADER_LOOKUPS, () -> lookUp(led, Kind.LEADER_LOOKUP));
@@ -83,13 +93,21 @@ final class FleetBroker implements AutoCloseable {
 
     /** Whether the task of every partition has succeeded once. */
     boolean hasAnsweredAll() {
-        return unanswered.isEmpty();
+        return unanswered.isEmpty() && notCopying.isEmpty();
     }
 
     private ScheduledExecutorService pool(String name, int threads) {
         ScheduledExecutorService pool = Executors.newScheduledThreadPool(threads, task -> new Thread(task, name));
         pools.add(pool);
         return pool;
+    }
+
+    private void repeatIfReady(ScheduledExecutorService pool, TopicIdPartition partition, Task task) {
+        repeat(pool, size.taskInterval(), () -> {
+            if (plugin.isReady(partition)) {
+                task.run();
+            }
+        });
     }
 
     private void repeat(ScheduledExecutorService pool, Duration delay, Task task) {
@@ -122,12 +140,26 @@ final class FleetBroker implements AutoCloseable {
         unanswered.remove(partition);
     }
 
+    /** Kafka's copy task asks this once after a leader change. */
+    private void findStartOfCopying(TopicIdPartition partition) throws RemoteStorageException {
+        if (notCopying.contains(partition)) {
+            layout.checkListed(
+                    plugin.listRemoteLogSegments(partition, Layout.EPOCH).next(), partition, 0);
+            checkHighestOffset(partition);
+            notCopying.remove(partition);
+        }
+    }
+
     private void poll(TopicIdPartition partition) throws RemoteStorageException {
+        checkHighestOffset(partition);
+        unanswered.remove(partition);
+    }
+
+    private void checkHighestOffset(TopicIdPartition partition) throws RemoteStorageException {
         Optional<Long> highest = plugin.highestOffsetForEpoch(partition, Layout.EPOCH);
         if (highest.isEmpty() || highest.get() < lastOffset()) {
             throw new AssertionError("the highest offset of " + partition + " is " + highest);
         }
-        unanswered.remove(partition);
     }
 
     /** Reports the whole life of one more segment, so that the catalogue keeps its size. */

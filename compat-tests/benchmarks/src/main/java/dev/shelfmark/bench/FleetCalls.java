@@ -1,5 +1,6 @@
 package dev.shelfmark.bench;
 
+import dev.shelfmark.plugin.broker.BrokerThread;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -23,16 +24,21 @@ final class FleetCalls {
     }
 
     private final Map<Kind, List<Long>> nanos = new EnumMap<>(Kind.class);
-    private long retriableFailures;
+    private long failedTasks;
+    private long failedLookups;
     private @Nullable Throwable fatalFailure;
 
     synchronized void recordDuration(Kind kind, long beginNanos) {
         nanos.computeIfAbsent(kind, unused -> new ArrayList<>()).add(System.nanoTime() - beginNanos);
     }
 
-    /** Counts a call that Kafka or a client would repeat. */
+    /** Counts a call that Kafka or a client would repeat, by the kind of the calling thread. */
     synchronized void recordRetriableFailure() {
-        retriableFailures++;
+        if (BrokerThread.current() == BrokerThread.REMOTE_READER) {
+            failedLookups++;
+        } else {
+            failedTasks++;
+        }
     }
 
     /** Records a wrong answer, or another failure that ends the run. */
@@ -54,11 +60,13 @@ final class FleetCalls {
             durations.sort(null);
             results.shelfmark(kind.row + ", p99, ms", durations.get((int) (durations.size() * 0.99)) / 1e6);
         });
-        results.shelfmark("calls that failed and are repeated", (double) retriableFailures);
+        results.shelfmark("calls of Kafka's tasks that failed and are repeated", (double) failedTasks);
+        results.shelfmark("lookups that failed and are repeated", (double) failedLookups);
     }
 
     synchronized void clear() {
         nanos.clear();
-        retriableFailures = 0;
+        failedTasks = 0;
+        failedLookups = 0;
     }
 }

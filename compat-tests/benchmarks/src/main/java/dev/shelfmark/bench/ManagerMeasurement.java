@@ -47,7 +47,7 @@ final class ManagerMeasurement {
     static final String PARTITIONS = "partitions";
     static final String SEGMENTS = "segments";
     static final String LOOKUPS = "lookups";
-    static final String PASSES = "passes";
+
     static final String WRITE_SECONDS = "write.seconds";
     static final String DELETED_SEGMENTS = "deleted.segments";
 
@@ -57,6 +57,7 @@ final class ManagerMeasurement {
     /** How many uploads are reported together before a deletion. */
     private static final int UPLOADS_AT_ONCE = 500;
 
+    private static final String READER_THREAD = "remote-log-reader-0";
     private static final String RETENTION_THREAD = "kafka-rlm-expiration-thread-pool-0";
     private static final String METADATA_THREAD = "kafka-1-metadata-loader-event-handler";
 
@@ -90,7 +91,7 @@ final class ManagerMeasurement {
         try {
             long held = leader();
             add("heap per segment, bytes", (double) (held - liveBytes()) / layout.liveSegments());
-            if (settings.containsKey(PLUGIN)) {
+            if (settings.containsKey(PLUGIN) && lookups > 0) {
                 follower();
             }
             return results;
@@ -104,11 +105,13 @@ final class ManagerMeasurement {
         long begin = System.nanoTime();
         try (RemoteLogMetadataManager manager = open()) {
             manager.onPartitionLeadershipChanges(Set.copyOf(partitions), Set.of());
-            awaitAnswer(manager, new Random().nextInt(partitions.size()));
-            add("broker start to the first correct lookup, ms", millisSince(begin));
-            for (int partition = 0; partition < partitions.size(); partition++) {
-                awaitAnswer(manager, partition);
-            }
+            runAs(READER_THREAD, () -> {
+                awaitAnswer(manager, new Random().nextInt(partitions.size()));
+                add("broker start to the first correct lookup, ms", millisSince(begin));
+                for (int partition = 0; partition < partitions.size(); partition++) {
+                    awaitAnswer(manager, partition);
+                }
+            });
             add("broker start until every partition answers, ms", millisSince(begin));
             if (!settings.containsKey(PLUGIN)) {
                 add(IMPORT_ROW, millisSince(begin) / 1e3);
@@ -116,14 +119,8 @@ final class ManagerMeasurement {
             retentionPass(manager);
             long held = liveBytes();
 
-            Random random = new Random(1);
-            lookUp(manager, "random lookup in memory", lookups, i -> random.nextLong(questions()));
-            lookUp(manager, "sequential lookup in memory", 4 * lookups, i -> i % questions());
-            for (int i = 0; i < number(PASSES); i++) {
-                LockSupport.parkNanos(BETWEEN_PASSES.toNanos());
-                long pass = System.nanoTime();
-                retentionPass(manager);
-                add("retention pass over all partitions, ms", millisSince(pass));
+            if (lookups > 0) {
+                readFromMemory(manager);
             }
             if (number(WRITE_SECONDS) > 0) {
                 report(manager);
@@ -135,11 +132,21 @@ final class ManagerMeasurement {
         }
     }
 
+    private void readFromMemory(RemoteLogMetadataManager manager) throws RemoteStorageException {
+        Random random = new Random(1);
+        lookUp(manager, "random lookup in memory", lookups, i -> random.nextLong(questions()));
+        lookUp(manager, "sequential lookup in memory", 4 * lookups, i -> i % questions());
+        LockSupport.parkNanos(BETWEEN_PASSES.toNanos());
+        long pass = System.nanoTime();
+        retentionPass(manager);
+        add("retention pass over all partitions, ms", millisSince(pass));
+    }
+
     /** Shelfmark keeps in memory what it leads; the answers to a follower come from the database. */
     private void follower() throws IOException, RemoteStorageException {
         try (RemoteLogMetadataManager manager = open()) {
             manager.onPartitionLeadershipChanges(Set.of(), Set.copyOf(partitions));
-            awaitAnswer(manager, 0);
+            runAs(READER_THREAD, () -> awaitAnswer(manager, 0));
             Random random = new Random(2);
             lookUp(manager, "lookup outside memory", lookups / 50, i -> random.nextLong(questions()));
         }
@@ -204,7 +211,7 @@ final class ManagerMeasurement {
 
     private void lookUp(RemoteLogMetadataManager manager, String row, int count, IntToLongFunction questions)
             throws RemoteStorageException {
-        runAs("remote-log-reader-0", () -> timeLookups(manager, row, count, questions));
+        runAs(READER_THREAD, () -> timeLookups(manager, row, count, questions));
     }
 
     private void timeLookups(RemoteLogMetadataManager manager, String row, int count, IntToLongFunction questions)

@@ -34,7 +34,7 @@ final class BenchTest {
     void theFleetIsMeasured() {
         assertThat(rowsOf("--quick", "--fleet"))
                 .filteredOn(row -> row.contains("fleet, running"))
-                .hasSize(7)
+                .hasSize(8)
                 .filteredOn(row -> row.contains("connections") || row.contains("p99"))
                 .noneMatch(row -> row.endsWith(",0"));
     }
