@@ -33,6 +33,10 @@ final class Estimates {
     private static final double DOLLARS_PER_REPLICA_AND_MONTH = 2_592_000 / 30.0 * 0.125 / 1e6;
     private static final double DOLLARS_PER_BYTE_AND_MONTH = (0.25 + 0.20) / 1e9;
     private static final double DOLLARS_PER_BROKER_AND_MONTH = 0.12;
+
+    /** For one read unit in each poll of a broker. The records of eight brokers make a unit. */
+    private static final double DOLLARS_PER_POLLED_UNIT_AND_MONTH = 576_000 * 0.125 / 1e6;
+
     private static final int DAYS_PER_MONTH = 30;
 
     private Estimates() {}
@@ -87,7 +91,8 @@ final class Estimates {
         double dollars = uploadsPerDay * DAYS_PER_MONTH * DOLLARS_PER_UPLOAD
                 + replicas * DOLLARS_PER_REPLICA_AND_MONTH
                 + dynamoDbBytes * DOLLARS_PER_BYTE_AND_MONTH
-                + brokers * DOLLARS_PER_BROKER_AND_MONTH;
+                + brokers * DOLLARS_PER_BROKER_AND_MONTH
+                + brokers * (1 + brokers / 8.0) * DOLLARS_PER_POLLED_UNIT_AND_MONTH;
         return new Assessment.CatalogueNeeds(
                 Math.round(uploadsPerDay),
                 rows * POSTGRES_BYTES_PER_SEGMENT + recent * POSTGRES_HISTORY_BYTES_PER_SEGMENT,
