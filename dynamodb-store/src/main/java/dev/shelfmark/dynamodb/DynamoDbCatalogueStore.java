@@ -6,6 +6,7 @@ import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.listing.DynamoDbListing;
+import dev.shelfmark.dynamodb.listing.ParallelReads;
 import dev.shelfmark.dynamodb.partition.FullyVisibleVersions;
 import dev.shelfmark.dynamodb.partition.PartitionReader;
 import dev.shelfmark.dynamodb.partition.PartitionWriter;
@@ -19,6 +20,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -28,8 +30,14 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.CoordinationState;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** A {@link CatalogueStore} on one DynamoDB table. {@link ItemKeys} lists its items. */
@@ -37,6 +45,7 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
 
     private final DynamoDbTable table;
     private final FullyVisibleVersions known = new FullyVisibleVersions();
+    private final ParallelReads parallel = new ParallelReads();
     private final PartitionWriter writer;
     private final ClusterTable clusters;
     private final CoordinationTable coordination;
@@ -64,6 +73,31 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
         boolean large = selection instanceof Selection.All || selection instanceof Selection.ChangedSince;
         Deadline deadline = table.deadline(large ? DynamoDbStoreConfig.LOAD_TIMEOUT : DynamoDbStoreConfig.CALL_TIMEOUT);
         return new PartitionReader(table, known, key, deadline).read(selection, segments);
+    }
+
+    @Override
+    public Map<PartitionKey, PartitionHead> readSet(
+            Map<PartitionKey, Selection.InSet> selections, BiConsumer<PartitionKey, SegmentRecord> segments) {
+        Map<PartitionKey, PartitionHead> heads = new HashMap<>();
+        parallel.readEach(
+                List.copyOf(selections.keySet()),
+                key -> readUnlessDamaged(key, Objects.requireNonNull(selections.get(key))),
+                (key, result) -> result.ifPresent(found -> {
+                    found.segments().forEach(segment -> segments.accept(key, segment));
+                    heads.put(key, found.head());
+                }));
+        return heads;
+    }
+
+    private record Partition(PartitionHead head, List<SegmentRecord> segments) {}
+
+    private Optional<Partition> readUnlessDamaged(PartitionKey key, Selection selection) {
+        List<SegmentRecord> segments = new ArrayList<>();
+        try {
+            return Optional.of(new Partition(read(key, selection, segments::add), segments));
+        } catch (StoreException.Corrupt | StoreException.PartialCommit damaged) {
+            return Optional.empty();
+        }
     }
 
     @Override

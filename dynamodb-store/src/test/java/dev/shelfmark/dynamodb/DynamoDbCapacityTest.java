@@ -1,6 +1,7 @@
 package dev.shelfmark.dynamodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
@@ -13,10 +14,19 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.cluster.BrokerRecord;
+import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.store.cluster.BrokerStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -165,6 +175,44 @@ final class DynamoDbCapacityTest {
             assertThat(ofLarge).hasSameSizeAs(ofSmall);
             assertThat(meter.take().requests()).as(selection.toString()).isEqualTo(costOfSmall.requests());
         }
+    }
+
+    @Test
+    void theRequestsOfASetRunInParallel() {
+        CyclicBarrier together = new CyclicBarrier(16);
+        CatalogueStore meeting = dynamoDb.store(new StoreListener() {
+            @Override
+            public void requested(String operation, long rows, long nanos) {
+                assertDoesNotThrow(() -> together.await(1, TimeUnit.MINUTES));
+            }
+
+            @Override
+            public void retried(String operation, String reason) {}
+        });
+        Map<PartitionKey, Selection.InSet> heads = Stream.generate(Commits::partition)
+                .limit(together.getParties())
+                .collect(Collectors.toMap(key -> key, key -> new Selection.HeadOnly()));
+
+        assertThat(meeting.readSet(heads, (key, segment) -> {})).hasSameSizeAs(heads);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8, 48})
+    void aPollReadsOneUnitForEightBrokers(int brokers) {
+        String cluster = TextualId.of(UUID.randomUUID());
+        String catalogue = TextualId.of(UUID.randomUUID());
+        store.initCatalogueId(cluster, catalogue);
+        for (int id = 0; id < brokers; id++) {
+            store.putBrokerRecord(cluster, new BrokerRecord(id, 1_000_000, BrokerStatus.NONE.about(catalogue)));
+            String process = "4711@kafka-" + id + ".kafka.svc/" + UUID.randomUUID();
+            store.putRegistration(cluster, id, BrokerRegistration.running(process, catalogue));
+        }
+        meter.take();
+
+        assertThat(store.coordination(cluster).orElseThrow().brokers()).hasSize(brokers);
+        Cost poll = meter.take();
+        assertThat(poll.requests()).isEqualTo(1);
+        assertThat(poll.readUnits()).isBetween(brokers / 8.0, brokers / 8.0 + 2);
     }
 
     private void fill(PartitionKey key, int segments) {

@@ -32,11 +32,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
  * A {@link CatalogueStore} on PostgreSQL. Reads and commits are single statements in autocommit mode; only reading a
- * whole partition opens a transaction, so that the driver can fetch its rows in portions.
+ * whole partition or a set opens a transaction, so that the driver can fetch the rows in portions.
  */
 final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
 
@@ -78,6 +79,12 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
     @Override
     public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         return partitions.read(key, selection, segments);
+    }
+
+    @Override
+    public Map<PartitionKey, PartitionHead> readSet(
+            Map<PartitionKey, Selection.InSet> selections, BiConsumer<PartitionKey, SegmentRecord> segments) {
+        return partitions.readSet(selections, segments);
     }
 
     @Override

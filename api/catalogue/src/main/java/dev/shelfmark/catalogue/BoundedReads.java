@@ -8,11 +8,15 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -84,11 +88,33 @@ public final class BoundedReads {
     /** Reads for a caller that may wait as long as the store takes. */
     PartitionHead readOnThisThread(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         PartitionHead head = trust.read(() -> store.read(key, selection, segments));
-        if (head.version() == 0 && !head.storedOffsets().isEmpty()) {
+        if (isLost(head)) {
             throw new StoreException.Corrupt(
                     "partition " + key + " has records, but no head; run 'shelfmark repair'", null);
         }
         return head;
+    }
+
+    private static boolean isLost(PartitionHead head) {
+        return head.version() == 0 && !head.storedOffsets().isEmpty();
+    }
+
+    /** Same as {@link CatalogueStore#readSet}, but gives up and fails as the read of one partition does. */
+    Map<PartitionKey, PartitionHead> readSet(
+            Map<PartitionKey, Selection.InSet> selections,
+            BiConsumer<PartitionKey, SegmentRecord> segments,
+            Duration idleTimeout) {
+        Attempt attempt = new Attempt();
+        BiConsumer<PartitionKey, SegmentRecord> watched = (key, segment) -> {
+            attempt.recordRow();
+            segments.accept(key, segment);
+        };
+        Map<PartitionKey, PartitionHead> heads = new HashMap<>(attempt.run(
+                "a set of " + selections.size() + " partitions",
+                () -> trust.read(() -> store.readSet(selections, watched)),
+                idleTimeout.toNanos()));
+        heads.values().removeIf(BoundedReads::isLost);
+        return heads;
     }
 
     /** Runs any other read of the store, and gives up if it takes longer than {@code idleTimeoutNanos}. */

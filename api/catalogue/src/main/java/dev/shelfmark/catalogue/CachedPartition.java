@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class CachedPartition implements BatchedVersionCheck.Versioned {
 
+    /** What a partition without segments weighs in the cache, in segments. */
+    static final int EMPTY_WEIGHT = 8;
+
     private final PartitionKey key;
     private final BoundedReads store;
     private final Ticker ticker;
@@ -82,9 +85,9 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
         return current == null ? 0 : current.index().size();
     }
 
-    /** Returns the weight for the cache, in segments. An empty partition has a small weight too. */
+    /** Returns the weight for the cache, in segments. */
     int weight() {
-        return 8 + size();
+        return EMPTY_WEIGHT + size();
     }
 
     /**
@@ -129,6 +132,33 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
         // place of missing ones, and still match the head's count.
         IndexEditor all = new IndexEditor();
         PartitionHead head = store.read(key, new Selection.All(), all::put, idleTimeoutNanos);
+        return publishLoad(all, head, began);
+    }
+
+    /**
+     * Takes a load that a set has made, unless another thread has come first. The set held no lock, but each commit since
+     * it began has {@linkplain #expire expired} its result.
+     *
+     * @param began when the read began, which must be after this object was put into the cache
+     * @return whether the load was taken
+     * @throws StoreException.Corrupt if segments are missing
+     */
+    boolean offerLoad(IndexEditor all, PartitionHead head, long began) {
+        if (!lock.tryLock()) {
+            return false;
+        }
+        try {
+            if (view != null) {
+                return false;
+            }
+            publishLoad(all, head, began);
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private PartitionIndex publishLoad(IndexEditor all, PartitionHead head, long began) {
         PartitionIndex index = all.index(head);
         if (index.size() != head.liveSegments()) {
             throw new StoreException.Corrupt(
@@ -183,6 +213,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
             return editor.index(head);
         } catch (RuntimeException | Error e) {
             view = null;
+            expire();
             throw e;
         }
     }

@@ -4,6 +4,7 @@ import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
+import java.util.Optional;
 
 /**
  * Protects a broker from a store that has lost commits. The catalogue passes every state of a partition to the guard before using it, whether the state comes from the store or from the cache. Implementations are thread-safe.
@@ -37,6 +38,14 @@ public interface PartitionGuard {
     /** Returns the check for a read that begins after this call. */
     default Check beforeRead(PartitionKey key) {
         return Check.NONE;
+    }
+
+    /**
+     * Returns the offset from which the guard will need a partition's finished segments if a follower's poll is answered
+     * from this head; empty if it will need none. This only saves a read: see {@link SegmentCatalogue#knownSegments}.
+     */
+    default Optional<Long> firstOffsetNeededAfterPoll(PartitionKey key, PartitionHead head) {
+        return Optional.empty();
     }
 
     /**

@@ -24,8 +24,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,9 @@ public final class SegmentCatalogue {
     private final CommitLoop writer;
     private final BatchedVersionCheck batchedCheck;
     private final FollowedPartitions followed;
+    private final FirstPolls firstPolls;
+    private final SetReader firstLoads;
+    private final AtomicBoolean isLoadingSets = new AtomicBoolean();
 
     /** The partitions that this broker leads, and since when by {@link Ticker#nanoTime()}. */
     private final Map<PartitionKey, Long> led = new ConcurrentHashMap<>();
@@ -109,6 +114,8 @@ public final class SegmentCatalogue {
         this.writer = new CommitLoop(reads, guard, cache, listener);
         this.batchedCheck = new BatchedVersionCheck(reads, settings.leaderMaxStaleness());
         this.followed = new FollowedPartitions(reads);
+        this.firstPolls = new FirstPolls(reads, guard);
+        this.firstLoads = new SetReader(reads, new FirstLoads());
     }
 
     /** Returns the writer, which keeps this catalogue's cache up to date. */
@@ -178,7 +185,7 @@ public final class SegmentCatalogue {
 
     /** Returns, by epoch, the highest offset that was ever in a finished segment. Only the end of a topic's tiering lowers it. */
     public Map<Integer, Long> highestOffsets(PartitionKey key) {
-        return indexWithHighestOffsets(key).highestOffsets();
+        return indexWithHighestOffsets(key, () -> headOnly(key)).highestOffsets();
     }
 
     /**
@@ -189,11 +196,16 @@ public final class SegmentCatalogue {
         if (led.containsKey(key)) {
             return highestOffsets(key);
         }
-        return followed.poll(
-                key, reads.readPolicy.get().idleTimeout(), guard.beforeRead(key), () -> indexWithHighestOffsets(key));
+        Duration wait = reads.readPolicy.get().idleTimeout();
+        Supplier<PartitionIndex> head = () -> firstPolls.takeHead(key, wait).orElseGet(() -> headOnly(key));
+        return followed.poll(key, wait, guard.beforeRead(key), () -> indexWithHighestOffsets(key, head));
     }
 
-    private PartitionIndex indexWithHighestOffsets(PartitionKey key) {
+    private PartitionIndex headOnly(PartitionKey key) {
+        return partialIndex(key, new Selection.HeadOnly(), unused -> {});
+    }
+
+    private PartitionIndex indexWithHighestOffsets(PartitionKey key, Supplier<PartitionIndex> head) {
         if (led.containsKey(key)) {
             // After too low an answer, a leader counts segments twice and deletes too many. So it does not rely on the
             // head alone. Its first retention pass loads the partition anyway.
@@ -202,7 +214,7 @@ public final class SegmentCatalogue {
         PartitionGuard.Check check = guard.beforeRead(key);
         PartitionIndex index = cachedIndex(key);
         if (index == null) {
-            index = partialIndex(key, new Selection.HeadOnly(), unused -> {});
+            index = requireNotDeleted(key, head.get());
             if (mayHaveLostHighestOffsets(index.head())) {
                 index = partialIndex(key, new Selection.All(), unused -> {});
             }
@@ -210,6 +222,20 @@ public final class SegmentCatalogue {
         // With too low an offset, a follower only keeps more on its disk.
         check.requireUnlocked(index.head());
         return index;
+    }
+
+    /**
+     * Returns what is in memory of a partition's finished segments, for a guard that would otherwise read them after an
+     * answer. This is no answer itself: it passes no guard, and may be older than the answer. Makes no request.
+     */
+    public Optional<KnownSegments> knownSegments(PartitionKey key) {
+        Long ledSince = led.get(key);
+        if (ledSince == null) {
+            return firstPolls.takeSegments(key);
+        }
+        return Optional.ofNullable(cache.getIfPresent(key))
+                .map(cached -> cached.checkedSince(earliestCheck(settings.leaderMaxStaleness(), ledSince)))
+                .map(index -> new KnownSegments(index, Long.MIN_VALUE));
     }
 
     /** Returns one of the {@link #highestOffsets}. */
@@ -232,14 +258,37 @@ public final class SegmentCatalogue {
         return fullIndex(key).sizeInBytes(epoch);
     }
 
-    /** Records that this broker leads these partitions from now on: it may have lost them in between. Never blocks. */
+    /**
+     * Records that this broker leads these partitions from now on: it may have lost them in between. Never blocks.
+     *
+     * @param partitions in the order in which they will be asked for
+     */
     public void onBecomeLeader(Set<PartitionKey> partitions) {
         partitions.forEach(key -> led.put(key, ticker.nanoTime()));
-        followed.forget(partitions);
+        firstLoads.add(partitions);
+        stopFollowing(partitions);
     }
 
-    /** Records that this broker does not lead these partitions. Never blocks. */
+    /**
+     * Records that this broker follows these partitions. Never blocks.
+     *
+     * @param partitions in the order in which they will be polled
+     */
     public void onBecomeFollower(Set<PartitionKey> partitions) {
+        stopLeading(partitions);
+        firstPolls.add(partitions);
+    }
+
+    /** Records that this broker no longer has these partitions, and removes them from the cache. Never blocks. */
+    public void onStopPartitions(Set<PartitionKey> partitions) {
+        stopLeading(partitions);
+        stopFollowing(partitions);
+        damaged.removeAll(partitions);
+        cache.invalidateAll(partitions);
+    }
+
+    private void stopLeading(Set<PartitionKey> partitions) {
+        firstLoads.remove(partitions);
         for (PartitionKey key : partitions) {
             if (led.remove(key) != null) {
                 // Each commit of the next leader would make this broker load the partition again.
@@ -248,19 +297,15 @@ public final class SegmentCatalogue {
         }
     }
 
-    /** Records that this broker no longer has these partitions, and removes them from the cache. Never blocks. */
-    public void onStopPartitions(Set<PartitionKey> partitions) {
-        onBecomeFollower(partitions);
-
-        damaged.removeAll(partitions);
+    private void stopFollowing(Set<PartitionKey> partitions) {
+        firstPolls.remove(partitions);
         followed.forget(partitions);
-
-        cache.invalidateAll(partitions);
     }
 
     /** Drops what was read of a partition, because it was replayed or repaired. */
     public void invalidate(PartitionKey key) {
         cache.invalidate(key);
+        firstPolls.invalidate(key);
         followed.forget(Set.of(key));
         damaged.remove(key);
     }
@@ -273,6 +318,8 @@ public final class SegmentCatalogue {
     /** Empties the cache. */
     public void invalidateCache() {
         cache.asMap().keySet().forEach(cache::invalidate);
+        firstLoads.restart();
+        firstPolls.restart();
         followed.clear();
     }
 
@@ -307,12 +354,16 @@ public final class SegmentCatalogue {
 
     /**
      * Returns an index of some segments, read from the store. A led partition is then loaded in the background if there
-     * is room: a lookup must not evict other partitions.
+     * is room, with all others that wait for a set: a lookup must not evict other partitions.
      */
     private PartitionIndex partialIndex(PartitionKey key, Selection selection, Consumer<SegmentRecord> observer) {
         IndexEditor editor = new IndexEditor();
         PartitionHead head = read(key, selection, observer.andThen(editor::put));
-        if (led.containsKey(key) && head.liveSegments() <= freeCapacity()) {
+        if (firstLoads.isQueued(key)) {
+            health.runInBackground(
+                    isLoadingSets,
+                    () -> firstLoads.readAll(reads.readPolicy.get().idleTimeout()));
+        } else if (led.containsKey(key) && head.liveSegments() <= freeCapacity()) {
             CachedPartition cached = cacheEntry(key);
             health.runInBackground(cached.loading, () -> currentIndex(key, cached));
         }
@@ -328,7 +379,7 @@ public final class SegmentCatalogue {
             health.recordSuccess();
             return head;
         } catch (StoreException e) {
-            health.recordFailure(e);
+            health.recordFailure(e, caller.idleTimeout());
             throw e;
         }
     }
@@ -372,27 +423,67 @@ public final class SegmentCatalogue {
 
     private PartitionIndex refresh(PartitionKey key, CachedPartition cached, long since, Duration wait) {
         try {
+            if (!cached.isLoaded()) {
+                firstLoads.await(key, wait);
+            }
             if (cached.isLoaded() && led.containsKey(key)) {
                 checkInBatch(key, cached, since, wait);
             }
             PartitionIndex index = cached.refresh(since, wait.toNanos());
-            health.recordRefresh(key);
-            damaged.remove(key);
-            cached.updateWeight(cache);
+            onRefreshed(key, cached);
             return index;
         } catch (StoreException.Corrupt e) {
-            // Nothing may be answered from what was read before.
-            damaged.add(key);
-            cache.invalidate(key);
+            onDamaged(key);
             throw e;
         } catch (StoreException | CatalogueException.TimedOut e) {
             if (e instanceof StoreException failure) {
-                health.recordFailure(failure);
+                health.recordFailure(failure, wait);
             }
             if (e instanceof StoreException.Unavailable || e instanceof CatalogueException.TimedOut) {
                 health.recordRefreshFailure(key, loadedPartitions().map(Map.Entry::getKey));
             }
             throw e;
+        }
+    }
+
+    private void onRefreshed(PartitionKey key, CachedPartition cached) {
+        health.recordRefresh(key);
+        damaged.remove(key);
+        cached.updateWeight(cache);
+    }
+
+    /** Nothing may be answered from what was read before. */
+    private void onDamaged(PartitionKey key) {
+        damaged.add(key);
+        cache.invalidate(key);
+    }
+
+    /** Loads led partitions in sets. That only fills the cache: each answer still passes {@link #currentIndex} and the guard. */
+    private final class FirstLoads implements SetReader.Purpose {
+
+        @Override
+        public Optional<SetReader.Plan> plan(PartitionKey key, PartitionHead head) {
+            return Optional.of(
+                    new SetReader.Plan(new Selection.All(), CachedPartition.EMPTY_WEIGHT + head.liveSegments()));
+        }
+
+        @Override
+        public long room() {
+            return freeCapacity();
+        }
+
+        @Override
+        public SetReader.Receiver beforeRead(PartitionKey key, Selection.InSet selection) {
+            CachedPartition cached = cacheEntry(key);
+            return (segments, head, beganNanos) -> {
+                try {
+                    if (cached.offerLoad(segments, head, beganNanos)) {
+                        onRefreshed(key, cached);
+                    }
+                } catch (StoreException.Corrupt e) {
+                    onDamaged(key);
+                }
+            };
         }
     }
 

@@ -67,7 +67,7 @@ class BatchedVersionCheckTest {
     void fill() {
         PARTITIONS.forEach(key -> add(otherBroker, key, 1));
         reelect();
-        assertThat(requestsOfListingAll()).containsOnly("All").hasSize(5);
+        assertThat(requestsOfListingAll()).filteredOn("All"::equals).hasSize(5);
         assertThat(requestsOfListingAll()).isEmpty();
         reelect();
     }

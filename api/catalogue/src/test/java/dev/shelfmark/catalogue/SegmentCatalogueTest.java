@@ -173,7 +173,9 @@ class SegmentCatalogueTest {
 
             ends.set(true);
             hurried.invalidateCache();
-            assertThat(requestsDuring(() -> lookup(hurried, 0, 5))).containsExactly("Holding", "All");
+            assertThat(requestsDuring(() -> lookup(hurried, 0, 5)))
+                    .startsWith("Holding")
+                    .endsWith("All");
         }
 
         @Test
@@ -436,9 +438,8 @@ class SegmentCatalogueTest {
         @Test
         void staysFreshWhenAnotherPartitionsReaderIsInterrupted() throws Exception {
             PartitionKey other = new PartitionKey(PARTITION.clusterId(), PARTITION.topicId(), 99);
-            SegmentCatalogue fresh = catalogue(store, STRICT);
-            fresh.onBecomeLeader(Set.of(PARTITION, other));
-            assertThat(list(fresh)).containsExactly(id(1), id(2));
+            SegmentCatalogue fresh = strict();
+            fresh.onBecomeLeader(Set.of(other));
             write(otherBroker, add(3, 20, 29));
 
             CompletableFuture<Throwable> failure = new CompletableFuture<>();

@@ -31,6 +31,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** The reference store, which records its requests and fails on demand. */
@@ -67,6 +68,31 @@ class WatchedStore implements CatalogueStore {
 
     static InMemoryCatalogueStore.Database database() {
         return new InMemoryCatalogueStore.Database(Clock.systemUTC());
+    }
+
+    /** A store that reads a set with one request. */
+    static final class OfSets extends WatchedStore {
+
+        /** Runs when a set has been read, before the caller learns that. */
+        volatile Runnable afterSet = () -> {};
+
+        OfSets(InMemoryCatalogueStore.Database database, Duration retention) {
+            super(database, retention);
+        }
+
+        @Override
+        public Map<PartitionKey, PartitionHead> readSet(
+                Map<PartitionKey, Selection.InSet> selections, BiConsumer<PartitionKey, SegmentRecord> segments) {
+            asked.add(selections.values().iterator().next().getClass().getSimpleName() + " of " + selections.size());
+            ensureUp();
+            Map<PartitionKey, PartitionHead> heads = reference.readSet(selections, (key, segment) -> {
+                if (!lost.contains(segment.segmentId())) {
+                    segments.accept(key, segment);
+                }
+            });
+            afterSet.run();
+            return heads;
+        }
     }
 
     /** A store that also reads versions in batches. */

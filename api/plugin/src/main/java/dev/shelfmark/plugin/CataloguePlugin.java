@@ -33,6 +33,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -319,8 +320,9 @@ public final class CataloguePlugin {
         return KafkaMapping.key(config.clusterId(), partition);
     }
 
+    /** Keeps the order, in which Kafka also starts its tasks. */
     private Set<PartitionKey> keys(Collection<TopicIdPartition> partitions) {
-        return partitions.stream().map(this::key).collect(Collectors.toSet());
+        return partitions.stream().map(this::key).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     private Map<PartitionKey, String> topicNames(Set<TopicIdPartition> partitions) {

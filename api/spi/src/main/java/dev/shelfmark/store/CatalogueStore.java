@@ -9,7 +9,10 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.DatabaseServer;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -27,6 +30,9 @@ import java.util.function.Consumer;
  * </ul>
  */
 public interface CatalogueStore extends AutoCloseable {
+
+    /** The maximum number of partitions in one {@link #readSet}. */
+    int MAX_SET_SIZE = 1_000;
 
     /**
      * Connects if necessary, and checks that the schema exists, has a version that this build supports, and can be read
@@ -60,6 +66,33 @@ public interface CatalogueStore extends AutoCloseable {
      * @throws StoreException.Corrupt if the stored data cannot be understood
      */
     PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments);
+
+    /**
+     * Reads a set of partitions, each with all guarantees of {@link #read}. Different partitions may be read at different
+     * moments. A broker does this for all its partitions when it starts, so a store should use one request, or parallel
+     * ones. The default reads one partition after the other.
+     *
+     * <p>One partition must not keep the others from being read. So a partition for which {@link #read} would throw
+     * {@link StoreException.Corrupt} or {@link StoreException.PartialCommit} is left out of the result, and the segments
+     * that were passed on for it are invalid.
+     *
+     * @param selections what to read of each partition: at most {@link #MAX_SET_SIZE} partitions, all of one cluster. The
+     *     caller selects few enough segments that a store may hold them in memory
+     * @param segments receives the segments on the calling thread, in any order of partitions; must not call the store
+     * @return the head of each partition, which is {@link PartitionHead#NEW} if it was never written
+     */
+    default Map<PartitionKey, PartitionHead> readSet(
+            Map<PartitionKey, Selection.InSet> selections, BiConsumer<PartitionKey, SegmentRecord> segments) {
+        Map<PartitionKey, PartitionHead> heads = new HashMap<>();
+        selections.forEach((key, selection) -> {
+            try {
+                heads.put(key, read(key, selection, segment -> segments.accept(key, segment)));
+            } catch (StoreException.Corrupt | StoreException.PartialCommit damaged) {
+                // Whoever needs the partition reads it alone, and gets this failure.
+            }
+        });
+        return heads;
+    }
 
     /**
      * Applies a change atomically: the head, the raised highest offsets, the segment records, and the history unless

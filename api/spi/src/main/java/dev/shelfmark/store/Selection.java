@@ -7,14 +7,17 @@ import org.jspecify.annotations.Nullable;
 /** Which segments of a partition to read. For "live", see {@link SegmentState#live()}. */
 public sealed interface Selection {
 
+    /** A selection that {@link CatalogueStore#readSet} takes too. */
+    sealed interface InSet extends Selection {}
+
     /**
      * No segments, only the head. A store may return it while some segments of its last commit cannot be read yet. To
      * decide a commit, use {@link ById}, if need be without ids.
      */
-    record HeadOnly() implements Selection {}
+    record HeadOnly() implements InSet {}
 
     /** All live segments, in any order. */
-    record All() implements Selection {}
+    record All() implements InSet {}
 
     /**
      * All segments that changed after a version, including deleted ones that are not purged yet. The returned head may
@@ -57,7 +60,7 @@ public sealed interface Selection {
      * @param firstOffset the first offset of the range
      * @param lastOffset its last offset, inclusive; not below {@code firstOffset}
      */
-    record Overlapping(long firstOffset, long lastOffset) implements Selection {
+    record Overlapping(long firstOffset, long lastOffset) implements InSet {
 
         /** Whether a segment is selected. */
         public boolean selects(SegmentRecord segment) {

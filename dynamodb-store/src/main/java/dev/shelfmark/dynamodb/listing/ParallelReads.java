@@ -9,10 +9,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** Reads several partitions at once, because a query of DynamoDB cannot span them. Idle threads end by themselves. */
-final class ParallelReads {
+public final class ParallelReads {
 
     /** Half of the default number of connections. */
     static final int THREADS = 16;
@@ -20,12 +21,13 @@ final class ParallelReads {
     private final ThreadPoolExecutor pool = new ThreadPoolExecutor(
             THREADS, THREADS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ParallelReads::newThread);
 
-    ParallelReads() {
+    /** Starts no thread yet. */
+    public ParallelReads() {
         pool.allowCoreThreadTimeOut(true);
     }
 
     private static Thread newThread(Runnable work) {
-        Thread thread = new Thread(work, "shelfmark-listing");
+        Thread thread = new Thread(work, "shelfmark-parallel-read");
         thread.setDaemon(true);
         return thread;
     }
@@ -36,17 +38,28 @@ final class ParallelReads {
      * @param read must have a time limit of its own
      */
     <T> List<T> readEach(List<PartitionKey> keys, Function<PartitionKey, T> read) {
+        List<T> results = new ArrayList<>();
+        readEach(keys, read, (key, result) -> results.add(result));
+        return results;
+    }
+
+    /**
+     * Passes on each result as soon as it is there, in the order of the keys and on the calling thread. Throws the first
+     * failure.
+     *
+     * @param read must have a time limit of its own
+     */
+    public <T> void readEach(
+            List<PartitionKey> keys, Function<PartitionKey, T> read, BiConsumer<PartitionKey, T> results) {
         List<Future<T>> reads =
                 keys.stream().map(key -> pool.submit(() -> read.apply(key))).toList();
         try {
-            List<T> results = new ArrayList<>();
-            for (Future<T> result : reads) {
-                results.add(result.get());
+            for (int i = 0; i < keys.size(); i++) {
+                results.accept(keys.get(i), reads.get(i).get());
             }
-            return results;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreException.Unavailable("listing of " + keys.get(0) + ": the thread is interrupted", e);
+            throw new StoreException.Unavailable("read of " + keys.get(0) + ": the thread is interrupted", e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof Error error) {
                 throw error;

@@ -1,5 +1,7 @@
 package dev.shelfmark.compat.dynamodb;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.shelfmark.compat.PluginSuite;
 import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.compat.plugin.DegradedStoreContract;
@@ -15,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The plugin on DynamoDB. */
 @ExtendWith(DynamoDbBackEnd.class)
@@ -44,7 +48,14 @@ final class DynamoDbPluginTest extends PluginSuite {
     final class UnderOutages extends OutageContract {}
 
     @Nested
-    final class Freshness extends FreshnessContract {}
+    final class Freshness extends FreshnessContract {
+
+        @ParameterizedTest
+        @ValueSource(ints = {3, 20})
+        void aStartNeedsFourRequestsForEachReplica(int partitions) throws Exception {
+            assertThat(requestsOfAStart(partitions)).isEqualTo(4L * 2 * partitions);
+        }
+    }
 
     @Nested
     final class Model extends ModelContract {}

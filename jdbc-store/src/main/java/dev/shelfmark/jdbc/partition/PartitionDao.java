@@ -13,14 +13,16 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jdbi.v3.core.statement.Query;
 
 /**
- * Reads one partition. Each read is a single statement: one round trip and, at PostgreSQL's default isolation level,
+ * Reads partitions. Each read is a single statement: one round trip and, at PostgreSQL's default isolation level,
  * one snapshot. It returns the head, if there is one, and the selected segments.
  *
  * <p>The head is materialised, so that its row is looked up once. It contains only highest offsets that were raised
@@ -118,6 +120,53 @@ public final class PartitionDao {
             ) found
             """;
 
+    /**
+     * The heads of a set of partitions, and of each the finished segments in a range of offsets, and on request all others.
+     * {@code limit 1} and {@code offset 0} keep the planner from joining in another way than by a probe for each partition.
+     */
+    public static final String SET =
+            """
+            with head as materialized (
+                select wanted.ordinal, wanted.first_offset, wanted.last_offset, wanted.with_unfinished, found.*, highest.*
+                from unnest(:topicIds, :partitions, :firstOffsets, :lastOffsets, :withUnfinished)
+                    with ordinality as wanted (topic_id, partition, first_offset, last_offset, with_unfinished, ordinal)
+                cross join lateral (
+                    select p.partition_id as id, p.version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
+            """ + StampColumn.SELECTED + """
+
+                    from <schema>.topic_partition p
+                    where p.cluster_id = :clusterId and p.topic_id = wanted.topic_id and p.partition = wanted.partition
+                    limit 1
+                ) found
+                cross join lateral (
+                    select array_agg(e.leader_epoch) as epochs, array_agg(e.highest_offset) as offsets
+                    from <schema>.epoch_highest_offset e
+                    where e.partition_id = found.id
+                ) highest
+            )
+            select h.ordinal, h.version as head_version, h.stamp, h.topic_name, h.live_segments, h.max_offset_span, h.deletion,
+                array_send(h.epochs) as highest_epochs, array_send(h.offsets) as highest_offsets,
+            """ + SegmentColumns.SELECTED + """
+            from head h
+            left join <schema>.segment s on false
+            union all
+            select h.ordinal, null, null, null, null, null, null, null, null,
+            """ + SegmentColumns.SELECTED + """
+            from head h
+            cross join lateral (
+                select *
+                from <schema>.segment t
+                where t.partition_id = h.id and t.deleted_at is null and t.state = 1 and h.last_offset >= 0
+                    and t.start_offset between h.first_offset - h.max_offset_span and h.last_offset
+                    and t.end_offset >= h.first_offset
+                union all
+                select *
+                from <schema>.segment t
+                where t.partition_id = h.id and t.deleted_at is null and t.state <> 1 and h.with_unfinished
+                offset 0
+            ) s
+            """;
+
     /** Rows per round trip within a transaction. In autocommit mode, the driver fetches all rows at once. */
     private static final int FETCH_SIZE = 1_000;
 
@@ -177,15 +226,67 @@ public final class PartitionDao {
                 .setFetchSize(FETCH_SIZE)
                 .reduceResultSet(PartitionHead.NEW, (head, row, context) -> {
                     session.countRows(1);
-                    if (row.getObject("head_version") != null) {
-                        return checked(row, Rows::head)
-                                .withStamp(database.stampColumn().read(row));
+                    if (isHead(row)) {
+                        return checked(row, this::head);
                     }
                     segments.accept(checked(row, SegmentColumns::read));
                     return head;
                 });
         // Without a transaction, the driver would hold all rows of the partition in memory.
         return selection instanceof Selection.All ? database.transaction(request, work) : database.run(request, work);
+    }
+
+    private static boolean isHead(ResultSet row) throws SQLException {
+        return row.getObject("head_version") != null;
+    }
+
+    private PartitionHead head(ResultSet row) throws SQLException {
+        return Rows.head(row).withStamp(database.stampColumn().read(row));
+    }
+
+    /** Reads a set of partitions with one statement. See {@link dev.shelfmark.store.CatalogueStore#readSet}. */
+    public Map<PartitionKey, PartitionHead> readSet(
+            Map<PartitionKey, Selection.InSet> selections, BiConsumer<PartitionKey, SegmentRecord> segments) {
+        List<PartitionKey> keys = List.copyOf(selections.keySet());
+        if (keys.isEmpty()) {
+            return Map.of();
+        }
+        String clusterId = keys.get(0).clusterId();
+        return database.transaction(Request.read("read.set", clusterId), session -> {
+            Query query = session.query(SET).bind("clusterId", clusterId).setFetchSize(FETCH_SIZE);
+            Columns.arrays(query, List.copyOf(selections.entrySet()))
+                    .ids("topicIds", wanted -> wanted.getKey().topicId())
+                    .ints("partitions", wanted -> wanted.getKey().partition())
+                    .longs(
+                            "firstOffsets",
+                            wanted -> Math.max(-1, rangeOf(wanted.getValue()).firstOffset()))
+                    .longs("lastOffsets", wanted -> rangeOf(wanted.getValue()).lastOffset())
+                    .flags("withUnfinished", wanted -> wanted.getValue() instanceof Selection.All);
+            Map<PartitionKey, PartitionHead> heads = new HashMap<>();
+            keys.forEach(key -> heads.put(key, PartitionHead.NEW));
+            return query.reduceResultSet(heads, (intact, row, context) -> {
+                session.countRows(1);
+                PartitionKey key = keys.get(row.getInt("ordinal") - 1);
+                try {
+                    if (isHead(row)) {
+                        intact.replace(key, checked(row, this::head));
+                    } else {
+                        segments.accept(key, checked(row, SegmentColumns::read));
+                    }
+                } catch (StoreException.Corrupt e) {
+                    intact.remove(key);
+                }
+                return intact;
+            });
+        });
+    }
+
+    /** Returns the offsets whose finished segments a selection has. */
+    private static Selection.Overlapping rangeOf(Selection.InSet selection) {
+        if (selection instanceof Selection.Overlapping range) {
+            return range;
+        }
+        return new Selection.Overlapping(-1, selection instanceof Selection.All ? Long.MAX_VALUE : -1);
     }
 
     private static <T> T checked(ResultSet row, RowReader<T> reader) throws SQLException {

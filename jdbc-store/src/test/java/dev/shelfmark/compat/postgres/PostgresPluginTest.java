@@ -1,5 +1,7 @@
 package dev.shelfmark.compat.postgres;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.shelfmark.compat.PluginSuite;
 import dev.shelfmark.compat.harness.StoreHarness;
 import dev.shelfmark.compat.plugin.DegradedStoreContract;
@@ -16,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The plugin on PostgreSQL. */
 @ExtendWith(PostgresBackEnd.class)
@@ -42,7 +46,14 @@ final class PostgresPluginTest extends PluginSuite {
     final class UnderOutages extends OutageContract {}
 
     @Nested
-    final class Freshness extends FreshnessContract {}
+    final class Freshness extends FreshnessContract {
+
+        @ParameterizedTest
+        @ValueSource(ints = {3, 100})
+        void aStartNeedsTwoStatementsForTheLedPartitionsAndTwoForTheFollowed(int partitions) throws Exception {
+            assertThat(requestsOfAStart(partitions)).isEqualTo(4);
+        }
+    }
 
     @Nested
     final class Model extends ModelContract {}

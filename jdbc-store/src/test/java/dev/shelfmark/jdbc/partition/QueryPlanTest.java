@@ -129,6 +129,9 @@ final class QueryPlanTest {
                 Map.entry("segmentIds", "array[]::uuid[]"),
                 Map.entry("topicIds", "array[]::uuid[]"),
                 Map.entry("partitions", "array[]::int[]"),
+                Map.entry("firstOffsets", "array[]::bigint[]"),
+                Map.entry("lastOffsets", "array[]::bigint[]"),
+                Map.entry("withUnfinished", "array[]::boolean[]"),
                 Map.entry("offset", "0::bigint"),
                 Map.entry("afterOffset", "0::bigint"),
                 Map.entry("afterId", "'00000000-0000-0000-0000-000000000000'::uuid"),
@@ -171,6 +174,30 @@ final class QueryPlanTest {
         String partitions = "array_fill(0, array[100])::int[]";
         Explained explained = explain(PartitionDao.VERSIONS, generic, "topicIds", topicIds, "partitions", partitions);
         assertThat(explained.pages()).as(explained.toString()).isLessThan(600);
+    }
+
+    /** The largest partition is in the set with a short range, and 99 small ones whole. Its rows fill 1,000 pages. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSetOfPartitions(boolean generic) {
+        String topicIds = IntStream.rangeClosed(1, 100)
+                .mapToObj(topic -> "'" + new UUID(0, topic) + "'")
+                .collect(Collectors.joining(",", "array[", "]::uuid[]"));
+        Explained explained = explain(
+                PartitionDao.SET,
+                generic,
+                "topicIds",
+                topicIds,
+                "partitions",
+                "array_fill(0, array[100])::int[]",
+                "firstOffsets",
+                "(4999000 || array_fill(-1, array[99]))::bigint[]",
+                "lastOffsets",
+                "array_fill(9223372036854775807, array[100])::bigint[]",
+                "withUnfinished",
+                "(false || array_fill(true, array[99]))::boolean[]");
+        assertThat(explained.toString()).contains("segment_finished_start", "segment_unfinished_start");
+        assertThat(explained.pages()).as(explained.toString()).isLessThan(1_500);
     }
 
     @ParameterizedTest
@@ -376,6 +403,7 @@ final class QueryPlanTest {
                 PartitionDao.HOLDING,
                 PartitionDao.WITH_TXN_INDEX,
                 PartitionDao.VERSIONS,
+                PartitionDao.SET,
                 PurgeDao.PURGE,
                 PurgeDao.PURGE_CHANGES,
                 PurgeDao.PURGE_GROUPS,

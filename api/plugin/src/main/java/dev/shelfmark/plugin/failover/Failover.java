@@ -79,7 +79,7 @@ public final class Failover {
         this.replayThread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         StateDirectory directory = environment.stateDirectory(stateDirectory);
         this.journal = new Journal(directory, clusterId, brokerId, journalThread, environment.clock());
-        this.writer = new JournalWriter(journal, reads, environment.clock());
+        this.writer = new JournalWriter(journal, reads, key -> catalogue().knownSegments(key), environment.clock());
         this.replay = new JournalReplay(reads.store(), reads.trust(), journal, assignments, environment);
         this.scheduler = new ReplayScheduler(
                 clusterId,

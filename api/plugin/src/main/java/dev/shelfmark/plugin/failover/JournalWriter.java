@@ -1,6 +1,7 @@
 package dev.shelfmark.plugin.failover;
 
 import dev.shelfmark.catalogue.BoundedReads;
+import dev.shelfmark.catalogue.KnownSegments;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionHead;
@@ -15,8 +16,12 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Write-ahead logging for the plugin's answers. Each method returns once the journal has the answer's rows on disk. If a method
@@ -32,11 +37,18 @@ final class JournalWriter {
 
     private final Journal journal;
     private final BoundedReads reads;
+    private final Function<PartitionKey, Optional<KnownSegments>> inMemory;
     private final Clock clock;
 
-    JournalWriter(Journal journal, BoundedReads reads, Clock clock) {
+    /** @param inMemory returns the rows that need not be read from the store */
+    JournalWriter(
+            Journal journal,
+            BoundedReads reads,
+            Function<PartitionKey, Optional<KnownSegments>> inMemory,
+            Clock clock) {
         this.journal = journal;
         this.reads = reads;
+        this.inMemory = inMemory;
         this.clock = clock;
     }
 
@@ -97,14 +109,52 @@ final class JournalWriter {
         return previous.values().stream().findAny().orElse(-1L);
     }
 
+    /** Returns where the rows begin that the journal needs if Kafka learns the offset of a head's latest epoch; empty for none. */
+    Optional<Long> firstOffsetToJournal(PartitionKey key, PartitionHead head) {
+        Watermark current = journal.watermark(key);
+        return Optional.ofNullable(head.highestOffsets().lastEntry())
+                .filter(latest -> !current.covers(latest.getKey(), latest.getValue()))
+                .map(latest ->
+                        offsetBeforeRows(watermarkUpTo(latest.getKey(), current), latest.getValue(), () -> head));
+    }
+
+    /** After an unclean election the log continues below the watermark, and that is like a first sight. */
+    private static boolean continues(Map<Integer, Long> previous, long offset) {
+        return !previous.isEmpty() && offsetOf(previous) < offset;
+    }
+
+    /** Returns the offset after which the rows of an entry begin: the watermark's, or at a first sight a recent one. */
+    private static long offsetBeforeRows(Map<Integer, Long> previous, long offset, Supplier<PartitionHead> head) {
+        if (continues(previous, offset)) {
+            return offsetOf(previous);
+        }
+        long longestRow = head.get().maxOffsetSpan();
+        return longestRow < offset / ROWS_AT_FIRST_SIGHT ? offset - ROWS_AT_FIRST_SIGHT * (longestRow + 1) : -1;
+    }
+
+    /** Returns the rows in memory, unless they were read before the offset was tiered, or in an earlier generation. */
+    private Optional<KnownSegments> knownUpTo(PartitionKey key, int epoch, long offset) {
+        long minVersion = journal.watermark(key).minVersion();
+        return inMemory.apply(key)
+                .filter(known -> known.head().version() >= minVersion)
+                .filter(known -> Watermark.reach(known.head().storedOffsets(), Map.of(epoch, offset)));
+    }
+
     /** Reads the rows between the watermark and an offset. */
     private JournalEntry.Uploads readUploads(PartitionKey key, Map<Integer, Long> previous, int epoch, long offset) {
-        // After an unclean election the log continues below the watermark, and that is like a first sight.
-        boolean continues = !previous.isEmpty() && offsetOf(previous) < offset;
-        long below = continues ? offsetOf(previous) : offsetBeforeLatestRows(key, offset);
+        boolean continues = continues(previous, offset);
+        Optional<KnownSegments> known = knownUpTo(key, epoch, offset);
+        long below = offsetBeforeRows(
+                previous,
+                offset,
+                () -> known.map(KnownSegments::head)
+                        .orElseGet(() -> reads.read(key, new Selection.HeadOnly(), unused -> {})));
+        Selection.Overlapping range = new Selection.Overlapping(below, offset);
         Map<UUID, SegmentRecord> found = new HashMap<>();
-        PartitionHead head =
-                reads.read(key, new Selection.Overlapping(below, offset), row -> found.put(row.segmentId(), row));
+        Consumer<SegmentRecord> collect = row -> found.put(row.segmentId(), row);
+        PartitionHead head = known.isPresent() && known.get().covers(range)
+                ? known.get().read(range, collect)
+                : reads.read(key, range, collect);
         Watermark next = Watermark.of(head.version(), epoch, offset, clock.instant());
         List<SegmentRecord> rows = found.values().stream()
                 .filter(SegmentRecord::finished)
@@ -126,12 +176,6 @@ final class JournalWriter {
                         .filter(row -> row.endOffset() > boundary)
                         .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
                         .toList());
-    }
-
-    private long offsetBeforeLatestRows(PartitionKey key, long offset) {
-        long longestRow =
-                reads.read(key, new Selection.HeadOnly(), unused -> {}).maxOffsetSpan();
-        return longestRow < offset / ROWS_AT_FIRST_SIGHT ? offset - ROWS_AT_FIRST_SIGHT * (longestRow + 1) : -1;
     }
 
     /** Returns an offset for each epoch in which a row holds it. There are several only after an unclean election. */

@@ -6,6 +6,7 @@ import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
+import java.util.Optional;
 
 /**
  * Compares each state of a partition that is about to be used with the partition's {@link Watermark}. While the catalogue is
@@ -83,6 +84,11 @@ final class WatermarkGuard implements PartitionGuard {
                 what
                         + "; the partition's leader replays or uploads them again. If 'shelfmark state' names it as quarantined, run 'shelfmark repair'",
                 null);
+    }
+
+    @Override
+    public Optional<Long> firstOffsetNeededAfterPoll(PartitionKey key, PartitionHead head) {
+        return writer.firstOffsetToJournal(key, head);
     }
 
     @Override

@@ -34,6 +34,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -115,7 +116,7 @@ class JournalTest {
         ReadPolicy policy = new ReadPolicy(Duration.ofSeconds(5), Duration.ZERO, true);
         BoundedReads reads = new BoundedReads(store, StoreTrust.unconditional(), Runnable::run, () -> policy);
 
-        new JournalWriter(journal, reads, Clock.systemUTC()).beforeAcknowledging(ORDERS, next);
+        new JournalWriter(journal, reads, key -> Optional.empty(), Clock.systemUTC()).beforeAcknowledging(ORDERS, next);
 
         JournalEntry.Uploads entry = journal.uploads(ORDERS).get(0);
         assertThat(entry.from()).isEmpty();

@@ -7,8 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.compat.store.CountingListener;
+import dev.shelfmark.compat.store.Segments;
+import dev.shelfmark.compat.store.TestPartition;
+import dev.shelfmark.kafka.KafkaMapping;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +56,39 @@ public abstract class FreshnessContract extends PluginContract {
         }));
         assertThat(cost.rows()).isBetween((long) segments, segments + 10L);
         assertThat(cost.requests()).isLessThanOrEqualTo(4);
+    }
+
+    /**
+     * Starts a broker without a journal that leads so many partitions and follows as many, and runs the first of each of
+     * Kafka's tasks. Returns the requests for partitions.
+     */
+    protected final long requestsOfAStart(int partitions) throws Exception {
+        Set<TopicIdPartition> led = withTwoSegments(partitions);
+        Set<TopicIdPartition> followed = withTwoSegments(partitions);
+        CountingListener requests = new CountingListener();
+        CatalogueRemoteLogMetadataManager manager = counted(requests, PATIENT);
+        manager.onPartitionLeadershipChanges(led, followed);
+        for (TopicIdPartition partition : led) {
+            assertThat(manager.highestOffsetForEpoch(partition, 3)).contains(19L);
+            assertThat(toList(manager.listRemoteLogSegments(partition))).hasSize(2);
+            assertThat(manager.remoteLogSegmentMetadata(partition, 3, 15)).isPresent();
+        }
+        for (TopicIdPartition partition : followed) {
+            assertThat(poll(manager, partition)).contains(19L);
+        }
+        manager.close();
+        return requests.reads();
+    }
+
+    private Set<TopicIdPartition> withTwoSegments(int count) {
+        Set<TopicIdPartition> partitions = new LinkedHashSet<>();
+        while (partitions.size() < count) {
+            TopicIdPartition added = anotherPartition();
+            TestPartition stored = new TestPartition(store(), KafkaMapping.key(cluster, added));
+            stored.apply(stored.next(Map.of(3, 19L), Segments.finished(2)));
+            partitions.add(added);
+        }
+        return partitions;
     }
 
     @Test

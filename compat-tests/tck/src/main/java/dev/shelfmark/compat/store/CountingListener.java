@@ -12,6 +12,7 @@ import org.junit.jupiter.api.function.Executable;
 public final class CountingListener implements StoreListener {
 
     private final AtomicLong requests = new AtomicLong();
+    private final AtomicLong reads = new AtomicLong();
     private final AtomicLong rows = new AtomicLong();
     private final AtomicLong retries = new AtomicLong();
     private final Set<String> operations = ConcurrentHashMap.newKeySet();
@@ -23,6 +24,9 @@ public final class CountingListener implements StoreListener {
     @Override
     public void requested(String operation, long rowCount, long nanos) {
         requests.incrementAndGet();
+        if (operation.startsWith("read")) {
+            reads.incrementAndGet();
+        }
         rows.addAndGet(rowCount);
         operations.add(operation);
         next.requested(operation, rowCount, nanos);
@@ -46,6 +50,11 @@ public final class CountingListener implements StoreListener {
         long rowsBefore = rows.get();
         assertDoesNotThrow(calls);
         return new Cost(requests.get() - requestsBefore, rows.get() - rowsBefore);
+    }
+
+    /** Returns how many requests have read partitions, by the names that Shelfmark's own stores give them. */
+    public long reads() {
+        return reads.get();
     }
 
     /** Returns how many requests were repeated. */

@@ -14,6 +14,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -227,6 +229,38 @@ public abstract class ReadingContract extends StoreContract {
             assertThat(calls).containsExactly(Thread.currentThread());
         }
         assertThat(partition.all()).containsExactlyInAnyOrderElementsOf(written);
+    }
+
+    @Test
+    @DisplayName("readSet: each partition is as its own read returns it, also a new one")
+    void sets() {
+        List<Selection.InSet> kinds = List.of(
+                new Selection.HeadOnly(),
+                new Selection.All(),
+                new Selection.Overlapping(19, 30),
+                new Selection.Overlapping(-1, 0),
+                new Selection.Overlapping(35, Long.MAX_VALUE));
+        UUID topic = UUID.randomUUID();
+        Map<PartitionKey, Selection.InSet> selections = new LinkedHashMap<>();
+        for (Selection.InSet kind : kinds) {
+            TestPartition member = new TestPartition(store(), new PartitionKey(cluster, topic, selections.size()));
+            member.put(Segments.finished(5 + selections.size()));
+            member.put(Segments.started(20, 29), Segments.deleted(20, 29));
+            member.apply(member.next(Map.of(3, 49L, 4, 50L + selections.size())).stamped(new Random()));
+            selections.put(member.key(), kind);
+            selections.put(new PartitionKey(cluster, topic, selections.size()), kind);
+        }
+        new TestPartition(store(), new PartitionKey(newCluster(), topic, 1)).put(Segments.finished(0, 9));
+
+        Map<PartitionKey, Snapshot> set = TestPartition.readSet(open(), selections);
+
+        assertThat(set.keySet()).isEqualTo(selections.keySet());
+        set.forEach((key, snapshot) -> {
+            Snapshot alone = new TestPartition(store(), key).read(Objects.requireNonNull(selections.get(key)));
+            assertThat(snapshot.head()).isEqualTo(alone.head());
+            assertThat(snapshot.segments()).containsExactlyInAnyOrderElementsOf(alone.segments());
+        });
+        assertThat(TestPartition.readSet(store(), Map.of())).isEmpty();
     }
 
     @Test

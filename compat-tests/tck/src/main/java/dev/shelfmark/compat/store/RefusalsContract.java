@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
@@ -15,6 +16,9 @@ import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.Refusal;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.apache.kafka.common.utils.Utils;
@@ -55,6 +59,24 @@ public abstract class RefusalsContract extends StoreContract {
         assertThat(store().cluster(cluster)).isPresent();
         corruptible().corruptClusterState(cluster);
         assertThatThrownBy(() -> store().cluster(cluster)).isInstanceOf(StoreException.Corrupt.class);
+    }
+
+    @Test
+    @DisplayName("A set leaves out the partitions with a corrupt segment or head, and has the others")
+    void corruptMembersOfASet() {
+        TestPartition badSegment = TestPartition.of(store(), cluster);
+        TestPartition badHead = TestPartition.of(store(), cluster);
+        Map<PartitionKey, Selection.InSet> selections = new LinkedHashMap<>();
+        for (TestPartition member : List.of(badSegment, badHead, partition)) {
+            member.put(Segments.finished(0, 9));
+            selections.put(member.key(), new Selection.All());
+        }
+        corruptible()
+                .corruptSegmentState(badSegment.key(), badSegment.all().get(0).segmentId());
+        corruptible().corruptHead(badHead.key());
+
+        assertThat(TestPartition.readSet(store(), selections))
+                .isEqualTo(Map.of(partition.key(), partition.read(new Selection.All())));
     }
 
     @Test

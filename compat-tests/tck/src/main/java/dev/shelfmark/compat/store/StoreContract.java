@@ -14,6 +14,7 @@ import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
@@ -178,6 +179,8 @@ public abstract class StoreContract {
         failures.add(assertThrows(expected, store::verify));
         failures.add(assertThrows(expected, () -> store.cluster(cluster)));
         failures.add(assertThrows(expected, partition.through(store)::all));
+        failures.add(assertThrows(
+                expected, () -> TestPartition.readSet(store, Map.of(partition.key(), new Selection.All()))));
         failures.add(assertThrows(expected, () -> store.commit(partition.key(), commit)));
         if (!harness().recordsExpireByThemselves()) {
             failures.add(assertThrows(expected, () -> store.purgeDeleted(cluster, 1)));

@@ -13,6 +13,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,11 +49,37 @@ public record TestPartition(CatalogueStore store, PartitionKey key) {
 
     /** A store may deliver a segment more than once: the last record counts, and a deleted one cancels the others. */
     public Snapshot read(Selection selection) {
+        List<SegmentRecord> delivered = new ArrayList<>();
+        PartitionHead head = store.read(key, selection, delivered::add);
+        return snapshot(selection, head, delivered);
+    }
+
+    /** Reads a set of partitions, and asserts that the segments arrive on the calling thread. */
+    public static Map<PartitionKey, Snapshot> readSet(
+            CatalogueStore store, Map<PartitionKey, Selection.InSet> selections) {
+        Thread caller = Thread.currentThread();
+        Map<PartitionKey, List<SegmentRecord>> delivered = new HashMap<>();
+        Map<PartitionKey, PartitionHead> heads = store.readSet(selections, (key, segment) -> {
+            assertThat(Thread.currentThread()).isSameAs(caller);
+            delivered.computeIfAbsent(key, unused -> new ArrayList<>()).add(segment);
+        });
+        assertThat(selections.keySet()).containsAll(heads.keySet()).containsAll(delivered.keySet());
+        Map<PartitionKey, Snapshot> snapshots = new HashMap<>();
+        selections.forEach((key, selection) -> {
+            PartitionHead head = heads.get(key);
+            if (head != null) {
+                snapshots.put(key, snapshot(selection, head, delivered.getOrDefault(key, List.of())));
+            }
+        });
+        return snapshots;
+    }
+
+    private static Snapshot snapshot(Selection selection, PartitionHead head, List<SegmentRecord> delivered) {
         Map<UUID, SegmentRecord> taken = new LinkedHashMap<>();
-        PartitionHead head = store.read(key, selection, segment -> {
+        for (SegmentRecord segment : delivered) {
             taken.remove(segment.segmentId());
             taken.put(segment.segmentId(), segment);
-        });
+        }
         if (!(selection instanceof Selection.ChangedSince || selection instanceof Selection.ById)) {
             taken.values().removeIf(segment -> !segment.state().live());
         }

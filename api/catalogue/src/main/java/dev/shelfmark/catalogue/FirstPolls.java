@@ -1,0 +1,121 @@
+package dev.shelfmark.catalogue;
+
+import dev.shelfmark.catalogue.index.PartitionIndex;
+import dev.shelfmark.retry.Ticker;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.StoreException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads in sets what the first poll of each followed partition needs: its head, and the segments that the guard will ask
+ * for. Both are kept only until that poll. Later polls are a matter of {@link FollowedPartitions}. Thread-safe.
+ */
+final class FirstPolls implements SetReader.Purpose {
+
+    /** A poll that comes later than this after its set reads the store itself. */
+    private static final Duration MAX_AGE = Duration.ofMinutes(1);
+
+    private final Map<PartitionKey, Slot> slots = new ConcurrentHashMap<>();
+    private final PartitionGuard guard;
+    private final Ticker ticker;
+    private final SetReader sets;
+
+    /** Exists before its read begins, so that {@link #invalidate} also drops the result of a read that is under way. */
+    private static final class Slot {
+        private final AtomicBoolean isPolled = new AtomicBoolean();
+        private volatile @Nullable KnownSegments known;
+        private volatile long readAtNanos;
+    }
+
+    FirstPolls(BoundedReads reads, PartitionGuard guard) {
+        this.guard = guard;
+        this.ticker = reads.ticker;
+        this.sets = new SetReader(reads, this);
+    }
+
+    /** Records that this broker follows these partitions. */
+    void add(Collection<PartitionKey> partitions) {
+        sets.add(partitions);
+    }
+
+    /** Records that this broker does not follow these partitions. */
+    void remove(Collection<PartitionKey> partitions) {
+        sets.remove(partitions);
+        partitions.forEach(this::invalidate);
+    }
+
+    /** Drops what was read of a partition. */
+    void invalidate(PartitionKey key) {
+        slots.remove(key);
+    }
+
+    /** Drops all that was read, and takes the next poll of each partition for its first. */
+    void restart() {
+        slots.clear();
+        sets.restart();
+    }
+
+    /**
+     * Returns an index with the head for a partition's first poll. Empty for later polls, and if no set has the partition.
+     *
+     * @throws StoreException if the store cannot be read
+     */
+    Optional<PartitionIndex> takeHead(PartitionKey key, Duration wait) {
+        sets.await(key, wait);
+        Slot slot = slots.get(key);
+        Optional<KnownSegments> known = contentOf(slot);
+        if (slot == null || known.isEmpty() || slot.isPolled.getAndSet(true)) {
+            invalidate(key);
+            return Optional.empty();
+        }
+        if (known.get().index().size() == 0) {
+            invalidate(key);
+        }
+        return known.map(KnownSegments::index);
+    }
+
+    /** Returns the segments that were read for the guard, and drops them. */
+    Optional<KnownSegments> takeSegments(PartitionKey key) {
+        return contentOf(slots.remove(key));
+    }
+
+    private Optional<KnownSegments> contentOf(@Nullable Slot slot) {
+        return Optional.ofNullable(slot)
+                .filter(found -> found.known != null && ticker.nanoTime() - found.readAtNanos < MAX_AGE.toNanos())
+                .map(found -> found.known);
+    }
+
+    @Override
+    public Optional<SetReader.Plan> plan(PartitionKey key, PartitionHead head) {
+        return Optional.of(guard.firstOffsetNeededAfterPoll(key, head)
+                .filter(offset -> head.liveSegments() <= SetReader.MAX_SEGMENTS)
+                .map(offset ->
+                        new SetReader.Plan(new Selection.Overlapping(offset, Long.MAX_VALUE), head.liveSegments()))
+                .orElseGet(() -> new SetReader.Plan(new Selection.HeadOnly(), 0)));
+    }
+
+    /** Has no limit, because a set is read only when a poll needs it, and the next polls drop it. */
+    @Override
+    public long room() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public SetReader.Receiver beforeRead(PartitionKey key, Selection.InSet selection) {
+        long firstOffset = selection instanceof Selection.Overlapping range ? range.firstOffset() : Long.MAX_VALUE;
+        Slot slot = new Slot();
+        slots.put(key, slot);
+        return (segments, head, beganNanos) -> {
+            slot.readAtNanos = beganNanos;
+            slot.known = new KnownSegments(segments.index(head), firstOffset);
+        };
+    }
+}
