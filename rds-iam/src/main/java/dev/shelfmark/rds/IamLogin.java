@@ -1,6 +1,7 @@
 package dev.shelfmark.rds;
 
 import dev.shelfmark.jdbc.connection.CredentialsProvider;
+import dev.shelfmark.store.LibraryCalls;
 import java.sql.SQLException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,9 +20,11 @@ public final class IamLogin implements CredentialsProvider {
     private static final Pattern REGION_IN_HOST =
             Pattern.compile("\\.(" + REGION + ")\\.(?:rds\\.)?amazonaws\\.com(?:\\.cn)?$");
 
-    private final RdsUtilities rds = RdsUtilities.builder()
+    private static final LibraryCalls SDK = new LibraryCalls(IamLogin.class);
+
+    private final RdsUtilities rds = SDK.call(() -> RdsUtilities.builder()
             .credentialsProvider(DefaultCredentialsProvider.builder().build())
-            .build();
+            .build());
 
     private volatile String configuredRegion = "";
 
@@ -39,10 +42,10 @@ public final class IamLogin implements CredentialsProvider {
     @Override
     public Login login(Address address) throws SQLException {
         Region region = region(address.host());
-        String token = rds.generateAuthenticationToken(request -> request.region(region)
+        String token = SDK.call(() -> rds.generateAuthenticationToken(request -> request.region(region)
                 .hostname(address.host())
                 .port(address.port())
-                .username(address.user()));
+                .username(address.user())));
         return new Login(null, token);
     }
 

@@ -77,7 +77,7 @@ final class IamLoginIT {
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),
                             "-cp",
-                            classPath(),
+                            classPath(directory),
                             Broker.class.getName(),
                             Integer.toString(rds.getLocalPort()))
                     .redirectErrorStream(true)
@@ -113,9 +113,14 @@ final class IamLoginIT {
                 .doesNotContain("X-Amz");
     }
 
-    private static String classPath() throws URISyntaxException {
+    /** Also names an XML parser, as the jar of another plugin may. The login must not look for that parser. */
+    private static String classPath(Path directory) throws URISyntaxException, IOException {
+        Path services = Files.createDirectories(directory.resolve("META-INF/services"));
+        Files.writeString(services.resolve("javax.xml.stream.XMLInputFactory"), "com.example.XmlParser");
         List<String> entries = new ArrayList<>(List.of(
-                System.getProperty("shelfmark.plugin.directory") + "/*", System.getProperty("shelfmark.single.jar")));
+                directory.toString(),
+                System.getProperty("shelfmark.plugin.directory") + "/*",
+                System.getProperty("shelfmark.single.jar")));
         for (Class<?> type : List.of(ConfigDef.class, Logger.class, Broker.class)) {
             entries.add(Path.of(type.getProtectionDomain()
                             .getCodeSource()

@@ -4,11 +4,11 @@ import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.CONNECT_TIME
 import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.MAX_CONNECTIONS;
 import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.REQUEST_TIMEOUT;
 
+import dev.shelfmark.store.LibraryCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
 import software.amazon.awssdk.core.client.config.SdkAdvancedClientOption;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
@@ -34,6 +34,8 @@ public final class DynamoDbClients implements AutoCloseable {
 
     private static final int NAME_LENGTH = 50;
 
+    private static final LibraryCalls SDK = new LibraryCalls(DynamoDbClients.class);
+
     private final SdkHttpClient http;
     private final DynamoDbCredentials credentials;
     private final DynamoDbClient client;
@@ -42,7 +44,7 @@ public final class DynamoDbClients implements AutoCloseable {
     /** Creates the clients with the plugin's class loader, without connecting. */
     public static DynamoDbClients of(
             DynamoDbStoreConfig config, String applicationName, ExecutionInterceptor... interceptors) {
-        return withPluginLoader(() -> new DynamoDbClients(config, printable(applicationName), List.of(interceptors)));
+        return SDK.call(() -> new DynamoDbClients(config, printable(applicationName), List.of(interceptors)));
     }
 
     private DynamoDbClients(
@@ -80,22 +82,7 @@ public final class DynamoDbClients implements AutoCloseable {
 
     /** Makes a call with the plugin's class loader, and preserves interrupts. */
     <T> T call(Function<DynamoDbClient, T> call) {
-        return timers.keepingInterrupts(() -> withPluginLoader(() -> call.apply(client)));
-    }
-
-    /**
-     * The SDK finds some of its parts, such as the one for web identities, through the thread's class loader. On a
-     * broker that may be Kafka's, which has no SDK, or another one.
-     */
-    private static <T> T withPluginLoader(Supplier<T> call) {
-        Thread thread = Thread.currentThread();
-        ClassLoader before = thread.getContextClassLoader();
-        thread.setContextClassLoader(DynamoDbClients.class.getClassLoader());
-        try {
-            return call.get();
-        } finally {
-            thread.setContextClassLoader(before);
-        }
+        return timers.keepingInterrupts(() -> SDK.call(() -> call.apply(client)));
     }
 
     /** Returns the name as role sessions and user agents allow it. */

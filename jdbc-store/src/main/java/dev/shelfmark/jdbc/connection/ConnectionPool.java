@@ -46,8 +46,11 @@ final class ConnectionPool implements AutoCloseable {
         wait = waitLimit(config, context.role());
         this.config = config;
         servers = new ServerWatch(config.schema(), this::evictAll);
-        HikariConfig hikari = new HikariConfig();
-        hikari.setPoolName(context.applicationName());
+        pool = PoolWithoutDefaults.create(hikari -> configure(hikari, context.applicationName()));
+    }
+
+    private void configure(HikariConfig hikari, String name) {
+        hikari.setPoolName(name);
         hikari.setDataSource(new Connections());
         hikari.setThreadFactory(threads());
         hikari.setInitializationFailTimeout(-1);
@@ -62,7 +65,6 @@ final class ConnectionPool implements AutoCloseable {
         // Database decides which failures make connections unusable, and calls lost(). HikariCP would log a stack trace
         // as well.
         hikari.setExceptionOverride(new KeepUntilLost());
-        pool = new HikariDataSource(hikari);
     }
 
     /**

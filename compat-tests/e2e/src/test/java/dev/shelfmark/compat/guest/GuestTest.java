@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Shelfmark and a plugin with other versions of its libraries both work, in each placement that deploy.md allows. The
- * broker's class path also has files by which those libraries would load foreign classes.
+ * broker's class path also has files by which those libraries would load foreign classes, and the broker has system properties that are meant for the other plugin.
  */
 @Tag("long")
 final class GuestTest {
@@ -49,7 +49,9 @@ final class GuestTest {
             "software/amazon/awssdk/services/dynamodb/execution.interceptors",
             "com.example.Tracing",
             "org/postgresql/driverconfig.properties",
-            "socketFactory=com.example.Sockets");
+            "socketFactory=com.example.Sockets",
+            "META-INF/services/javax.xml.stream.XMLInputFactory",
+            "com.example.XmlParser");
 
     /** Where a plugin's jars are. */
     enum Place {
@@ -79,6 +81,8 @@ final class GuestTest {
     private final Map<String, String> environment = new HashMap<>(Map.of("AWS_REGION", "eu-central-1"));
     private final AtomicInteger logins = new AtomicInteger();
     private final HttpServer sts = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+
+    private boolean namesNeighboursHttpClient = true;
 
     @TempDir
     private Path directory = Path.of("");
@@ -137,12 +141,14 @@ final class GuestTest {
                 Map.of("dynamodb.credentials.web.identity.token.file", token(), "dynamodb.credentials.role.arn", ROLE));
     }
 
-    /** For a profile the SDK creates the client of STS itself. */
-    @Test
-    void onDynamoDbWithATokenInAProfile() throws IOException {
+    /** For a profile the SDK creates the client of STS itself. deploy.md says what that means for the directory. */
+    @ParameterizedTest
+    @EnumSource(names = {"DIRECTORY_APART", "SINGLE_JAR_APART"})
+    void onDynamoDbWithATokenInAProfile(Placement placement) throws IOException {
+        namesNeighboursHttpClient = placement != Placement.DIRECTORY_APART;
         String profile = "[profile kafka]\nrole_arn=" + ROLE + "\nweb_identity_token_file=" + token() + "\n";
         environment.put("AWS_CONFIG_FILE", write("aws/config", profile).toString());
-        assertLogsIn(Placement.DIRECTORY_APART, Map.of("dynamodb.credentials.profile", "kafka"));
+        assertLogsIn(placement, Map.of("dynamodb.credentials.profile", "kafka"));
     }
 
     private String token() throws IOException {
@@ -175,12 +181,19 @@ final class GuestTest {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Dlog4j2.level=INFO",
+                "-Dhikaricp.configurationFile=/com/example/pool.properties",
                 "-cp",
                 brokersClassPath(placement, shelfmark),
                 Host.class.getName(),
                 file.toString(),
                 placement.shelfmark == Place.OWN_CLASS_PATH ? shelfmark : "",
                 placement.neighbour == Place.OWN_CLASS_PATH ? NEIGHBOURS + "/*" : "");
+        if (namesNeighboursHttpClient) {
+            host.command()
+                    .add(
+                            1,
+                            "-Dsoftware.amazon.awssdk.http.service.impl=software.amazon.awssdk.http.apache.ApacheSdkHttpService");
+        }
         host.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
         host.environment().putAll(environment);
         ChildProcess process = new ChildProcess("the host", host, directory.resolve("host.log"));

@@ -1,0 +1,33 @@
+package dev.shelfmark.jdbc.connection;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import java.util.function.Consumer;
+
+/**
+ * Creates a HikariCP pool without the defaults of the file that {@code hikaricp.configurationFile} names. On a broker, that
+ * file is meant for another plugin. It may turn autocommit off, so that acknowledged commits are lost, or name a driver that
+ * only the other plugin has.
+ *
+ * <p>Each constructor of HikariCP reads the file, and none has a switch. So the system property is unset while the
+ * constructors run. No other plugin starts in that moment, because Kafka configures its plugins one after the other.
+ */
+final class PoolWithoutDefaults {
+
+    private static final String DEFAULTS_FILE = "hikaricp.configurationFile";
+
+    private PoolWithoutDefaults() {}
+
+    static synchronized HikariDataSource create(Consumer<HikariConfig> settings) {
+        String otherPluginsFile = System.clearProperty(DEFAULTS_FILE);
+        try {
+            HikariConfig config = new HikariConfig();
+            settings.accept(config);
+            return new HikariDataSource(config);
+        } finally {
+            if (otherPluginsFile != null) {
+                System.setProperty(DEFAULTS_FILE, otherPluginsFile);
+            }
+        }
+    }
+}
