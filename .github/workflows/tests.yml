@@ -36,6 +36,29 @@ jobs:
           name: test-logs-${{ matrix.java }}
           path: '**/target/surefire-reports/'
 
+  # What a developer with Docker gets without a setting: Testcontainers starts PostgreSQL.
+  testcontainers:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: >-
+          mvn -B -ntp verify -pl jdbc-store -am -Dcompat.skip=dynamodb
+          -Dtest='PostgresStoreTest,PostgresPluginTest,MigrationTest' -Dsurefire.failIfNoSpecifiedTests=false
+      # The tests would also pass on the runner's own PostgreSQL. Only Testcontainers pulls the image.
+      - run: test -n "$(docker image ls --quiet postgres)"
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-logs-testcontainers
+          path: '**/target/surefire-reports/'
+
   everything:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04

@@ -51,7 +51,7 @@ public final class PostgresPrograms {
                                 "no initdb, pg_ctl and postgres in " + directory + ", which " + setting + " names")));
     }
 
-    static Optional<Path> installed() {
+    private static Optional<Path> installed() {
         Optional<Path> named = named(DIRECTORY);
         if (named.isPresent()) {
             return named;
@@ -84,8 +84,8 @@ public final class PostgresPrograms {
         String platform = Machine.SYSTEM + (Machine.ARM ? "-arm_64" : "-x86_64");
         URL resource = PostgresPrograms.class.getResource("/postgres-" + platform + ".txz");
         if (resource == null) {
-            throw new IllegalStateException("PostgreSQL is not installed, and there is no Maven artifact for "
-                    + platform + "; install it, start Docker, or name a server in COMPAT_POSTGRES_URL");
+            throw new IllegalStateException(
+                    "PostgreSQL is not installed, and there is no Maven artifact for " + platform + "; install it");
         }
         try {
             String jar = ((JarURLConnection) resource.openConnection())

@@ -8,6 +8,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import org.testcontainers.containers.ContainerFetchException;
+import org.testcontainers.containers.ContainerLaunchException;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 
@@ -17,9 +19,9 @@ import org.testcontainers.containers.wait.strategy.Wait;
  * <ol>
  *   <li>the server that {@code -Dcompat.postgres.url=jdbc:postgresql://host:port/database} names, with {@code compat.postgres.user} and
  *       {@code compat.postgres.password}; the variable {@code COMPAT_POSTGRES_URL} does the same, and so on;
- *   <li>programs that are installed: see {@link PostgresPrograms};
- *   <li>the official image, if a Docker engine answers;
- *   <li>the programs from a Maven artifact.
+ *   <li>the programs in the directory that {@code compat.postgres.bin} names;
+ *   <li>the official image, through Testcontainers, if a Docker engine answers;
+ *   <li>programs that are installed, or else those of a Maven artifact: see {@link PostgresPrograms}.
  * </ol>
  */
 public class PostgresServer implements AutoCloseable {
@@ -49,7 +51,7 @@ public class PostgresServer implements AutoCloseable {
 
     /** Starts a server even if one is configured, for tests that change its settings. */
     public static PostgresServer startOwn() {
-        return PostgresPrograms.installed().isEmpty() && Docker.isAvailable()
+        return Machine.setting(PostgresPrograms.DIRECTORY).isEmpty() && Docker.isAvailable()
                 ? startContainer()
                 : LocalPostgres.startTemporary();
     }
@@ -72,10 +74,19 @@ public class PostgresServer implements AutoCloseable {
         GenericContainer<?> container = new GenericContainer<>(IMAGE)
                 .withExposedPorts(DEFAULT_PORT)
                 .withEnv("POSTGRES_PASSWORD", "postgres")
-                .withCommand("postgres", "-c", TIME_ZONE)
+                // As LocalPostgres sets up its servers.
+                .withEnv("POSTGRES_INITDB_ARGS", "--auth=scram-sha-256 --encoding=UTF8 --no-locale")
+                .withCommand("postgres", "-c", TIME_ZONE, "-c", "max_connections=300", "-c", "fsync=off")
                 // The image starts the server twice, the first time to initialise it.
                 .waitingFor(Wait.forLogMessage(".*ready to accept connections.*", 2));
-        container.start();
+        try {
+            container.start();
+        } catch (ContainerFetchException | ContainerLaunchException e) {
+            throw new IllegalStateException(
+                    "Docker cannot run " + IMAGE
+                            + "; to test without Docker, name the directory of initdb in COMPAT_POSTGRES_BIN",
+                    e);
+        }
         return new PostgresServer(container.getHost(), container.getMappedPort(DEFAULT_PORT), "postgres", "postgres") {
             @Override
             public void close() {
