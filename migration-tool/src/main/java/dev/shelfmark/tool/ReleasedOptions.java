@@ -17,6 +17,21 @@ final class ReleasedOptions {
 
     private static final Set<String> WITH_BUCKET = Set.of("assess", "check", "clean", "init", "repair", "topics");
 
+    private static final Set<String> WITH_FINDINGS = Set.of("assess", "check", "clean", "repair", "report");
+    private static final Set<String> WITH_TABLES = Set.of(
+            "check",
+            "clean",
+            "explain",
+            "history",
+            "migrate",
+            "repair",
+            "restore cluster",
+            "restore topic",
+            "rollback",
+            "segments",
+            "state",
+            "topics");
+
     private static final List<Alias> TABLE = List.of(
             new Renamed(MIGRATIONS, "--check", "--dry-run"),
             new BareNumber(MIGRATIONS, "--deadline", "s"),
@@ -25,7 +40,19 @@ final class ReleasedOptions {
             new Renamed(WITH_BUCKET, "--s3-endpoint", "--bucket-endpoint"),
             new Renamed(WITH_BUCKET, "--gcs-endpoint", "--bucket-endpoint"),
             new Renamed(WITH_BUCKET, "--azure-endpoint", "--bucket-endpoint"),
-            new Renamed(Set.of("topics"), "--aiven-remote-size", "--stored-size=metadata"));
+            new Renamed(Set.of("topics"), "--aiven-remote-size", "--stored-size=metadata"),
+            new Renamed(Set.of("init"), "--cluster-id", "--cluster"),
+            new Renamed(Set.of("check"), "--read-data-subset", "--read-data"),
+            new Renamed(Set.of("dump"), "--from-time", "--since"),
+            new Renamed(Set.of("dump"), "--to-time", "--until"),
+            new Renamed(Set.of("restore cluster"), "--silence", "--wait"),
+            new Renamed(Set.of("restore finish"), "--timeout", "--wait"),
+            new Ignored(WITH_TABLES, "--raw", 0, "--output csv and --output json have exact values"),
+            new Ignored(
+                    WITH_FINDINGS,
+                    "--purge-after",
+                    1,
+                    "deleted.segments.retention.ms in the configuration file decides"));
 
     private ReleasedOptions() {}
 
@@ -77,6 +104,15 @@ final class ReleasedOptions {
         public void translate(List<String> arguments, Consumer<String> warnings) {
             arguments.set(0, successor);
             warnings.accept(option + " is now " + successor + LAST_USE);
+        }
+    }
+
+    /** An option that is gone, and that can be left out without harm. */
+    private record Ignored(Set<String> commands, String option, int values, String instead) implements Alias {
+        @Override
+        public void translate(List<String> arguments, Consumer<String> warnings) {
+            arguments.subList(0, Math.min(1 + values, arguments.size())).clear();
+            warnings.accept(option + " is ignored: " + instead + LAST_USE);
         }
     }
 

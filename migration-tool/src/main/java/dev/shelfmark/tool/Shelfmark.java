@@ -40,7 +40,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -56,7 +55,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
@@ -65,11 +63,23 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "shelfmark",
         synopsisSubcommandLabel = "COMMAND",
-        description = "Manages the database that records where Kafka's tiered segments are.",
+        description = "Manages the catalogue: the database that holds the metadata of Kafka's tiered segments.",
         footer = {
             "",
-            "Example: a new cluster on an empty database",
-            "  shelfmark init --config server.properties --bootstrap-server broker:9092",
+            "One file names the store, the brokers and the bucket. Examples assume it:",
+            "  store=jdbc",
+            "  jdbc.url=jdbc:postgresql://db:5432/kafka",
+            "  jdbc.user=shelfmark_owner",
+            "  jdbc.password.file=/etc/shelfmark/owner.password",
+            "  kafka.bootstrap.servers=broker:9092",
+            "  bucket=s3://tiered",
+            "Other settings of Kafka's client, such as its login, also begin with 'kafka.'.",
+            "",
+            "Example: why is a topic not tiered? Is anything wrong? Cure it",
+            "  export SHELFMARK_CONFIG=/etc/shelfmark/owner.properties",
+            "  shelfmark explain orders",
+            "  shelfmark check",
+            "  shelfmark repair --yes",
             "",
             "Run 'shelfmark COMMAND --help' for a command's options."
         },
@@ -93,37 +103,8 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root {
             ReportCommand.class,
             RepairCommand.class,
             BackupCommand.class,
-            RestoreCommand.class);
-
-    private static final String OVERVIEW = """
-
-            Set up:
-              init            Prepare the store and register a new cluster.
-              upgrade-schema  Bring the schema up to this version.
-              state           Show clusters and brokers, or change a cluster's state.
-
-            Migrate:
-              assess          Tell what Shelfmark would do for a cluster, without a database.
-              migrate         Move a cluster from Kafka's metadata topic to the catalogue.
-              rollback        Move it back to Kafka's metadata topic.
-
-            Audit:
-              explain         Tell why a topic is not tiered, and what retention deletes.
-              topics          List topics or partitions with their sizes and costs.
-              segments        List the segments and their objects, or look up an offset.
-              history         Show who changed which segment, when, and why.
-              dump            Print tiered records as JSON lines, without a broker.
-              report          Write one HTML page about everything.
-
-            Repair:
-              check           Find what is wrong, and name what repairs it.
-              repair          Repair rows, or recover a lost catalogue from the bucket.
-              clean           Delete objects that nothing needs.
-
-            Recover a lost cluster or topic:
-              backup          Save topic settings, ACLs, quotas and group offsets.
-              restore         Bring a cluster or a deleted topic back from the remote storage.
-            """;
+            RestoreCommand.class,
+            CompletionCommand.class);
 
     private static final String KAFKA_CACHE_LOG_LEVEL =
             "org.slf4j.simpleLogger.log.org.apache.kafka.server.log.remote.metadata.storage";
@@ -226,9 +207,8 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root {
                 .filter(type -> type.getAnnotation(Command.class).name().equals(wanted))
                 .toList();
         (named.isEmpty() ? COMMANDS : named).forEach(root::addSubcommand);
-        completeHelp(root.getCommandSpec().version("shelfmark " + ToolContext.version()));
-        root.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
-        root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> OVERVIEW);
+        completeSubcommands(root.getCommandSpec().version("shelfmark " + ToolContext.version()));
+        HelpLayout.apply(root.getCommandSpec());
         return root.setOut(out)
                 .setErr(err)
                 .registerConverter(Duration.class, Durations::age)
@@ -256,19 +236,14 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root {
         }
     }
 
-    /** Adds the exit codes to the help of a command and of all below it, and the option that shows it. */
-    private static void completeHelp(CommandSpec command) {
-        Map<String, String> codes = new LinkedHashMap<>();
-        for (ExitCode exitCode : ExitCode.values()) {
-            codes.put(" " + exitCode.code(), exitCode.meaning());
-        }
-        command.usageMessage().exitCodeListHeading("%nExit codes:%n").exitCodeList(codes);
+    /** Gives every command below this one the option for its help, and the preprocessor. */
+    private static void completeSubcommands(CommandSpec command) {
         for (CommandLine subcommand : command.subcommands().values()) {
             OptionSpec help = OptionSpec.builder("--help")
                     .usageHelp(true)
                     .description("Explain the command and exit.")
                     .build();
-            completeHelp(subcommand.getCommandSpec().addOption(help).preprocessor(Shelfmark::preprocess));
+            completeSubcommands(subcommand.getCommandSpec().addOption(help).preprocessor(Shelfmark::preprocess));
         }
     }
 

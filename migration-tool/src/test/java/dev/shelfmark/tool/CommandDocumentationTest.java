@@ -15,6 +15,7 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
@@ -71,6 +72,51 @@ class CommandDocumentationTest {
                 .doesNotHaveDuplicates()
                 .containsExactlyInAnyOrderElementsOf(root.getSubcommands().keySet());
         assertThat(root.getUsageMessage(Ansi.OFF)).contains("Set up:", "Migrate:", "Audit:", "Repair:");
+    }
+
+    @Test
+    void theHelpBeginsWithAFewOptionsAndEndsWithTuning() {
+        commands()
+                .forEach((name, command) -> assertThat(HelpLayout.mainOptions(command.getCommandSpec()))
+                        .as(name)
+                        .hasSizeLessThan(11));
+        assertThat(Objects.requireNonNull(commands().get("shelfmark repair")).getUsageMessage(Ansi.OFF))
+                .containsSubsequence(
+                        "Options:",
+                        "--yes",
+                        "--topic",
+                        "Example",
+                        "--config=",
+                        "safety check:",
+                        "--trust-bucket",
+                        "Tuning:",
+                        "--requests",
+                        "Exit codes:");
+    }
+
+    @Test
+    void theHelpShowsEveryOptionOnce() {
+        commands()
+                .forEach((name, command) -> assertThat(
+                                Pattern.compile("(?m)^(?!.*\\\\$) {2}(?:-\\w, | {4})(--[\\w-]+)(?:[=\\[]| +[A-Z]|$)")
+                                        .matcher(command.getUsageMessage(Ansi.OFF))
+                                        .results()
+                                        .map(line -> line.group(1)))
+                        .as(name)
+                        .containsExactlyInAnyOrderElementsOf(
+                                optionNames(command).toList()));
+    }
+
+    @Test
+    void everyGroupedOptionExists() {
+        assertThat(HelpLayout.GROUPS.stream().flatMap(group -> group.options().stream()))
+                .isSubsetOf(commands().values().stream()
+                        .flatMap(CommandDocumentationTest::optionNames)
+                        .toList());
+    }
+
+    private static Stream<String> optionNames(CommandLine command) {
+        return command.getCommandSpec().options().stream().map(OptionSpec::longestName);
     }
 
     private static Map<String, CommandLine> commands() {
@@ -145,7 +191,10 @@ class CommandDocumentationTest {
 
     private static String row(ArgSpec argument) {
         String name = argument instanceof OptionSpec option ? option.longestName() + " " : "";
-        String value = argument.arity().max() > 0 ? argument.paramLabel() : "";
+        String label = argument.isOption() && argument.arity().min() == 0
+                ? "[" + argument.paramLabel() + "]"
+                : argument.paramLabel();
+        String value = argument.arity().max() > 0 ? label : "";
         String meaning = (argument.isOption() && argument.required() ? "Required. " : "")
                 + String.join(" ", argument.description());
         return "| `" + (name + value).strip().replace("|", "\\|") + "` | " + meaning.replaceAll("[|<*]", "\\\\$0")

@@ -145,7 +145,7 @@ class OneFileTest extends TieredCluster {
 
     @Test
     void initBeforeTheFirstBrokerAsksNoBroker() {
-        shell.run("init --no-broker-check --cluster-id " + Shell.CLUSTER).exits(0);
+        shell.run("init --no-broker-check --cluster " + Shell.CLUSTER).exits(0);
 
         assertThat(shell.connections).isEmpty();
     }

@@ -21,6 +21,9 @@ class ReleasedOptionsTest {
             rollback --check            | rollback --dry-run           | --check is now --dry-run
             migrate --wait 30 --yes     | migrate --wait 30m --yes     | --wait 30 is now --wait 30m
             rollback --deadline=300     | rollback --deadline 5m       | --deadline 300 is now --deadline 300s
+            check --read-data-subset 1/3 | check --read-data 1/3       | --read-data-subset is now --read-data
+            check --purge-after 40d --each | check --each              | --purge-after is ignored
+            state --raw --wide          | state --wide                 | --raw is ignored
             check --bucket-from=a.conf  | check --bucket a.conf        | --bucket-from is now --bucket
             clean --gcs-endpoint URL    | clean --bucket-endpoint URL  | --gcs-endpoint is now --bucket-endpoint
             topics --aiven-remote-size  | topics --stored-size metadata | --aiven-remote-size is now --stored-size=metadata
@@ -30,7 +33,7 @@ class ReleasedOptionsTest {
         assertThat(err.toString()).isEmpty();
 
         assertThat(parse(released)).isEqualTo(expected);
-        assertThat(err.toString().lines()).singleElement().asString().startsWith("warning: " + warning + ";");
+        assertThat(err.toString().lines()).singleElement().asString().startsWith("warning: " + warning);
     }
 
     @Test

@@ -190,7 +190,7 @@ public final class Quickstart implements Callable<Integer> {
     private void register(Workspace workspace, CatalogueServer database) {
         ShelfmarkCommand command = ShelfmarkCommand.in(workspace.directory(), database.ownerSettings(), "");
         narrator.step("Prepare the database and register the new cluster: bin/shelfmark init");
-        ShelfmarkCommand.Result init = command.ask("init", "--cluster-id", clusterId, "--no-broker-check");
+        ShelfmarkCommand.Result init = command.ask("init", "--cluster", clusterId, "--no-broker-check");
         narrator.done(withoutPolicies(init.exits(0).output()));
     }
 

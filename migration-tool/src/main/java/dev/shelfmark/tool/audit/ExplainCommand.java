@@ -32,9 +32,9 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "",
-            "Example: what would a retention of 7 days delete?",
-            "  shelfmark explain orders --config auditor.properties \\",
-            "      --bootstrap-server kafka:9092 --retention 7d"
+            "Example: why is orders not tiered? What would a retention of 7 days delete?",
+            "  shelfmark explain orders",
+            "  shelfmark explain orders --retention 7d"
         })
 public final class ExplainCommand extends ToolCommand {
 

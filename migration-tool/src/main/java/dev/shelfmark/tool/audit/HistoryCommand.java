@@ -38,18 +38,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "history",
         description = {
-            "Shows the changes of segments, and of partitions that are deleted, oldest first for each partition: when each was recorded"
-                    + " by the store's clock and reported by the broker's, by which broker, to which state, and why a segment was deleted.",
-            "Brokers keep the history for rlmm.config.history.retention.ms; an import records none. A missing version "
-                    + "is a change that was not recorded. Offsets are shown while the store has the segment's record.",
-            "Needs an auditor's privileges. With --bootstrap-server it tells retention from delete-records, by the topic's"
-                    + " present settings."
+            "Shows the state changes of segments and the deletions of partitions, oldest first in each partition:"
+                    + " when, by which broker, to which state, and why a segment was deleted.",
+            "Brokers keep the history for rlmm.config.history.retention.ms. An import records none. Offsets are"
+                    + " shown as long as the catalogue has the segment's row.",
+            "Needs an auditor's privileges. With the brokers it tells retention from delete-records, by the"
+                    + " topic's present settings."
         },
         footer = {
             "",
             "Example: what happened to orders-7 during the last six hours?",
-            "  shelfmark history --config auditor.properties --topic orders --partition 7 \\",
-            "      --since 6h"
+            "  shelfmark history --topic orders --partition 7 --since 6h"
         })
 public final class HistoryCommand extends InspectCommand {
 

@@ -32,19 +32,19 @@ import picocli.CommandLine.Option;
 @Command(
         name = "segments",
         description = {
-            "Shows segments with every field, Kafka's own textual ids, the offsets of each leader epoch, and the keys of their objects"
-                    + " in the remote storage.",
-            "With --offset or --timestamp it shows which segment a broker would read, and why not the others. The exit code"
-                    + " is then 1 if none answers.",
-            "Needs an auditor's privileges; contacts no broker."
+            "Lists segments with their ids, offsets and leader epochs. With --layout it also shows the keys of"
+                    + " their objects.",
+            "With --offset or --timestamp it shows which segment a broker would read, and why not the others. The"
+                    + " exit code is then 1 if no segment matches.",
+            "Needs an auditor's privileges. Contacts no broker."
         },
         footer = {
             "",
             "Example: which object holds offset 84213 of orders-7?",
-            "  shelfmark segments --config auditor.properties --topic orders --partition 7 \\",
-            "      --offset 84213 --layout aiven",
-            "Example: which objects hold nothing but records older than 90 days?",
-            "  shelfmark segments --config auditor.properties --older-than 90d --output csv"
+            "  shelfmark segments --topic orders --partition 7 --offset 84213 --layout aiven",
+            "",
+            "Example: which segments hold only records older than 90 days?",
+            "  shelfmark segments --older-than 90d --output csv"
         })
 public final class SegmentsCommand extends InspectCommand {
 

@@ -33,17 +33,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "topics",
         description = {
-            "Shows for each topic how many finished segments and bytes it has in the remote storage, of which time, and"
-                    + " how much of it is new. A name that was used again shows once for each topic id.",
-            "SIZE is that of Kafka's log segments. STORED is that of their objects, with indexes and compression; it"
-                    + " needs --stored-size. All figures follow the filters.",
-            "Needs an auditor's privileges. With --bootstrap-server it tells deleted topics from empty ones."
+            "Lists the tiered topics: their finished segments, their size, their oldest records, and their"
+                    + " growth. A name that was used again is listed once for each topic id.",
+            "SIZE is that of Kafka's log segments. STORED is that of their objects, with indexes and compression;"
+                    + " it needs --stored-size. All figures follow the filters.",
+            "Needs an auditor's privileges. With the brokers it tells deleted topics from empty ones."
         },
         footer = {
             "",
             "Example: what do the payment topics cost?",
-            "  shelfmark topics --config auditor.properties --topic 'payments*' \\",
-            "      --stored-size metadata --price 0.023"
+            "  shelfmark topics --topic 'payments*' --stored-size metadata --price 0.023"
         })
 public final class TopicsCommand extends InspectCommand {
 

@@ -23,17 +23,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "check",
         description = {
-            "Finds what is wrong with the catalogue: by itself, with --bootstrap-server against the brokers' logs, and"
-                    + " with --bucket against the objects. With --read-data it reads the records too. Prints each cause, how bad it is, and the command that repairs"
-                    + " it. Work in progress is not reported. docs/repair.md explains each kind.",
-            "Changes nothing. Needs an auditor's privileges, and Describe on every topic. Exit code 1 if it finds"
-                    + " something, or cannot examine something."
+            "Finds what is wrong with the catalogue. It compares the rows with the brokers' logs and with the"
+                    + " bucket's objects, if these are named. For each finding it prints the severity and the remedy."
+                    + " docs/repair.md explains each kind.",
+            "Changes nothing. Needs an auditor's privileges, and Describe on every topic. The exit code is 1 if"
+                    + " it finds something, or cannot examine something."
         },
         footer = {
             "",
-            "Example:",
-            "  shelfmark check --config auditor.properties \\",
-            "      --bootstrap-server broker:9092 --bucket s3://tiered"
+            "Example: everything, then quickly without listing the bucket",
+            "  shelfmark check",
+            "  shelfmark check --bucket none"
         })
 public final class CheckCommand extends ToolCommand {
     /** What was not examined may hide a finding of any kind. */

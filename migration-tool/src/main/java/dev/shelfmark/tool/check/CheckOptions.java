@@ -1,11 +1,17 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.store.Retention;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import picocli.CommandLine.Option;
 
 /** The options that say what counts as a finding. */
 public final class CheckOptions {
+
+    /** DynamoDB removes expired items days late. */
+    private static final Duration PURGE_DELAY = Duration.ofDays(3);
 
     @Option(
             names = "--age",
@@ -23,11 +29,13 @@ public final class CheckOptions {
             description = "Uploads count as stalled if none ends for so long. The default is ${DEFAULT-VALUE}.")
     Duration stalledAfter = UploadProgress.DEFAULT_STALLED_AFTER;
 
-    @Option(
-            names = "--purge-after",
-            paramLabel = "DURATION",
-            defaultValue = "10d",
-            description = "When the row of a deleted segment must be gone: deleted.segments.retention.ms plus some"
-                    + " days, because DynamoDB removes expired items late. The default is ${DEFAULT-VALUE}.")
-    Duration purgeAfter = Duration.ofDays(10);
+    /** When the row of a deleted segment must be gone. */
+    Duration purgeAfter = Duration.ofDays(7).plus(PURGE_DELAY);
+
+    /** Tells the checks how long brokers keep the rows of deleted segments. */
+    public void expect(Retention retention) {
+        // Rows that were deleted before the setting was lowered may stay for the default time.
+        purgeAfter =
+                Collections.max(List.of(purgeAfter, retention.deletedSegments().plus(PURGE_DELAY)));
+    }
 }

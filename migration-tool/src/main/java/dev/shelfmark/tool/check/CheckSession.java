@@ -103,6 +103,7 @@ public final class CheckSession implements AutoCloseable {
     private List<ConsistencyChecker> connect(BucketOwnership ownership) {
         PartitionFilter filter = options.selection.filter();
         CatalogueListing listing = options.selection.openListing(store);
+        options.thresholds.expect(store.retention());
         Brokers brokers = options.brokers.connect(context, filter.cluster());
         if (brokers != null) {
             closeActions.push(brokers::close);

@@ -32,9 +32,8 @@ public final class SessionOptions {
 
     @Option(
             names = "--compare",
-            description =
-                    "Read what describes each segment in the bucket, and compare it with its row. Without this only"
-                            + " segments that may need a repair are read.")
+            description = "Compare every row with its manifest in the bucket. Without --compare, only the manifests of"
+                    + " segments that may need a repair are read.")
     private boolean compare;
 
     @Option(

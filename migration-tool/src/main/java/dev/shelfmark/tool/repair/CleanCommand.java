@@ -21,20 +21,18 @@ import picocli.CommandLine.Option;
 @Command(
         name = "clean",
         description = {
-            "Deletes objects that have no live row and that nothing can read again. Run 'repair' first: it retires the"
-                    + " rows of abandoned uploads and of deleted topics.",
-            "Without --yes it writes a plan and shows it. With --yes it checks everything again, and deletes only what"
-                    + " is in the plan and has not changed. It refuses unless every cluster of the catalogue is ready,"
-                    + " and if the catalogue lacks segments that the bucket has.",
-            "Needs --bootstrap-server, --bucket, an auditor's privileges, and the permission to delete objects."
+            "Deletes orphaned objects: those that have no live row, and that no consumer can read again. Run"
+                    + " 'repair' first: it retires the rows of abandoned uploads and of deleted topics.",
+            "Without --yes, this is a dry run that writes a plan. With --yes it checks everything again, and"
+                    + " deletes only what is in the plan and has not changed. It refuses unless every cluster of the"
+                    + " catalogue is ready, and if the catalogue lacks segments that the bucket has.",
+            "Needs the brokers, the bucket, an auditor's privileges, and the permission to delete objects."
         },
         footer = {
             "",
-            "Example: plan, then delete",
-            "  shelfmark clean --config auditor.properties --plan plan.jsonl \\",
-            "      --bootstrap-server broker:9092 --bucket s3://tiered",
-            "  shelfmark clean --config auditor.properties --plan plan.jsonl \\",
-            "      --bootstrap-server broker:9092 --bucket s3://tiered --yes"
+            "Example: a dry run that writes the plan, then the deletion",
+            "  shelfmark clean --plan plan.jsonl",
+            "  shelfmark clean --plan plan.jsonl --yes"
         })
 public final class CleanCommand extends ToolCommand {
 

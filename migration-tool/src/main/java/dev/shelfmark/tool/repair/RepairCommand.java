@@ -24,21 +24,19 @@ import picocli.CommandLine.Option;
 @Command(
         name = "repair",
         description = {
-            "Repairs the rows that 'check' finds wrong. Without --yes it shows what it would do. It deletes no object.",
-            "A partition that is quarantined or has lost rows is repaired alone, while brokers use all others: it adds"
-                    + " what is missing, proves that the leader's log is covered, and opens the partition. A catalogue that"
-                    + " is lost or refused by brokers is closed and recovered as a whole; see the page docs/restore.md. Both need"
-                    + " --bootstrap-server and --bucket.",
-            "If a run was stopped, run it again. Needs the owner's privileges. Exit code 1 if something needs your decision,"
-                    + " if records still cannot be read, or if something cannot be examined."
+            "Repairs the rows that 'check' finds wrong. Without --yes, this is a dry run. It deletes no object.",
+            "A partition that is quarantined or has lost rows is repaired while brokers use all others: the"
+                    + " command adds the missing rows from the bucket, verifies that they cover the leader's log, and ends"
+                    + " the quarantine. A catalogue that is lost, or refused by brokers, is closed and recovered as a whole"
+                    + " (docs/restore.md). Both need the brokers and the bucket.",
+            "Needs the owner's privileges. If a run was stopped, run it again. The exit code is 1 if something"
+                    + " needs your decision, if records still cannot be read, or if something cannot be examined."
         },
         footer = {
             "",
-            "Example: show, then do",
-            "  shelfmark repair --config owner.properties \\",
-            "      --bootstrap-server broker:9092 --bucket s3://tiered",
-            "  shelfmark repair --config owner.properties \\",
-            "      --bootstrap-server broker:9092 --bucket s3://tiered --yes"
+            "Example: cure a quarantined partition; first a dry run",
+            "  shelfmark repair",
+            "  shelfmark repair --yes"
         })
 public final class RepairCommand extends ToolCommand {
 
@@ -53,7 +51,7 @@ public final class RepairCommand extends ToolCommand {
             paramLabel = "TOPIC",
             split = ",",
             description =
-                    "Give up finished rows of these topics (names, patterns or ids) if their objects are lost, their"
+                    "Retire finished rows of these topics (names, patterns or ids) if their objects are lost, their"
                             + " topic is deleted, or the log does not have them. Kafka may then move the log start permanently.")
     private List<String> retire = new ArrayList<>();
 
@@ -88,7 +86,7 @@ public final class RepairCommand extends ToolCommand {
             paramLabel = "DURATION",
             defaultValue = "30s",
             description =
-                    "How long to wait for the brokers to keep away from what is repaired. The default is ${DEFAULT-VALUE}.")
+                    "How long to wait for the brokers to acknowledge the repair lock. The default is ${DEFAULT-VALUE}.")
     private Duration wait = Duration.ofSeconds(30);
 
     @Override

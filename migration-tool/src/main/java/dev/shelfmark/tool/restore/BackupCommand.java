@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
             "Saves what 'shelfmark restore cluster' cannot find in the remote storage: partition counts, replication factors, topic settings, log start offsets, ACLs, quotas and group offsets. It saves no passwords, and records only with --save-records.",
             "Run it from a timer, and keep the file away from the brokers. The login needs Describe and DescribeConfigs on the cluster and all topics, and Describe on all groups: Kafka hides the others."
         },
-        footer = {"", "Example:", "  shelfmark backup --bootstrap-server broker:9092 --file backup.json"})
+        footer = {"", "Example:", "  shelfmark backup --file backup.json"})
 public final class BackupCommand implements Runnable {
     /** Saved even if inherited, because the new brokers may have other defaults. */
     private static final Set<String> DELETING =

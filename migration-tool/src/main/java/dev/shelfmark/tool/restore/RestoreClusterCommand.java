@@ -32,13 +32,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "cluster",
         description = {
-            "Writes the directories from which a new cluster on Kafka 4.4 starts with the tiered records of a lost one.",
-            "Shows the plan, and changes nothing without --yes. The new cluster gets a new id, and the lost one is closed. No object is changed. Needs the owner's privileges, and a machine that can load the brokers' RemoteStorageManager."
+            "Experimental. Writes the log directories from which a new cluster on Kafka 4.4 starts with the"
+                    + " tiered records of a lost cluster.",
+            "Without --yes, this is a dry run that shows the plan. The new cluster gets a new id, and the lost"
+                    + " one is closed. No object is changed. Needs the owner's privileges, and a machine that can load the"
+                    + " brokers' storage plugin."
         },
         footer = {
             "",
             "Example:",
-            "  shelfmark restore cluster --config owner.properties --backup backup.json \\",
+            "  shelfmark restore cluster --backup backup.json \\",
             "      --cluster MkU3OEVBNTcwNTJENDM2Qg --kafka-home /opt/kafka \\",
             "      --nodes nodes/*.properties --to restored --yes"
         })
@@ -130,11 +133,11 @@ public final class RestoreClusterCommand extends ToolCommand {
     private @Nullable Path scramFile;
 
     @Option(
-            names = "--silence",
+            names = "--wait",
             paramLabel = "DURATION",
             defaultValue = "15s",
             description =
-                    "How long the old brokers have to show that they are running; at least twice their cluster.state.poll.ms. The default is ${DEFAULT-VALUE}.")
+                    "How long to wait for a heartbeat of the old brokers; at least twice their cluster.state.poll.ms. The default is ${DEFAULT-VALUE}.")
     private Duration silence = Duration.ZERO;
 
     @Option(names = "--yes", description = "Carry out the plan.")

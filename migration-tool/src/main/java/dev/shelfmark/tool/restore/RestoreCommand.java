@@ -10,9 +10,8 @@ import picocli.CommandLine.Command;
         name = "restore",
         subcommands = {RestoreClusterCommand.class, RestoreFinishCommand.class, RestoreTopicCommand.class},
         synopsisSubcommandLabel = "COMMAND",
-        description =
-                "Brings a Kafka cluster back from the remote storage after all its disks were lost. docs/restore.md has the steps."
-                        + " Also brings back a deleted topic: see docs/restore-topic.md.",
+        description = "Restores a Kafka cluster that has lost all its disks (docs/restore.md), or a deleted topic"
+                + " (docs/restore-topic.md), from the bucket.",
         footer = {"", "Example:", "  shelfmark restore cluster --help"})
 public final class RestoreCommand implements Callable<Integer> {
     @Override

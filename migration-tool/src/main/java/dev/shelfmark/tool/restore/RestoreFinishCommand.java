@@ -23,12 +23,7 @@ import picocli.CommandLine.Option;
             "Checks that the new cluster started from the restored directories, commits the saved group offsets, writes the saved records, aborts transactions whose end was lost, opens the catalogue, and reads the first and last tiered record of each partition.",
             "Keep clients away until it has succeeded. Running it again is harmless. Needs the owner's privileges, and a super user of Kafka."
         },
-        footer = {
-            "",
-            "Example:",
-            "  shelfmark restore finish --config owner.properties --from restored \\",
-            "      --bootstrap-server broker:9092"
-        })
+        footer = {"", "Example:", "  shelfmark restore finish --from restored"})
 public final class RestoreFinishCommand extends ToolCommand {
     @Option(
             names = "--from",
@@ -51,7 +46,7 @@ public final class RestoreFinishCommand extends ToolCommand {
     private Set<String> keepRetention = new TreeSet<>();
 
     @Option(
-            names = "--timeout",
+            names = "--wait",
             paramLabel = "DURATION",
             defaultValue = "5m",
             description = "How long to wait for the brokers at each step. The default is ${DEFAULT-VALUE}.")

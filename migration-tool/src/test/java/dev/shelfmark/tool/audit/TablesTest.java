@@ -151,13 +151,6 @@ final class TablesTest {
     }
 
     @Test
-    void rawShowsExactSizesAndTimes() {
-        assertThat(shell.runConfigured("topics", "--columns", "bytes,oldest", "--raw")
-                        .out())
-                .contains(String.valueOf(3 * 64L * 1024 * 1024), "2026-04-03T10:14:30Z");
-    }
-
-    @Test
     void aColumnThatIsNoneIsNamedWithWhatWasMeant() {
         assertThat(shell.runConfigured("topics", "--columns", "topics").exits(2).err())
                 .contains("there is no column 'topics'; did you mean 'topic'? The columns are cluster, topic, topicId")

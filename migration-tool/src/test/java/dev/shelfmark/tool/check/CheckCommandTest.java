@@ -168,13 +168,15 @@ final class CheckCommandTest {
     }
 
     @Test
-    void recordsThatShouldBePurged() {
+    void recordsThatShouldBePurged() throws IOException {
         healthy()
                 .put(
                         AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 9, Map.of(1, 0L), MONTH),
                         AuditFixture.segment(DELETE_SEGMENT_FINISHED, 10, 19, Map.of(1, 10L), MONTH));
         finds(FindingType.PURGE_BACKLOG, "2 records");
-        check("--purge-after", "40d").exits(0);
+        shell.configure("rlmm.config.deleted.segments.retention.ms="
+                + Duration.ofDays(37).toMillis());
+        check().exits(0);
     }
 
     @Test

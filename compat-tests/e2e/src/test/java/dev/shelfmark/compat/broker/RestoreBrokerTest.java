@@ -269,7 +269,7 @@ class RestoreBrokerTest {
                     .containsPattern("in no backup; assuming replication factor 3.*: later")
                     .containsPattern("before the first readable segment: .*brief-0");
             assertThat(lost.restored()).doesNotExist();
-            lost.run(Step.WRITE, users, "--partitions=orders=5", "--accept-later-start", "--silence=1s")
+            lost.run(Step.WRITE, users, "--partitions=orders=5", "--accept-later-start", "--wait=1s")
                     .exits(0);
             lost.copyDirectories();
             lost.forgetLogStarts();
@@ -297,7 +297,7 @@ class RestoreBrokerTest {
             List<Broker> early = List.of(cluster.broker(1), cluster.broker(2));
             early.forEach(Broker::start);
             early.forEach(cluster::awaitUp);
-            assertThat(lost.run(Step.FINISH, admin, "--timeout=2s").exits(1).output())
+            assertThat(lost.run(Step.FINISH, admin, "--wait=2s").exits(1).output())
                     .contains("orders-0", "these brokers do not run: 3.", "--election-type unclean");
             assertThat(cluster.admin()
                             .electLeaders(ElectionType.UNCLEAN, Set.of(orders.partition(0)))
@@ -459,8 +459,7 @@ class RestoreBrokerTest {
             List<String> all = read(client, Map.of(partition, end), "read_committed");
             List<Path> objects = objects(orders);
 
-            assertThat(lost.run(Step.WRITE, "--silence", "2m").exits(1).output())
-                    .contains("is still running: broker 1");
+            assertThat(lost.run(Step.WRITE, "--wait", "2m").exits(1).output()).contains("is still running: broker 1");
             lost.run(Step.BACKUP).exits(0);
             cluster.broker(1).kill();
             int oldPort = Ports.free();
@@ -468,14 +467,14 @@ class RestoreBrokerTest {
 
             Path bucket = cluster.remoteTier();
             Path hidden = Files.move(bucket, bucket.resolveSibling("hidden"));
-            assertThat(lost.run(Step.WRITE, "--silence", "1s").exits(6).output())
+            assertThat(lost.run(Step.WRITE, "--wait", "1s").exits(6).output())
                     .contains("cannot read the last segment of orders-0", "encryption keys");
             assertThat(lost.restored()).isEmptyDirectory();
             assertThat(states(catalogue)).containsExactly(ClusterState.READY);
             Files.move(hidden, bucket);
-            lost.run(Step.WRITE, "--silence", "1s").exits(0);
+            lost.run(Step.WRITE, "--wait", "1s").exits(0);
             Path firstRun = Files.move(lost.restored(), lost.restored().resolveSibling("first-run"));
-            lost.run(Step.WRITE, "--silence", "1s").exits(0);
+            lost.run(Step.WRITE, "--wait", "1s").exits(0);
             assertThat(states(catalogue)).containsExactly(ClusterState.RESTORING, ClusterState.RESTORING);
             Path secondRun = Files.move(lost.restored(), lost.restored().resolveSibling("second-run"));
             Files.move(firstRun, lost.restored());

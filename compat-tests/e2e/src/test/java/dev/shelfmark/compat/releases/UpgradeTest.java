@@ -124,7 +124,7 @@ class UpgradeTest {
             for (String command : List.of(
                     "upgrade-schema",
                     "upgrade-schema --dry-run",
-                    "init --cluster-id new --no-broker-check",
+                    "init --cluster new --no-broker-check",
                     "state",
                     "state set released restoring --yes --note x",
                     "topics",

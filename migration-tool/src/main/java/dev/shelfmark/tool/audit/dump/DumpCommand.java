@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Example:",
-            "  shelfmark dump --config server.properties --topic orders \\",
+            "  shelfmark dump --broker-config server.properties --topic orders \\",
             "      --partition 7 --from-offset 84213 --to-offset 84300"
         })
 public final class DumpCommand extends InspectCommand {
@@ -50,16 +50,13 @@ public final class DumpCommand extends InspectCommand {
     private long toOffset = Long.MAX_VALUE;
 
     @Option(
-            names = "--from-time",
+            names = "--since",
             paramLabel = "TIME",
             description = "Begin at the first record of this time or later, such as 2026-05-03T10:00:00Z, or 2d for"
                     + " two days ago.")
     private @Nullable Instant fromTime;
 
-    @Option(
-            names = "--to-time",
-            paramLabel = "TIME",
-            description = "End before the first record of this time or later.")
+    @Option(names = "--until", paramLabel = "TIME", description = "End before the first record of this time or later.")
     private @Nullable Instant toTime;
 
     @Option(

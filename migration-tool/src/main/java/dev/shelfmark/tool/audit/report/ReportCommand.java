@@ -24,13 +24,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "report",
         description = {
-            "Writes one self-contained HTML file about the catalogue: totals, uploads by day, the biggest topics, every "
-                    + "partition as a map along its offsets by leader epoch and state, and the findings of 'check', "
-                    + "with their explanation. It needs no network to be read.",
-            "Needs an auditor's privileges; contacts brokers only with --bootstrap-server. The exit code is 1 if"
-                    + " something could not be examined; findings do not change it."
+            "Writes one self-contained HTML file about the catalogue: totals, uploads by day, the biggest topics,"
+                    + " a map of each partition's offsets, and the findings of 'check'.",
+            "Needs an auditor's privileges. Uses the brokers if they are named, and never the bucket. The exit"
+                    + " code is 1 if something could not be examined; findings do not change it."
         },
-        footer = {"", "Example:", "  shelfmark report --config auditor.properties --file tiered.html"})
+        footer = {"", "Example:", "  shelfmark report --file tiered.html"})
 public final class ReportCommand extends InspectCommand {
 
     @Option(
@@ -49,6 +48,7 @@ public final class ReportCommand extends InspectCommand {
     @Override
     protected void run(CatalogueReader reader) {
         ResultFile result = new ResultFile("--file", file);
+        options.expect(target().retention());
         try (Brokers brokers = brokerOptions.connect(context(), null)) {
             ReportPage page = readPage(reader, brokers);
             progress().end();

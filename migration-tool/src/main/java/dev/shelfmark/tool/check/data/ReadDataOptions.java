@@ -17,16 +17,13 @@ public final class ReadDataOptions {
 
     @Option(
             names = "--read-data",
-            description = "Read every finished segment through the brokers' storage plugin, and verify its size, CRCs,"
-                    + " offsets, leader epochs and indexes.")
-    private boolean readData;
-
-    @Option(
-            names = "--read-data-subset",
             paramLabel = "N/M",
-            description = "Read only part N of M. With day/M the part follows the date, so that M daily runs read"
-                    + " everything.")
-    private @Nullable String subset;
+            arity = "0..1",
+            fallbackValue = "1/1",
+            description =
+                    "Read every finished segment through the brokers' storage plugin, and verify its size, CRCs,"
+                            + " offsets, leader epochs and indexes. With N/M, read only part N of M. With day/M the part follows the date, so that M daily runs read everything.")
+    private @Nullable String share;
 
     @Option(
             names = "--verify-keys",
@@ -47,13 +44,11 @@ public final class ReadDataOptions {
      * @throws CommandException if an option is wrong, or the plugin does not start
      */
     public @Nullable DataCheck start(PluginOptions plugin, ToolContext context, ProgressDisplay progress) {
-        if (readData && subset != null) {
-            throw CommandException.usage("give either --read-data or --read-data-subset");
-        }
+
         if (readers < 1 || readers > MOST_READERS) {
             throw CommandException.usage("--readers must be from 1 to " + MOST_READERS);
         }
-        if (!readData && subset == null && !verifyKeys) {
+        if (share == null && !verifyKeys) {
             return null;
         }
         Function<UUID, DataCheck.Depth> depths = depths(context.now());
@@ -62,10 +57,10 @@ public final class ReadDataOptions {
 
     private Function<UUID, DataCheck.Depth> depths(Instant now) {
         DataCheck.Depth otherwise = verifyKeys ? DataCheck.Depth.ONE_INDEX : DataCheck.Depth.NOTHING;
-        if (!readData && subset == null) {
+        if (share == null) {
             return id -> otherwise;
         }
-        Share share = subset == null ? Share.ALL : Share.parse(subset, now);
-        return id -> share.contains(id) ? DataCheck.Depth.EVERYTHING : otherwise;
+        Share part = Share.parse(share, now);
+        return id -> part.contains(id) ? DataCheck.Depth.EVERYTHING : otherwise;
     }
 }

@@ -14,8 +14,6 @@ import java.util.regex.Pattern;
  */
 record Share(int number, int parts) {
 
-    static final Share ALL = new Share(1, 1);
-
     private static final Pattern FORM = Pattern.compile("(day|[1-9]\\d{0,5})/([1-9]\\d{0,5})");
 
     /** Parses {@code 3/30}, or {@code day/30} for a number that rises with each day in UTC. */
@@ -30,8 +28,7 @@ record Share(int number, int parts) {
                 return new Share(number, parts);
             }
         }
-        throw CommandException.usage(
-                "--read-data-subset '" + text + "': give N/M with N from 1 to M, such as 3/30, or day/M");
+        throw CommandException.usage("--read-data '" + text + "': give N/M with N from 1 to M, such as 3/30, or day/M");
     }
 
     boolean contains(UUID segmentId) {

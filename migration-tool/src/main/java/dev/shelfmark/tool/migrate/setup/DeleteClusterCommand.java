@@ -26,7 +26,12 @@ import picocli.CommandLine.Parameters;
             "Deletes everything that the catalogue holds of a cluster that no longer exists. Its objects stay in the remote storage.",
             "Refuses if a broker has written a heartbeat within a day, or within five minutes if the cluster is restoring. If it is interrupted, run it again."
         },
-        footer = {"", "Example:", "  shelfmark state delete MkU3OEVBNTcwNTJENDM2Qg --config owner.properties"})
+        footer = {
+            "",
+            "Example: a dry run, then the deletion",
+            "  shelfmark state delete MkU3OEVBNTcwNTJENDM2Qg",
+            "  shelfmark state delete MkU3OEVBNTcwNTJENDM2Qg --yes"
+        })
 public final class DeleteClusterCommand extends ToolCommand {
 
     private static final int TOPICS_SHOWN = 10;
@@ -34,7 +39,7 @@ public final class DeleteClusterCommand extends ToolCommand {
     @Parameters(paramLabel = "CLUSTER", description = "The cluster's id.")
     private String clusterId = "";
 
-    @Option(names = "--yes", description = "Delete it. Without this, the command shows what it would delete.")
+    @Option(names = "--yes", description = "Delete the cluster's rows. Without --yes, this is a dry run.")
     private boolean yes;
 
     @Option(

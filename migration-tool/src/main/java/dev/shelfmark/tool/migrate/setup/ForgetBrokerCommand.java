@@ -20,12 +20,7 @@ import picocli.CommandLine.Parameters;
             "Forgets a broker that has left the cluster permanently: it is no longer listed, and nobody waits for it. The segments that it copied stay.",
             "Refuses a broker that is registered with Kafka, or has written a heartbeat within five minutes."
         },
-        footer = {
-            "",
-            "Example:",
-            "  shelfmark state forget-broker MkU3OEVBNTcwNTJENDM2Qg 3 --yes \\",
-            "      --config owner.properties --bootstrap-server broker:9092"
-        })
+        footer = {"", "Example:", "  shelfmark state forget-broker MkU3OEVBNTcwNTJENDM2Qg 3 --yes"})
 public final class ForgetBrokerCommand extends ToolCommand {
 
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "The cluster's id.")
@@ -37,7 +32,7 @@ public final class ForgetBrokerCommand extends ToolCommand {
     @Mixin
     private final BrokerOptions brokers = new BrokerOptions();
 
-    @Option(names = "--yes", description = "Forget it. Without this, nothing is changed.")
+    @Option(names = "--yes", description = "Forget the broker. Without --yes, this is a dry run.")
     private boolean yes;
 
     @Override

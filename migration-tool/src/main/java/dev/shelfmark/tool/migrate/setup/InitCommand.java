@@ -24,31 +24,24 @@ import picocli.CommandLine.Option;
 @Command(
         name = "init",
         description = {
-            "Prepares the store's schema and registers a NEW Kafka cluster as ready: brokers with this cluster "
-                    + "id use the catalogue from then on. An empty catalogue means to them that nothing is tiered.",
-            "A cluster that has tiered before would lose its tiered data; use 'shelfmark migrate' for it. With "
-                    + "--bootstrap-server the command asks the brokers for the cluster's id and checks that it has "
-                    + "no such history. Name the remote storage, and the command refuses while segments are in it.",
+            "Creates the store's schema, and registers a NEW Kafka cluster as ready. To its brokers, an empty"
+                    + " catalogue means that nothing is tiered.",
+            "A cluster that has tiered before would lose its tiered data: use 'shelfmark migrate' for such a"
+                    + " cluster. The command refuses if the brokers have tiered records, or if a bucket is named and holds"
+                    + " segments.",
             "It prints the block for the brokers' file. Running it again is harmless."
         },
         footer = {
             "",
             "Example: in an empty database, with an administrator's login",
-            "  SHELFMARK_PASSWORD=... shelfmark init --config owner.properties \\",
-            "      --user admin --create-roles passwords --bootstrap-server broker:9092",
+            "  SHELFMARK_PASSWORD=... shelfmark init --user admin --create-roles passwords",
             "",
-            "Example: with the brokers' own configuration file and the schema owner's login",
+            "Example: with a broker's file and the schema owner's login",
             "  SHELFMARK_PASSWORD=... shelfmark init --config server.properties \\",
             "      --user shelfmark_owner --bootstrap-server broker:9092",
             "",
-            "Example: refused while the bucket holds segments",
-            "  SHELFMARK_PASSWORD=... shelfmark init --config server.properties \\",
-            "      --user shelfmark_owner --bootstrap-server broker:9092 \\",
-            "      --bucket s3://tier --prefix PREFIX",
-            "",
             "Example: before the first broker has started",
-            "  shelfmark init --config server.properties --no-broker-check \\",
-            "      --cluster-id MkU3OEVBNTcwNTJENDM2Qg"
+            "  shelfmark init --no-broker-check --cluster MkU3OEVBNTcwNTJENDM2Qg"
         })
 public final class InitCommand extends ToolCommand {
 
@@ -62,15 +55,15 @@ public final class InitCommand extends ToolCommand {
     private final RoleOptions roles = new RoleOptions();
 
     @Option(
-            names = "--cluster-id",
+            names = "--cluster",
             paramLabel = "ID",
-            description = "The Kafka cluster's id; not needed with --bootstrap-server.")
+            description = "The Kafka cluster's id; needed only without brokers.")
     private @Nullable String clusterId;
 
     @Option(
             names = "--no-broker-check",
             description =
-                    "Ask no broker of the file: you confirm that the cluster is new and has never tiered anything.")
+                    "Do not ask the file's brokers. You confirm that the cluster is new and has never tiered anything.")
     private boolean noBrokerCheck;
 
     @Option(
@@ -164,7 +157,7 @@ public final class InitCommand extends ToolCommand {
     private NewCluster confirmedByOperator() {
         if (clusterId == null) {
             throw CommandException.usage(
-                    "which cluster? Give --bootstrap-server, which also checks that it is new, or --cluster-id");
+                    "which cluster? Give --bootstrap-server, which also checks that it is new, or --cluster");
         }
         if (!noBrokerCheck) {
             throw CommandException.usage(

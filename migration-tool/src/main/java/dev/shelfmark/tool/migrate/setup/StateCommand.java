@@ -27,11 +27,7 @@ import picocli.CommandLine.Option;
             "Shows the registered clusters, their states, and the next step.",
             "'shelfmark state set' changes a cluster's state."
         },
-        footer = {
-            "",
-            "Example:",
-            "  shelfmark state --config server.properties --output json",
-        })
+        footer = {"", "Example: the clusters, then their brokers", "  shelfmark state", "  shelfmark state --brokers"})
 public final class StateCommand extends ToolCommand {
 
     private static final List<Column<ClusterRecord>> CLUSTERS = List.of(

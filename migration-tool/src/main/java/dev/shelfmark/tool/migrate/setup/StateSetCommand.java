@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Example: close the catalogue to brokers while a backup is restored into it",
             "  shelfmark state set MkU3OEVBNTcwNTJENDM2Qg restoring --yes \\",
-            "      --note 'restoring the backup of 3 May' --config server.properties"
+            "      --note 'restoring the backup of 3 May'"
         })
 public final class StateSetCommand extends ToolCommand {
 
@@ -56,7 +56,7 @@ public final class StateSetCommand extends ToolCommand {
 
     @Option(
             names = "--no-broker-check",
-            description = "Ask no broker of the file: you confirm that the catalogue has every segment.")
+            description = "Do not ask the file's brokers. You confirm that the catalogue has every segment.")
     private boolean noBrokerCheck;
 
     @Option(

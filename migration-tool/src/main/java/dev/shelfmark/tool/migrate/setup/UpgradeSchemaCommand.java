@@ -17,9 +17,9 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "Example: what is pending, then do it",
-            "  shelfmark upgrade-schema --config server.properties --dry-run",
-            "  shelfmark upgrade-schema --config server.properties"
+            "Example: a dry run, then the upgrade",
+            "  shelfmark upgrade-schema --dry-run",
+            "  shelfmark upgrade-schema"
         })
 public final class UpgradeSchemaCommand extends ToolCommand {
 

@@ -11,6 +11,7 @@ import dev.shelfmark.tool.storage.reader.PluginOptions;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
 import dev.shelfmark.tool.storage.reader.TopicRows;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.CommandKeys;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.Workers;
@@ -44,13 +45,13 @@ import picocli.CommandLine.Option;
             "Copies the tiered records of a deleted topic into a new one, with their partitions, keys, headers and"
                     + " timestamps. Offsets differ. Of a topic that still exists, it copies what retention has deleted.",
             "The bucket must have kept the deleted objects: the command undeletes them on S3, and names them"
-                    + " elsewhere. It shows the plan, and copies nothing without --yes. After a stop, run it again. docs/restore-topic.md has the steps."
+                    + " elsewhere. Without --yes it shows the plan, and copies nothing. After a stop, run it again. docs/restore-topic.md has the steps."
         },
         footer = {
             "",
             "Example:",
-            "  shelfmark restore topic --config server.properties --topic orders \\",
-            "      --bootstrap-server broker:9092 --to orders-restored --yes"
+            "  shelfmark restore topic --broker-config server.properties --topic orders \\",
+            "      --to orders-restored --yes"
         })
 public final class RestoreTopicCommand extends InspectCommand {
 
@@ -100,7 +101,7 @@ public final class RestoreTopicCommand extends InspectCommand {
             paramLabel = "NAME",
             description =
                     "How the RemoteStorageManager names its objects: aiven (the default), or a layout from a jar in lib/.")
-    private String layout = "aiven";
+    private @Nullable String layout;
 
     @Option(
             names = "--skip-missing",
@@ -130,7 +131,8 @@ public final class RestoreTopicCommand extends InspectCommand {
                     + " first. Otherwise --skip-missing copies what has a row");
         }
         output.require(COLUMNS);
-        SegmentLayout names = SegmentLayout.named(layout);
+        SegmentLayout names = SegmentLayout.named(
+                layout != null ? layout : setting(CommandKeys.BUCKET_LAYOUT).orElse("aiven"));
         Optional<ResultFile> objects = Optional.ofNullable(objectsFile).map(file -> new ResultFile("--objects", file));
         try (RemoteStorage storage = plugin.open()) {
             List<DeletedLog> logs = findDeleted(catalogue);

@@ -53,49 +53,49 @@ public final class BucketOptions {
             paramLabel = "BUCKET",
             description = "Where the segments are: s3://NAME, gs://NAME or azure://ACCOUNT/CONTAINER, each with or"
                     + " without /PREFIX; a directory, such as ./tiered; a broker's server.properties with the settings of"
-                    + " Aiven's plugin; or none. Credentials come from the environment. In the file: bucket.")
+                    + " Aiven's plugin; or none. Credentials come from the environment.%nIn the file: bucket.")
     private @Nullable String bucket;
 
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX",
             description =
-                    "The storage plugin's key.prefix. A slash is added if there is a folder of that name. In the file: bucket.prefix.")
+                    "The storage plugin's key.prefix. A slash is added if there is a folder of that name.%nIn the file: bucket.prefix.")
     private @Nullable String prefix;
 
     @Option(
             names = "--bucket-endpoint",
             paramLabel = "URL",
             description =
-                    "The storage's address, if it is not the public one of Amazon, Google or Azure. In the file: bucket.endpoint.")
+                    "The storage's address, if it is not the public one of Amazon, Google or Azure.%nIn the file: bucket.endpoint.")
     private @Nullable String endpoint;
 
     @Option(
             names = "--s3-region",
             paramLabel = "REGION",
             description =
-                    "The bucket's region; the default comes from the AWS environment. In the file: bucket.s3.region.")
+                    "The bucket's region; the default comes from the AWS environment.%nIn the file: bucket.s3.region.")
     private @Nullable String region;
 
     @Option(
             names = "--s3-addressing",
             paramLabel = "STYLE",
             description = "Where requests name the bucket: path, or virtual for the host name. The default is path"
-                    + " with an endpoint, and virtual without. In the file: bucket.s3.addressing.")
+                    + " with an endpoint, and virtual without.%nIn the file: bucket.s3.addressing.")
     private @Nullable String addressing;
 
     @Option(
             names = "--layout",
             paramLabel = "NAME",
             description =
-                    "How the storage plugin names its objects: aiven (the default), or a layout from a jar in lib/. In the file: bucket.layout.")
+                    "How the storage plugin names its objects: aiven (the default), or a layout from a jar in lib/.%nIn the file: bucket.layout.")
     private @Nullable String layout;
 
     @Option(
             names = "--aiven-custom-metadata",
             paramLabel = "FIELDS",
             description =
-                    "The storage plugin's custom.metadata.fields.include, such as REMOTE_SIZE,OBJECT_KEY, or none. In the file: bucket.aiven.custom.metadata.")
+                    "The storage plugin's custom.metadata.fields.include, such as REMOTE_SIZE,OBJECT_KEY, or none.%nIn the file: bucket.aiven.custom.metadata.")
     private @Nullable String customMetadata;
 
     @Option(

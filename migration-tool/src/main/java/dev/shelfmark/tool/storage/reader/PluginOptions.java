@@ -27,8 +27,8 @@ public final class PluginOptions {
             names = "--broker-config",
             paramLabel = "FILE",
             description =
-                    "A broker's server.properties, from which the storage plugin is loaded with its credentials"
-                            + " and keys. In the file: broker.config. The default is the configuration file's bucket if that is a broker's file, or else the configuration file itself.")
+                    "A broker's server.properties, from which the storage plugin is loaded to read records. In the"
+                            + " file: broker.config. The default is the broker's file that 'bucket' or --config names.")
     private @Nullable Path brokerConfig;
 
     @Option(

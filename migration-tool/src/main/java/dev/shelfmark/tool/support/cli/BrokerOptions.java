@@ -20,15 +20,14 @@ public final class BrokerOptions {
     @Option(
             names = "--bootstrap-server",
             paramLabel = "HOST:PORT",
-            description = "Brokers of the Kafka cluster, separated by commas, or none. In the file: "
+            description = "Brokers of the Kafka cluster, separated by commas, or none.%nIn the file: "
                     + CommandKeys.BOOTSTRAP_SERVERS + ".")
     private @Nullable String bootstrapServer;
 
     @Option(
             names = "--command-config",
             paramLabel = "FILE",
-            description =
-                    "Properties of the Kafka client, such as those for SASL and TLS. They replace those in the file, which begin with 'kafka.'.")
+            description = "Properties of the Kafka client, such as those for SASL and TLS.%nIn the file: kafka.*.")
     private @Nullable Path commandConfig;
 
     private boolean usesFile = true;

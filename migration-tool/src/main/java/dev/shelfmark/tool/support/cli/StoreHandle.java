@@ -87,6 +87,11 @@ public final class StoreHandle {
         return store;
     }
 
+    /** Returns how long deleted segments and history are kept, according to the file. */
+    public Retention retention() {
+        return retention;
+    }
+
     /** Returns the listings, which need an auditor's privileges. */
     public CatalogueListing listing() {
         return store().listing();

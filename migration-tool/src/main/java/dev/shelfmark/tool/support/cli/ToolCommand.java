@@ -3,6 +3,7 @@ package dev.shelfmark.tool.support.cli;
 import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import java.io.PrintWriter;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -48,6 +49,11 @@ public abstract class ToolCommand implements Callable<Integer> {
 
     protected final ToolContext context() {
         return ToolContext.of(spec);
+    }
+
+    /** Returns a setting of {@link CommandKeys}; empty if the configuration file lacks it. */
+    protected final Optional<String> setting(String key) {
+        return config.setting(key);
     }
 
     /** Returns the store that the options name, without connecting. */

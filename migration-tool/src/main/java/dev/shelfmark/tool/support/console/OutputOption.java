@@ -35,9 +35,6 @@ public final class OutputOption {
             description = "Show only these columns, by their names in JSON, separated by commas.")
     private List<String> columns = new ArrayList<>();
 
-    @Option(names = "--raw", description = "Show exact bytes, milliseconds and times in the table.")
-    boolean raw;
-
     /** Returns whether the output is for people rather than programs. */
     public boolean isTable() {
         return format == Format.TABLE;

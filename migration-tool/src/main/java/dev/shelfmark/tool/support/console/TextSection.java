@@ -18,7 +18,6 @@ final class TextSection<R> {
     private static final String WIDE_GAP = "   ";
     private static final String INDENT = "    ";
 
-    private final boolean raw;
     private final PrintWriter out;
     private final R first;
     private final List<Column<R>> shared = new ArrayList<>();
@@ -33,7 +32,7 @@ final class TextSection<R> {
      * @param rows the first rows, at least one, which decide the layout
      */
     TextSection(OutputOption options, List<Column<R>> columns, List<R> rows, PrintWriter out) {
-        this.raw = options.raw;
+
         this.out = out;
         this.first = rows.get(0);
         for (Column<R> column : columns) {
@@ -101,6 +100,6 @@ final class TextSection<R> {
 
     /** A value on one line: line breaks, such as those in a note, become spaces. */
     private String text(Column<R> column, R row) {
-        return EscapingWriter.oneLine((raw ? column.exact(row) : column.rounded(row)).replaceAll("\\R", " "));
+        return EscapingWriter.oneLine(column.rounded(row).replaceAll("\\R", " "));
     }
 }

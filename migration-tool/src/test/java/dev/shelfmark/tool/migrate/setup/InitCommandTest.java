@@ -98,7 +98,7 @@ class InitCommandTest {
     void aRegistrationWhoseAnswerIsLostIsReadBack() {
         shell.provider.losesNextAnswer = true;
 
-        Result result = shell.runConfigured("init", "--cluster-id", "c1", "--no-broker-check")
+        Result result = shell.runConfigured("init", "--cluster", "c1", "--no-broker-check")
                 .exits(0);
 
         assertThat(result.out()).contains("cluster c1 is registered as ready");
@@ -138,7 +138,7 @@ class InitCommandTest {
     void refusesWhileTheDirectoryHoldsSegmentsAtAnyDepth(@TempDir Path directory) throws IOException {
         Path partition = Files.createDirectories(directory.resolve("deeper/orders-MWJ6FHTfRYy67jzwZdeqSQ/7"));
         Files.writeString(partition.resolve("00000000000000000000-tqimKeZwStOEOwRzT3L5oQ.log"), "12345");
-        String[] command = {"init", "--cluster-id", "c1", "--no-broker-check", "--bucket", directory.toString()};
+        String[] command = {"init", "--cluster", "c1", "--no-broker-check", "--bucket", directory.toString()};
         refused(command, "holds segments");
         assertThat(shell.runConfigured(List.of(command), "--layout", "unheard-of")
                         .err())
@@ -154,7 +154,7 @@ class InitCommandTest {
             s3.put(key, "7 bytes", Shell.NOW);
             String[] command = {
                 "init",
-                "--cluster-id",
+                "--cluster",
                 "c1",
                 "--no-broker-check",
                 "--bucket",
@@ -182,18 +182,18 @@ class InitCommandTest {
 
     @Test
     void withoutBrokersTheOperatorVouches() {
-        assertThat(shell.runConfigured("init", "--cluster-id", "c1").exits(2).err())
+        assertThat(shell.runConfigured("init", "--cluster", "c1").exits(2).err())
                 .contains("--no-broker-check");
         assertThat(shell.provider.schemaVersion).isZero();
 
-        Result sure = shell.runConfigured("init", "--cluster-id", "c1", "--no-broker-check")
+        Result sure = shell.runConfigured("init", "--cluster", "c1", "--no-broker-check")
                 .exits(0);
         assertThat(sure.out()).contains("no broker was asked", "cluster c1 is registered as ready");
     }
 
     @Test
     void aDifferentClusterIsRefused() {
-        Result result = shell.runConfigured("init --bootstrap-server broker:9092 --cluster-id other")
+        Result result = shell.runConfigured("init --bootstrap-server broker:9092 --cluster other")
                 .exits(1);
 
         assertThat(result.err()).contains(Shell.CLUSTER, "not other");

@@ -55,7 +55,7 @@ class UpgradeSchemaCommandTest {
         String onlyTheFirst = "broker 1 of cluster " + Shell.CLUSTER + ". Upgrade";
 
         assertThat(shell.runConfigured("upgrade-schema").exits(1).err()).contains("release 0.2: " + onlyTheFirst);
-        assertThat(shell.runConfigured("init", "--cluster-id", "new", "--no-broker-check")
+        assertThat(shell.runConfigured("init", "--cluster", "new", "--no-broker-check")
                         .exits(1)
                         .err())
                 .contains(onlyTheFirst);

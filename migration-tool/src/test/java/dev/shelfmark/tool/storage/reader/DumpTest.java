@@ -138,7 +138,7 @@ final class DumpTest {
                 .allMatch(fetch -> fetch.startsWith("20."))
                 .doesNotContain("20.log@0");
 
-        assertThat(offsets(dump("--from-time 1970-01-01T00:00:23Z --to-time 1970-01-01T00:00:26Z")))
+        assertThat(offsets(dump("--since 1970-01-01T00:00:23Z --until 1970-01-01T00:00:26Z")))
                 .containsExactly(23, 24, 25);
         assertThat(orders.plugin.fetches).containsExactly("20.log@0");
 

@@ -251,7 +251,7 @@ final class ReadDataTest {
         List<List<String>> parts = new ArrayList<>();
         for (String part : List.of("1/3", "2/3", "3/3", "day/3")) {
             orders.plugin.fetches.clear();
-            orders.run("check --read-data-subset " + part).exits(0);
+            orders.run("check --read-data " + part).exits(0);
             parts.add(orders.plugin.fetches.stream()
                     .filter(fetch -> fetch.contains(".log"))
                     .sorted()
@@ -262,7 +262,7 @@ final class ReadDataTest {
                 .containsExactlyInAnyOrder("0.log@0", "12.log@0", "32.log@0");
         assertThat(parts.get(3))
                 .isEqualTo(parts.get((int) (Formats.day(Shell.NOW).toEpochDay() % 3)));
-        assertThat(orders.run("check --read-data-subset 4/3").exits(2).err()).contains("N from 1 to M");
+        assertThat(orders.run("check --read-data 4/3").exits(2).err()).contains("N from 1 to M");
     }
 
     @Test

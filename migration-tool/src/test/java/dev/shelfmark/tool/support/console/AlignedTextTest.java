@@ -70,11 +70,11 @@ class AlignedTextTest {
     @Test
     void wideHasAllOnOneLine() {
         assertThat(print(
-                        CommandLine.populateCommand(new OutputOption(), "--output=TABLE", "--wide", "--raw"),
+                        CommandLine.populateCommand(new OutputOption(), "--output=TABLE", "--wide"),
                         row("one", "orders", 1_954, "a b")))
                 .isEqualToIgnoringNewLines("""
-                CLUSTER  TOPIC   SEGMENTS     SIZE  AT (UTC)               LEASE  SECRET  NOTE
-                one      orders      1954  3001344  1970-01-01T00:32:34Z  305000  hidden  a b
+                CLUSTER  TOPIC   SEGMENTS     SIZE  AT (UTC)                 LEASE  SECRET  NOTE
+                one      orders     1,954  2.9 MiB  1970-01-01 00:32:34  5 min 5 s  hidden  a b
                 """);
     }
 
