@@ -61,6 +61,16 @@ record JdbcAdministration(
     }
 
     @Override
+    public void verifyAdministrator() {
+        Roles.verifyAdministrator(database);
+    }
+
+    @Override
+    public void verifyOwner() {
+        Roles.verifyOwner(database);
+    }
+
+    @Override
     public Map<String, String> brokerSettings() {
         JdbcStoreConfig config = database.config();
         Map<String, String> settings = new LinkedHashMap<>();

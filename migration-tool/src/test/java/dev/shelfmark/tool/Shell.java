@@ -6,6 +6,7 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -56,6 +57,7 @@ public final class Shell {
     public static final Instant NOW = Instant.parse("2026-05-03T10:15:30Z");
 
     public final MemoryStoreProvider provider = new MemoryStoreProvider(PASSWORD);
+    public final List<StoreProvider> providers = new ArrayList<>(List.of(provider));
     public final Map<String, String> environment = new HashMap<>(Map.of("SHELFMARK_PASSWORD", PASSWORD));
     public MemoryBrokers brokers = new MemoryBrokers(CLUSTER, 3);
     public volatile boolean stopped;
@@ -183,7 +185,7 @@ public final class Shell {
         latestErr = err;
         StringBuilder terminal = new StringBuilder();
         ToolContext context = new ToolContext(
-                List.of(provider),
+                providers,
                 connection -> {
                     connections.add(connection);
                     return brokers;

@@ -12,13 +12,14 @@ import org.apache.kafka.common.config.ConfigException;
  * Refuses a class path with two builds of the plugin. That happens when a release is unpacked over an older one. The
  * order of the directory would decide which classes run, and an old build may not know what a newer one has written.
  */
-final class DuplicateJarCheck {
+public final class DuplicateJarCheck {
 
     private static final String MARKER = "dev/shelfmark/CatalogueRemoteLogMetadataManager.class";
 
     private DuplicateJarCheck() {}
 
-    static void require(ClassLoader loader) {
+    /** Throws a {@link ConfigException} if a class loader finds more than one build. */
+    public static void require(ClassLoader loader) {
         SortedSet<String> places = new TreeSet<>();
         try {
             for (URL found : Collections.list(loader.getResources(MARKER))) {

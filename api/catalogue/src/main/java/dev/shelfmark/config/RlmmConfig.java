@@ -107,7 +107,11 @@ public final class RlmmConfig {
      * @throws ConfigException if a setting is invalid; the message names it and says what is allowed
      */
     public RlmmConfig(Map<String, ?> given, ClassLoader stores) {
-        DuplicateJarCheck.require(stores);
+        this(given, storesIn(stores));
+    }
+
+    /** Reads and checks the settings for one of these stores. */
+    public RlmmConfig(Map<String, ?> given, Iterable<StoreProvider> stores) {
         values = new AbstractConfig(configDef(), given, false);
         provider = provider(values.getString(STORE), stores);
         rejectUnknownKeys(given.keySet());
@@ -273,9 +277,14 @@ public final class RlmmConfig {
         }
     }
 
-    private static StoreProvider provider(String name, ClassLoader stores) {
+    private static Iterable<StoreProvider> storesIn(ClassLoader loader) {
+        DuplicateJarCheck.require(loader);
+        return ServiceLoader.load(StoreProvider.class, loader);
+    }
+
+    private static StoreProvider provider(String name, Iterable<StoreProvider> stores) {
         List<String> found = new ArrayList<>();
-        for (StoreProvider provider : ServiceLoader.load(StoreProvider.class, stores)) {
+        for (StoreProvider provider : stores) {
             if (provider.name().equals(name)) {
                 return provider;
             }

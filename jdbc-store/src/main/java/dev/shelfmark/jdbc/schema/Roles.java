@@ -1,6 +1,7 @@
 package dev.shelfmark.jdbc.schema;
 
 import dev.shelfmark.jdbc.connection.Database;
+import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.connection.Session;
 import dev.shelfmark.jdbc.connection.SqlErrors;
@@ -15,6 +16,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.PasswordUtil;
@@ -35,8 +37,26 @@ public final class Roles {
     /** Keeps a second run from taking a role for missing while the first one creates it. */
     private static final String LOCK = "select pg_advisory_xact_lock(hashtext('shelfmark'), hashtext('roles.sql'))";
 
-    private static final String IS_ADMINISTRATOR =
-            "select rolsuper or rolcreaterole from pg_catalog.pg_roles where rolname = current_user";
+    private static final String IS_ADMINISTRATOR = """
+            select (rolsuper or rolcreaterole) and has_database_privilege(current_database(), 'create')
+            from pg_catalog.pg_roles
+            where rolname = current_user""";
+
+    /** Says why this login cannot create the catalogue's tables; no row if it can, or if they exist. */
+    private static final String OWNERS_OBSTACLE = """
+            select case
+                when namespace.oid is null
+                then format('the schema %s does not exist, and %s may not create it: roles.sql was not run in the database %s',
+                            wanted.name, current_user, current_database())
+                else format('the schema %s belongs to %s, and %s may not create tables in it',
+                            wanted.name, nspowner::regrole, current_user)
+              end
+            from (values (1, :schemaName), (2, :auditName)) as wanted (rank, name)
+            left join pg_catalog.pg_namespace namespace on nspname = wanted.name
+            where not coalesce(has_schema_privilege(namespace.oid, 'create'), has_database_privilege(current_database(), 'create'))
+              and not exists (select from pg_catalog.pg_tables where schemaname = :schemaName)
+            order by rank
+            limit 1""";
 
     private static final String ADMINISTRATOR =
             "log in as an administrator who owns the database and has CREATEROLE (--user)";
@@ -49,9 +69,7 @@ public final class Roles {
      */
     public static List<String> create(Database database, UnaryOperator<String> passwords) {
         return database.transaction(Request.ownersChange("roles", ""), session -> {
-            if (!session.query(IS_ADMINISTRATOR).mapTo(Boolean.class).one()) {
-                throw new StoreException.AccessDenied("this login may not create roles: " + ADMINISTRATOR, null);
-            }
+            requireAdministrator(session);
             session.update(LOCK).execute();
             List<String> done = new ArrayList<>();
             StringBuilder statements = new StringBuilder(script());
@@ -69,6 +87,46 @@ public final class Roles {
             done.addAll(execute(session, statements.toString()));
             return done;
         });
+    }
+
+    /** Throws unless this login may create roles and schemas. */
+    public static void verifyAdministrator(Database database) {
+        database.run(Request.read("roles", ""), session -> {
+            requireAdministrator(session);
+            return true;
+        });
+    }
+
+    private static void requireAdministrator(Session session) {
+        if (!session.query(IS_ADMINISTRATOR).mapTo(Boolean.class).one()) {
+            throw new StoreException.AccessDenied(
+                    "this login may not create roles and schemas: " + ADMINISTRATOR, null);
+        }
+    }
+
+    /** Throws unless this login may create the tables, and the roles that the settings name exist. */
+    public static void verifyOwner(Database database) {
+        JdbcStoreConfig config = database.config();
+        Optional<String> obstacle = database.run(
+                Request.read("roles", ""),
+                session -> session.query(OWNERS_OBSTACLE)
+                        .bind("schemaName", config.schema().name())
+                        .bind("auditName", config.schema().audit())
+                        .mapTo(String.class)
+                        .findOne()
+                        .or(() -> missingRole(session, config, JdbcStoreConfig.GRANT_BROKER))
+                        .or(() -> missingRole(session, config, JdbcStoreConfig.GRANT_AUDITOR)));
+        if (obstacle.isPresent()) {
+            throw new StoreException.AccessDenied(obstacle.get(), null);
+        }
+    }
+
+    private static Optional<String> missingRole(Session session, JdbcStoreConfig config, String setting) {
+        return config.list(setting).stream()
+                .filter(role -> !exists(session, role))
+                .findFirst()
+                .map(role -> setting + " names the role " + role
+                        + ", which does not exist: correct the name, or create the role");
     }
 
     static boolean exists(Session session, String role) {

@@ -67,12 +67,12 @@ final class BrokerAcknowledgements {
     }
 
     /**
-     * Returns the reasons against draining the cluster now, one line each. Call {@link #poll} a few seconds earlier, so
+     * Returns the reasons against draining the cluster now, by broker id. Call {@link #poll} a few seconds earlier, so
      * that every broker can write a heartbeat in between.
      */
-    List<String> objections(ClusterRecord record) {
+    Map<Integer, String> objections(ClusterRecord record) {
         Map<Integer, BrokerHeartbeat> beats = beats();
-        List<String> objections = new ArrayList<>();
+        Map<Integer, String> objections = new TreeMap<>();
         // Kafka 3.9 does not list brokers that are down.
         Map<Integer, Boolean> known = new TreeMap<>(run.kafka.registeredBrokers());
         run.knownBrokers.addAll(known.keySet());
@@ -82,15 +82,15 @@ final class BrokerAcknowledgements {
             BrokerHeartbeat beat = beats.get(id);
             if (!serves) {
                 if (!run.options.absent.contains(id)) {
-                    objections.add(KafkaRules.brokerDown(id).text());
+                    objections.put(id, KafkaRules.brokerDown(id).text());
                 }
             } else {
                 boolean silent = hasUnchangedHeartbeat(id, beat);
                 String objection = objection(id, beat, record, silent);
                 if (!objection.isEmpty()) {
-                    objections.add(objection);
+                    objections.put(id, objection);
                 } else if (beat != null && silent) {
-                    objections.add("broker " + id + " was in bridge mode, but" + describeSilence(beat));
+                    objections.put(id, "broker " + id + " was in bridge mode, but" + describeSilence(beat));
                 }
             }
         });
@@ -143,7 +143,7 @@ final class BrokerAcknowledgements {
         } else if (blocks(beat.topicManager(), record.state())) {
             return silent
                     ? "broker " + id + " was in bridge mode, but" + describeSilence(beat)
-                    : TopicManagers.explain(beat);
+                    : new TopicManagers(run).explain(beat);
         } else if (!acknowledges(beat, record)) {
             ClusterState acknowledged = beat.acknowledged();
             return "broker " + id + " has not acknowledged " + StateMeaning.name(record.state()) + " (revision "

@@ -11,6 +11,8 @@ import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -42,6 +44,14 @@ public final class MigrateCommand extends ToolCommand {
     private boolean importOnly;
 
     @Option(
+            names = "--broker-config",
+            paramLabel = "FILE",
+            description =
+                    "A broker's new server.properties. Its settings, its class path and its login to the store are tried before"
+                            + " any restart. Run the command on a broker to try the paths in the file too.")
+    private @Nullable Path brokerConfig;
+
+    @Option(
             names = "--skip-record",
             paramLabel = "PARTITION:OFFSET",
             split = ",",
@@ -64,6 +74,7 @@ public final class MigrateCommand extends ToolCommand {
             new ResultFile("--skipped-events", skippedEvents);
         }
         options.validate();
+        Optional<BrokerFile> brokerFile = Optional.ofNullable(brokerConfig).map(BrokerFile::read);
         if (!importOnly) {
             options.requireAnswer(context());
         }
@@ -71,7 +82,7 @@ public final class MigrateCommand extends ToolCommand {
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
             if (options.check) {
                 Migration run = newRun(kafka);
-                exitWith(CheckResult.print(Preflight.check(run, goal()), run, out()));
+                exitWith(CheckResult.print(findObstacles(run, brokerFile), run, out()));
                 return;
             }
             boolean hasSchema = target().schemaAdministration().schema().current() > 0;
@@ -79,7 +90,31 @@ public final class MigrateCommand extends ToolCommand {
             Path standard = Path.of("shelfmark-skipped-" + run.clusterId.replaceAll("[^A-Za-z0-9_-]", "_") + ".jsonl");
             SkippedEvents skipped = new SkippedEvents(skippedEvents != null ? skippedEvents : standard);
             begin(run, hasSchema);
+            if (run.record().state() == ClusterState.IMPORTING) {
+                brokerFile.ifPresent(file -> requireUsable(run, file));
+            }
             migrate(run, new Cutover(run, skipped, garbage));
+        }
+    }
+
+    private List<Obstacle> findObstacles(Migration run, Optional<BrokerFile> brokerFile) {
+        List<Obstacle> found = new ArrayList<>(Preflight.check(run, goal()));
+        boolean storeAnswers = found.stream().noneMatch(obstacle -> obstacle.kind() == Obstacle.Kind.STORE_UNUSABLE);
+        if (storeAnswers) {
+            Preflight.checkLogin(run, roles.given()).ifPresent(found::add);
+        }
+        // With --create-roles the broker's role may not exist yet. The run itself tries it.
+        brokerFile.ifPresent(file -> found.addAll(BrokerFileCheck.check(run, file, storeAnswers && !roles.given())));
+        return found;
+    }
+
+    /** Follows {@link #begin}, because the broker's privileges can be tried only on a catalogue that exists. */
+    private void requireUsable(Migration run, BrokerFile file) {
+        List<Obstacle> found = BrokerFileCheck.check(run, file, true);
+        Obstacles.print(found, err());
+        if (found.stream().anyMatch(Obstacle::blocks)) {
+            throw CommandException.refused(
+                    "restart no broker with " + file + ": correct it, and run the command again");
         }
     }
 

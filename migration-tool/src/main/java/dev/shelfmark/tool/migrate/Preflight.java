@@ -67,11 +67,25 @@ final class Preflight {
         }
     }
 
+    /** Returns an obstacle if this login may not create the catalogue, or the roles before it. */
+    static Optional<Obstacle> checkLogin(Migration run, boolean createsRoles) {
+        try {
+            if (createsRoles) {
+                run.administration.verifyAdministrator();
+            } else {
+                run.administration.verifyOwner();
+            }
+            return Optional.empty();
+        } catch (StoreException e) {
+            return Optional.of(unusable(e));
+        }
+    }
+
     private static Obstacle unusable(StoreException failure) {
         return Obstacle.error(
                 Kind.STORE_UNUSABLE,
                 String.valueOf(failure.getMessage()),
-                "The command needs the login of the schema's owner (--config)");
+                "The command needs the login of the schema's owner (--config), or an administrator's with --create-roles");
     }
 
     private static List<Obstacle> checkWithStore(Migration run, Goal wanted, ClusterLayout layout) {
@@ -204,7 +218,7 @@ final class Preflight {
         if (record != null) {
             TopicManagers managers = new TopicManagers(run);
             for (BrokerHeartbeat beat : goal == Goal.ROLLBACK ? managers.unproven() : managers.failing()) {
-                found.add(TopicManagers.obstacle(beat));
+                found.add(managers.obstacle(beat));
             }
             others.removeAll(managers.inBridgeMode());
         }

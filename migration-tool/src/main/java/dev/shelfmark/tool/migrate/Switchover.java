@@ -10,6 +10,7 @@ import dev.shelfmark.tool.support.failure.ExitCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -26,6 +27,7 @@ final class Switchover {
     private final Migration run;
     private final Route route;
     private final BrokerAcknowledgements brokers;
+    private final RollingRestart restart;
 
     /** The states that the cluster passes through, the command that takes it there, and the verb for that. */
     record Route(ClusterState from, ClusterState draining, ClusterState to, String command, String step) {
@@ -65,6 +67,7 @@ final class Switchover {
         this.run = run;
         this.route = route;
         this.brokers = new BrokerAcknowledgements(run, route);
+        this.restart = new RollingRestart(run);
     }
 
     /** Waits until every broker runs in bridge mode, and says which do not. Returns whether any had to be named. */
@@ -72,12 +75,12 @@ final class Switchover {
         Deadline timeout = Deadline.in(run.options.wait);
         List<String> told = List.of();
         for (List<String> objections = objections(); !objections.isEmpty(); objections = objections()) {
-            if (told.isEmpty()) {
+            if (told.isEmpty() && route.to() == ClusterState.BRIDGED) {
                 run.progress.line("next     restart the brokers one by one with the plugin and"
                         + " rlmm.config.migration.mode=bridge; wait for the ISR in between (docs/migration.md)");
             }
             if (!objections.equals(told)) {
-                objections.forEach(objection -> run.progress.line("waiting: " + objection));
+                objections.forEach(run.progress::line);
                 told = objections;
             }
             if (timeout.passed()) {
@@ -88,24 +91,28 @@ final class Switchover {
         return !told.isEmpty();
     }
 
-    /** Gives the brokers a few seconds for a new heartbeat each. Outages are reasons to wait, as brokers restart. */
+    /** Returns the lines that say what the command waits for. Gives the brokers a few seconds for a new heartbeat each. Outages are reasons to wait, as brokers restart. */
     private List<String> objections() {
         Deadline deadline = Deadline.in(FOR_HEARTBEATS);
         try {
             brokers.poll();
-            List<String> objections;
+            Map<Integer, String> objections;
             do {
                 run.pause(Migration.POLL);
                 run.requireUnchangedRecord();
                 objections = brokers.objections(run.record());
             } while (!objections.isEmpty() && !deadline.passed());
-            return objections;
+            return objections.isEmpty() || route.to() == ClusterState.BRIDGED
+                    ? objections.values().stream()
+                            .map(objection -> "waiting: " + objection)
+                            .toList()
+                    : restart.describe(objections);
         } catch (StoreException | CommandException e) {
             if (!Migration.isRetriable(e)) {
                 throw e;
             }
             run.pause(Migration.POLL);
-            return List.of(e.getMessage() + brokers.silentBrokers());
+            return List.of("waiting: " + e.getMessage() + brokers.silentBrokers());
         }
     }
 

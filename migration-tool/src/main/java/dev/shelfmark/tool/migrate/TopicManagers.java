@@ -52,7 +52,7 @@ final class TopicManagers {
     }
 
     /** Returns what the operator does about a report. */
-    private static String cure(TopicManagerStatus status) {
+    private String cure(TopicManagerStatus status) {
         String restart = ", and restart the broker";
         return switch (status) {
             case NOT_REPORTED -> "Upgrade its plugin to this version";
@@ -63,17 +63,18 @@ final class TopicManagers {
             case NOT_AUTHORIZED -> "Grant that login Describe, Read and Write on the topic";
             case NO_TOPIC -> "If the cluster is ready, --create-topic PARTITIONS creates it";
             case WRONG_PARTITION_COUNT ->
-                "Set " + SETTINGS + "topic.num.partitions to the topic's number of partitions" + restart;
+                "The topic has " + run.topic().partitions().size() + ". Set " + SETTINGS
+                        + "topic.num.partitions (50 by default) to that" + restart;
         };
     }
 
     /** Returns a report that is not good enough as an obstacle. */
-    static Obstacle obstacle(BrokerHeartbeat beat) {
+    Obstacle obstacle(BrokerHeartbeat beat) {
         return Obstacle.error(Obstacle.Kind.MANAGER_CANNOT_START, describe(beat), cure(beat.topicManager()));
     }
 
     /** Describes a report together with its cure. */
-    static String explain(BrokerHeartbeat beat) {
+    String explain(BrokerHeartbeat beat) {
         return obstacle(beat).text();
     }
 
@@ -123,8 +124,7 @@ final class TopicManagers {
                     || late.stream().anyMatch(beat -> beat.topicManager().isFailure())) {
                 throw CommandException.refused(Migration.describe(run.record())
                         + ", but tiered data is not served everywhere: "
-                        + String.join(
-                                "; ", late.stream().map(TopicManagers::explain).toList())
+                        + String.join("; ", late.stream().map(this::explain).toList())
                         + ". Then run 'shelfmark rollback' again");
             }
             late.forEach(beat -> run.progress.line("waiting: " + describe(beat)));

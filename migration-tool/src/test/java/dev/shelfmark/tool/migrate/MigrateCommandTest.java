@@ -49,7 +49,6 @@ class MigrateCommandTest extends MigratingCluster {
         assertThat(migrate().exits(0).err())
                 .containsSubsequence(
                         "verified",
-                        "migration.mode=bridge",
                         "waiting: the broker restarts",
                         "verified",
                         "no broker writes",

@@ -55,8 +55,29 @@ public interface StoreAdministration extends AutoCloseable {
      * @throws StoreException.Unsupported if the back end has no roles of its own
      */
     default List<String> createRoles(UnaryOperator<String> passwords) {
-        throw new StoreException.Unsupported("this store has no roles to create; leave out --create-roles", null);
+        throw noRoles();
     }
+
+    /**
+     * Checks that {@link #createRoles} is allowed, and changes nothing.
+     *
+     * @throws StoreException.AccessDenied if this login is no administrator
+     * @throws StoreException.Unsupported if the back end has no roles of its own
+     */
+    default void verifyAdministrator() {
+        throw noRoles();
+    }
+
+    private static StoreException noRoles() {
+        return new StoreException.Unsupported("this store has no roles to create; leave out --create-roles", null);
+    }
+
+    /**
+     * Checks that {@link #migrate} is allowed, as far as the back end can tell, and changes nothing.
+     *
+     * @throws StoreException.AccessDenied if this login lacks a privilege, or a role that is to be granted does not exist
+     */
+    default void verifyOwner() {}
 
     /**
      * Returns the settings with which brokers use this catalogue, without secrets and without the prefix

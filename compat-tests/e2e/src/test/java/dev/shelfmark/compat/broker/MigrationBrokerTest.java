@@ -100,7 +100,7 @@ class MigrationBrokerTest {
         private void migrate(Ledger ledger) {
             ShelfmarkCommand.Run migration = shelfmark.start("migrate", "--yes", "--deadline", "5m");
             try {
-                migration.awaitOutput("waiting: broker 1 has never written a heartbeat");
+                migration.awaitOutput("untouched: 1");
                 replicas.forEach(broker -> restart(broker, bridge));
                 finishUnderLoad(migration, ledger);
             } finally {

@@ -72,7 +72,8 @@ final class TextSection<R> {
         if (!begun) {
             begun = true;
             String pairs = shared.stream()
-                    .filter(column -> column.json(first) != null)
+                    .filter(column ->
+                            column.json(first) != null && !text(column, first).isEmpty())
                     .map(column -> label(column) + text(column, first))
                     .collect(Collectors.joining(WIDE_GAP));
             Formats.wrap(out, "", 0, WIDE_GAP, pairs);

@@ -9,6 +9,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.utils.Utils;
 
 /** Turns exceptions of Kafka's clients into one-line messages for the operator. */
@@ -31,6 +33,24 @@ final class BrokerErrors {
 
     private static final int PROBE_MS = 500;
     private static final Pattern LOGIN_MODULE = Pattern.compile("^\\s*([\\w$]+\\.[\\w.$]+)\\s+required\\b");
+
+    private static final Map<String, String> TOPIC_ACLS = Map.of(
+            "describe",
+            "Describe",
+            "list",
+            "Describe",
+            "look",
+            "Describe",
+            "read",
+            "Read",
+            "serve",
+            "Read",
+            "write",
+            "Write",
+            "delete",
+            "Delete",
+            "create",
+            "Create");
 
     private BrokerErrors() {}
 
@@ -51,7 +71,7 @@ final class BrokerErrors {
         } else if (cause instanceof AuthorizationException) {
             return brokers + " do not let this login " + action + " ("
                     + String.valueOf(cause.getMessage()).replaceFirst("\\.$", "")
-                    + "); grant the permission, or use another login";
+                    + "); grant it " + neededAcl(action, cause) + ", or use another login";
         } else if (cause instanceof TimeoutException) {
             String advice = probe(connection.bootstrapServers()).allMatch(Port.CLOSED::equals)
                     ? ": connection refused; correct --bootstrap-server or kafka.bootstrap.servers, or start the brokers"
@@ -59,6 +79,16 @@ final class BrokerErrors {
             return "no answer from " + brokers + advice;
         }
         return brokers + " could not " + action + ": " + cause.getMessage();
+    }
+
+    /** Kafka's error does not name the operation, so the action's first word does. */
+    private static String neededAcl(String action, Throwable refusal) {
+        String verb = action.split(" ", 2)[0];
+        if (refusal instanceof TopicAuthorizationException && TOPIC_ACLS.containsKey(verb)) {
+            return (action.startsWith("describe the settings") ? "DescribeConfigs" : TOPIC_ACLS.get(verb))
+                    + " on the topic";
+        }
+        return "the ACLs that docs/command.md lists";
     }
 
     enum Port {

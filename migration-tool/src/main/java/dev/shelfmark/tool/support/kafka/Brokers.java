@@ -10,6 +10,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -84,6 +85,15 @@ public interface Brokers extends AutoCloseable {
      * unregistered, if the cluster can list them.
      */
     Map<Integer, Boolean> registeredBrokers();
+
+    /**
+     * Returns the settings with which brokers run. A setting that Kafka does not know, such as a plugin's, has no value.
+     * Leaves out brokers that do not answer, and all if this login lacks DescribeConfigs on the cluster.
+     */
+    Map<Integer, Config> brokerSettings(Set<Integer> brokers);
+
+    /** Returns the brokers that have a replica outside the ISR, in a topic that this login may see. */
+    Set<Integer> brokersOutOfSync();
 
     /** Returns the brokers, the replica assignments and this login's ACLs. Works while partitions have no leader. */
     ClusterLayout layout();

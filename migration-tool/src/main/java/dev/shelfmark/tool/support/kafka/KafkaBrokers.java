@@ -22,8 +22,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -36,9 +38,12 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -52,6 +57,7 @@ public final class KafkaBrokers implements Brokers {
      */
     private static final Map<String, Object> READER = Map.of("max.poll.records", 5_000, "fetch.max.wait.ms", 1);
 
+    private static final int BROKER_SETTINGS_TIMEOUT_MS = 5_000;
     private static final int MOST_UNCONFIRMED = 50_000;
     private static final Duration STALL = Duration.ofSeconds(60);
 
@@ -215,6 +221,33 @@ public final class KafkaBrokers implements Brokers {
                 .orElseGet(() -> kafka.get(action, admin.describeCluster().nodes()))
                 .forEach(node -> brokers.put(node.id(), !node.isFenced()));
         return brokers;
+    }
+
+    @Override
+    public Map<Integer, Config> brokerSettings(Set<Integer> brokers) {
+        List<ConfigResource> resources = brokers.stream()
+                .map(id -> new ConfigResource(ConfigResource.Type.BROKER, id.toString()))
+                .toList();
+        Map<Integer, Config> settings = new TreeMap<>();
+        admin.describeConfigs(resources, new DescribeConfigsOptions().timeoutMs(BROKER_SETTINGS_TIMEOUT_MS))
+                .values()
+                .forEach((broker, answer) -> {
+                    try {
+                        settings.put(
+                                Integer.valueOf(broker.name()), kafka.get("describe the settings of brokers", answer));
+                    } catch (CommandException e) {
+                        if (!(e.getCause() instanceof AuthorizationException
+                                || e.getCause() instanceof RetriableException)) {
+                            throw e;
+                        }
+                    }
+                });
+        return settings;
+    }
+
+    @Override
+    public Set<Integer> brokersOutOfSync() {
+        return new LayoutReader(kafka).brokersOutOfSync();
     }
 
     @Override

@@ -50,6 +50,19 @@ final class LayoutReader {
         return new ClusterLayout(registeredBrokers, topics, presence(MetadataTopic.NAME), seesAll);
     }
 
+    /** See {@link Brokers#brokersOutOfSync}. */
+    Set<Integer> brokersOutOfSync() {
+        Set<Integer> brokers = new TreeSet<>();
+        for (TopicDescription topic : describeAll()) {
+            for (TopicPartitionInfo partition : topic.partitions()) {
+                partition.replicas().stream()
+                        .filter(replica -> !partition.isr().contains(replica))
+                        .forEach(replica -> brokers.add(replica.id()));
+            }
+        }
+        return brokers;
+    }
+
     private Presence presence(String topic) {
         try {
             return kafka.describe(List.of(topic)).isEmpty() ? Presence.GONE : Presence.PRESENT;

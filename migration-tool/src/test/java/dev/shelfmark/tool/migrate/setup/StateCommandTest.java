@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.BridgedBrokers;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.support.cluster.StateMeaning;
@@ -33,6 +34,17 @@ class StateCommandTest {
 
     private ClusterRecord now() {
         return shell.provider.database.clusters().get(0);
+    }
+
+    @Test
+    void brokersThatWaitForNothingGetNoEmptyLabel() {
+        shell.registered();
+        try (BridgedBrokers brokers = new BridgedBrokers(shell.provider.database, 1, 2)) {
+            brokers.beat();
+            assertThat(shell.runConfigured("state --brokers").exits(0).out())
+                    .contains("version: 1.0")
+                    .doesNotContain("waiting for:");
+        }
     }
 
     @Test

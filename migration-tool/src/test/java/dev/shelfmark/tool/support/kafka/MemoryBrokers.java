@@ -18,6 +18,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -101,6 +102,11 @@ public final class MemoryBrokers implements Brokers {
     public List<Integer> replicas = List.of(1);
     /** The leader of the metadata topic's partitions, or null for none. */
     public @Nullable Integer metadataLeader = 1;
+
+    /** The settings with which brokers run, as far as this login may read them. */
+    public final Map<Integer, Map<String, String>> settings = new ConcurrentHashMap<>();
+
+    public final Set<Integer> outOfSync = ConcurrentHashMap.newKeySet();
 
     public int minInSync = 1;
     public boolean uncleanElection;
@@ -293,6 +299,23 @@ public final class MemoryBrokers implements Brokers {
     public Map<Integer, Boolean> registeredBrokers() {
         onRegistered.run();
         return registered;
+    }
+
+    @Override
+    public Map<Integer, Config> brokerSettings(Set<Integer> brokers) {
+        Map<Integer, Config> asked = new HashMap<>();
+        settings.forEach((id, values) -> asked.put(
+                id,
+                new Config(values.entrySet().stream()
+                        .map(setting -> new ConfigEntry(setting.getKey(), setting.getValue()))
+                        .toList())));
+        asked.keySet().retainAll(brokers);
+        return asked;
+    }
+
+    @Override
+    public Set<Integer> brokersOutOfSync() {
+        return outOfSync;
     }
 
     @Override

@@ -1,0 +1,80 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.config.RlmmConfig;
+import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
+import dev.shelfmark.tool.support.cli.ConfigFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * A broker's new {@code server.properties}.
+ *
+ * @param settings with their placeholders
+ */
+record BrokerFile(Path path, Map<String, String> settings) {
+
+    static final String CLASS_NAME = "remote.log.metadata.manager.class.name";
+
+    static BrokerFile read(Path path) {
+        return new BrokerFile(path, Utils.propsToStringMap(ConfigFile.properties(path)));
+    }
+
+    /** Returns whether a value of {@link #CLASS_NAME} names the plugin. */
+    static boolean isPlugin(String className) {
+        return className.equals(BrokerInstructions.PLUGIN_CLASS)
+                || className.equals("dev.shelfmark.MonitorableCatalogueRemoteLogMetadataManager");
+    }
+
+    /** Returns a setting with its placeholders resolved; empty if it is not set. */
+    String get(String key) {
+        return new ConfigFile(path.toString(), settings).resolve(key, settings.getOrDefault(key, ""));
+    }
+
+    /** Returns the prefix of the settings that the broker passes to the plugin. */
+    String prefix() {
+        String prefix = get("remote.log.metadata.manager.impl.prefix");
+        return prefix.isEmpty() ? RlmmConfig.BROKER_PREFIX : prefix;
+    }
+
+    /** Returns the settings that the broker passes to the plugin, without their prefix and with their placeholders. */
+    Map<String, String> prefixed() {
+        return Utils.entriesWithPrefix(settings, prefix());
+    }
+
+    /** Returns the settings as the plugin gets them, without those of Kafka's manager. */
+    Map<String, String> forPlugin(String clusterId) {
+        Map<String, String> own = new TreeMap<>(prefixed());
+        // The plugin does not validate them, and their secrets may exist only on the broker.
+        own.keySet().removeIf(key -> key.startsWith("remote.log.metadata."));
+        Map<String, String> given = new TreeMap<>(new ConfigFile(path.toString(), settings).resolve(own));
+        given.put("cluster.id", clusterId);
+        given.put("node.id", Integer.toString(brokerId().orElse(0)));
+        return given;
+    }
+
+    /** Returns the broker's id; empty for a template. */
+    Optional<Integer> brokerId() {
+        return Stream.of("node.id", "broker.id")
+                .map(key -> settings.getOrDefault(key, "").trim())
+                .filter(id -> id.matches("\\d{1,9}"))
+                .map(Integer::valueOf)
+                .findFirst();
+    }
+
+    /** Returns whether this machine has the broker's data, so that the paths in the file must exist here. */
+    boolean isOnItsBroker() {
+        String directories = settings.getOrDefault("log.dirs", settings.getOrDefault("log.dir", ""));
+        return !directories.isBlank() && Files.exists(Path.of(directories.split(",", -1)[0].trim(), "meta.properties"));
+    }
+
+    /** Returns the path, because the settings contain secrets. */
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+}

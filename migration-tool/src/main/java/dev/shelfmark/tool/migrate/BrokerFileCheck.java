@@ -1,0 +1,274 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.config.DuplicateJarCheck;
+import dev.shelfmark.config.RlmmConfig;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.StoreContext;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.tool.migrate.Obstacle.Kind;
+import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.FileErrors;
+import dev.shelfmark.tool.support.kafka.ClusterLayout;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.utils.internals.ChildFirstClassLoader;
+
+/** Finds what a broker would meet if it were restarted with a file. Changes nothing. */
+final class BrokerFileCheck {
+
+    private static final String CLASS_PATH = "remote.log.metadata.manager.class.path";
+    private static final String LISTENER = "remote.log.metadata.manager.listener.name";
+    private static final String TIERING = "remote.log.storage.system.enable";
+    private static final String PARTITIONS = "remote.log.metadata.topic.num.partitions";
+    private static final String DEFAULT_PARTITIONS = "50";
+    private static final Pattern CLIENT_SETTING =
+            Pattern.compile("remote\\.log\\.metadata\\.(common\\.client|producer|consumer|admin)\\..+");
+    private static final String KEEP =
+            "Kafka's own manager serves the tiered data until the cutover: keep its settings";
+
+    private final Migration run;
+    private final BrokerFile file;
+    private final List<Obstacle> found = new ArrayList<>();
+
+    private BrokerFileCheck(Migration run, BrokerFile file) {
+        this.run = run;
+        this.file = file;
+    }
+
+    /**
+     * Returns every obstacle in a file.
+     *
+     * @param withLogin whether to try the broker's login too. The command's own must work for that
+     */
+    static List<Obstacle> check(Migration run, BrokerFile file, boolean withLogin) {
+        BrokerFileCheck check = new BrokerFileCheck(run, file);
+        check.checkKafkasSettings();
+        check.checkPrefixes();
+        check.checkKafkasManager();
+        check.validate().ifPresent(config -> {
+            check.checkClassPath(config.provider());
+            if (withLogin) {
+                check.checkLogin(config);
+            }
+        });
+        return check.found;
+    }
+
+    private void checkKafkasSettings() {
+        if (!Boolean.parseBoolean(file.get(TIERING))) {
+            wrong(TIERING + " is not true", "Set it to true");
+        }
+        String className = file.get(BrokerFile.CLASS_NAME);
+        if (!BrokerFile.isPlugin(className)) {
+            wrong(
+                    BrokerFile.CLASS_NAME + " is " + (className.isEmpty() ? "not set" : className),
+                    "Set it to " + BrokerInstructions.PLUGIN_CLASS);
+        }
+    }
+
+    /** The plugin cannot refuse these settings, because it never gets them. */
+    private void checkPrefixes() {
+        Set<String> known = new TreeSet<>(RlmmConfig.configDef().names());
+        run.context.providers().forEach(store -> known.addAll(store.configDef().names()));
+        for (String key : known) {
+            if (file.settings().containsKey(key)) {
+                wrong("the broker does not pass " + key + " to the plugin", "Give it the prefix " + file.prefix());
+            }
+        }
+    }
+
+    private void checkKafkasManager() {
+        ClusterLayout layout = run.readLayout();
+        String partitions = file.get(file.prefix() + PARTITIONS);
+        String expected = partitions.isEmpty() ? DEFAULT_PARTITIONS : partitions;
+        layout.metadataTopic()
+                .map(topic -> Integer.toString(topic.partitions().size()))
+                .filter(actual -> !actual.equals(expected))
+                .ifPresent(actual -> wrong(
+                        "Kafka's own manager expects " + expected + " partitions in " + MetadataTopic.NAME
+                                + ", which has " + actual,
+                        "Set " + file.prefix() + PARTITIONS + "=" + actual));
+        boolean hasAddress = file.prefixed().keySet().stream().anyMatch(key -> key.endsWith(".bootstrap.servers"));
+        if (file.get(LISTENER).isEmpty() && !hasAddress) {
+            wrong(LISTENER + " is not set", KEEP);
+        }
+        file.brokerId()
+                .filter(layout::isRunning)
+                .or(() ->
+                        layout.knownBrokers().stream().filter(layout::isRunning).findFirst())
+                .ifPresent(this::compareWithRunningBroker);
+    }
+
+    private void compareWithRunningBroker(int broker) {
+        Config running = run.kafka.brokerSettings(Set.of(broker)).get(broker);
+        if (running == null) {
+            notTried(
+                    "it was not compared with the settings of the running broker " + broker,
+                    "Grant this login DescribeConfigs on the cluster");
+            return;
+        }
+        ConfigEntry runningClass = running.get(BrokerFile.CLASS_NAME);
+        if (runningClass != null && BrokerFile.isPlugin(String.valueOf(runningClass.value()))) {
+            // The broker was restarted already, and the file may correct what it runs with.
+            return;
+        }
+        ConfigEntry before = running.get(LISTENER);
+        String listener = file.get(LISTENER);
+        if (before != null
+                && before.value() != null
+                && !listener.isEmpty()
+                && !listener.equalsIgnoreCase(before.value())) {
+            wrong(LISTENER + " is " + listener + ", but broker " + broker + " runs with " + before.value(), KEEP);
+        }
+        String prefix = file.prefix();
+        List<String> dropped = running.entries().stream()
+                .map(ConfigEntry::name)
+                .filter(key -> key.startsWith(prefix) && !file.settings().containsKey(key))
+                .filter(key ->
+                        CLIENT_SETTING.matcher(key.substring(prefix.length())).matches())
+                .sorted()
+                .toList();
+        if (!dropped.isEmpty()) {
+            wrong("it lacks " + String.join(", ", dropped) + ", with which broker " + broker + " runs", KEEP);
+        }
+    }
+
+    /** Applies the plugin's own rules. Returns the settings if they are valid. */
+    private Optional<RlmmConfig> validate() {
+        try {
+            return Optional.of(new RlmmConfig(file.forPlugin(run.clusterId), run.context.providers()));
+        } catch (ConfigException e) {
+            refused(e);
+        } catch (CommandException unresolved) {
+            missingHere(String.valueOf(unresolved.getMessage()), "Correct the placeholder or its config provider");
+        }
+        return Optional.empty();
+    }
+
+    private void checkClassPath(StoreProvider store) {
+        String classPath = file.get(CLASS_PATH);
+        if (classPath.isEmpty()) {
+            notTried(
+                    CLASS_PATH + " is not set",
+                    "That is right only if the plugin's single jar is on the broker's own class path");
+            return;
+        }
+        try (ChildFirstClassLoader loader =
+                new ChildFirstClassLoader(classPath, ClassLoader.getPlatformClassLoader())) {
+            DuplicateJarCheck.require(loader);
+            boolean isComplete = Stream.of(
+                            BrokerInstructions.PLUGIN_CLASS, store.getClass().getName())
+                    .allMatch(name -> loader.findResource(name.replace('.', '/') + ".class") != null);
+            if (!isComplete) {
+                missingHere(
+                        CLASS_PATH + "=" + classPath + " does not hold the plugin for the store " + store.name(),
+                        "Unpack that plugin, and name its directory, followed by /*");
+            }
+        } catch (ConfigException e) {
+            refused(e);
+        } catch (IOException e) {
+            throw CommandException.usage("cannot read " + classPath + ": " + FileErrors.reason(e), e);
+        }
+    }
+
+    private void checkLogin(RlmmConfig config) {
+        for (Map.Entry<String, Object> setting : config.storeValues().entrySet()) {
+            if (setting.getKey().endsWith(".file")
+                    && setting.getValue() instanceof String path
+                    && !path.isEmpty()
+                    && !Files.exists(Path.of(path))) {
+                missingHere(
+                        "the broker's login needs " + path + " (" + setting.getKey() + "), which does not exist",
+                        "Create that file, for Kafka's user alone");
+                return;
+            }
+        }
+        boolean hasSchema = run.administration.schema().current() > 0;
+        Optional<ClusterRecord> record = hasSchema ? run.administration.cluster(run.clusterId) : Optional.empty();
+        StoreContext context = new StoreContext(
+                config.storeValues(),
+                config.retention(),
+                StoreContext.Role.BROKER,
+                "shelfmark-command",
+                StoreListener.NONE);
+        try (CatalogueStore store = config.provider().open(context)) {
+            if (hasSchema) {
+                store.verify();
+                requireSameCatalogue(store, record);
+            } else {
+                store.administration().schema();
+                warnOfMissingSchema(store);
+            }
+        } catch (StoreException e) {
+            found.add(Obstacle.error(
+                    Kind.BROKER_LOGIN,
+                    file + ": the broker could not use the catalogue: " + e.getMessage(),
+                    file.isOnItsBroker()
+                            ? "Restart no broker with this file"
+                            : "If only a broker can log in so, run this check on one"));
+        } catch (ConfigException e) {
+            refused(e);
+        }
+    }
+
+    /** The addresses may differ, as with a pooler. The cluster's record tells, because it has the time of its change. */
+    private void requireSameCatalogue(CatalogueStore store, Optional<ClusterRecord> record) {
+        if (!store.cluster(run.clusterId).equals(record)) {
+            found.add(Obstacle.error(
+                    Kind.BROKER_LOGIN,
+                    file + ": the broker would use another catalogue (" + store.address() + ") than this command ("
+                            + run.store.address() + ")",
+                    "Name the same catalogue in both files"));
+        }
+    }
+
+    private void warnOfMissingSchema(CatalogueStore store) {
+        String otherAddress = store.address().equals(run.store.address())
+                ? ""
+                : ", nor whether " + store.address() + " is the command's " + run.store.address();
+        notTried(
+                "the broker's login works, but without a catalogue its privileges cannot be tried" + otherAddress,
+                "Give 'shelfmark migrate' the same --broker-config: it tries again before the first restart");
+    }
+
+    private void refused(ConfigException e) {
+        wrong(
+                "the plugin refuses its settings: "
+                        + String.valueOf(e.getMessage()).replaceFirst("\\.$", ""),
+                "The broker would not start");
+    }
+
+    private void wrong(String problem, String cure) {
+        found.add(Obstacle.error(Kind.BROKER_SETTING, file + ": " + problem, cure));
+    }
+
+    private void notTried(String problem, String cure) {
+        found.add(Obstacle.warning(Kind.NOT_TRIED, file + ": " + problem, cure));
+    }
+
+    /** Something is missing on this machine. That is an error only if this machine is the broker. */
+    private void missingHere(String problem, String cure) {
+        if (file.isOnItsBroker()) {
+            wrong(problem, cure);
+        } else {
+            notTried("on this machine, " + problem, "To try it, run this check on the broker, as Kafka's user");
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.TopicManagerStatus;
+import dev.shelfmark.tool.support.cluster.Heartbeats;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the operator how each broker is while they are restarted with the plugin, and when to restart the next one. It only
+ * advises: {@link BrokerAcknowledgements} decides when the cluster may be cut over.
+ */
+final class RollingRestart {
+
+    /** From the best to the worst. */
+    private enum Condition {
+        /** Runs the plugin, and serves tiered data. */
+        WELL,
+        /** Runs without the plugin. */
+        UNTOUCHED,
+        /** Sends no heartbeat, and this login cannot tell whether the broker has the plugin. */
+        UNKNOWN,
+        /** Is down, or not yet ready after its start. */
+        WAITING,
+        /** Runs the plugin, and cannot serve tiered data. */
+        TROUBLE
+    }
+
+    /** A broker's condition.
+     *
+     * @param detail a sentence about the broker; empty if the condition says it all */
+    private record Status(Condition condition, String detail) {
+        Status worse(Status other) {
+            return other.condition.compareTo(condition) > 0 ? other : this;
+        }
+    }
+
+    private final Migration run;
+
+    /** A broker that starts or stops looks faulty for a moment, so a fault counts only when it is seen again. */
+    private Set<Integer> faultyBefore = Set.of();
+
+    RollingRestart(Migration run) {
+        this.run = run;
+    }
+
+    /**
+     * Returns the lines to show, with the advice last. Call it every few seconds.
+     *
+     * @param objections why brokers hold up the cutover, by broker id
+     */
+    List<String> describe(Map<Integer, String> objections) {
+        Map<Integer, Status> statuses = readStatuses(objections);
+        Set<Integer> faulty = with(Condition.TROUBLE, statuses);
+        statuses.replaceAll((id, status) -> faulty.contains(id) && !faultyBefore.contains(id)
+                ? new Status(Condition.WAITING, status.detail())
+                : status);
+        faultyBefore = faulty;
+        List<String> lines = new ArrayList<>(List.of(line("brokers", summary(statuses))));
+        for (Status status : statuses.values()) {
+            if (!status.detail().isEmpty()) {
+                lines.add(line(name(status.condition()), status.detail()));
+            }
+        }
+        lines.add(line("next", advice(statuses)));
+        return lines;
+    }
+
+    private Map<Integer, Status> readStatuses(Map<Integer, String> objections) {
+        Map<Integer, Boolean> registered = run.kafka.registeredBrokers();
+        Map<Integer, BrokerHeartbeat> beats = recentHeartbeats();
+        Set<Integer> running = new TreeSet<>(registered.keySet());
+        running.removeIf(id -> !registered.getOrDefault(id, false));
+        Set<Integer> objected = new TreeSet<>(running);
+        objected.retainAll(objections.keySet());
+        Map<Integer, Config> settings = run.kafka.brokerSettings(objected);
+
+        Map<Integer, Status> statuses = new TreeMap<>();
+        objections.forEach((id, objection) -> statuses.put(
+                id,
+                running.contains(id)
+                        ? objectedStatus(id, objection, beats.containsKey(id), settings.get(id))
+                        : new Status(Condition.WAITING, objection)));
+        running.forEach(id -> statuses.putIfAbsent(id, acceptedStatus(id, beats.get(id))));
+        for (int id : run.kafka.brokersOutOfSync()) {
+            if (running.contains(id)) {
+                statuses.merge(
+                        id,
+                        new Status(Condition.WAITING, "broker " + id + " has replicas that are not in the ISR"),
+                        Status::worse);
+            }
+        }
+        return statuses;
+    }
+
+    private Map<Integer, BrokerHeartbeat> recentHeartbeats() {
+        Instant since =
+                Heartbeats.storeTime(run.administration, run.context.now()).minus(Heartbeats.SILENT);
+        return run.administration.heartbeats(run.clusterId).stream()
+                .filter(beat -> beat.at().isAfter(since))
+                .collect(Collectors.toMap(BrokerHeartbeat::brokerId, beat -> beat));
+    }
+
+    /** Returns the status of a running broker that holds up the cutover.
+     *
+     * @param settings those with which the broker runs; null if they are not known */
+    private static Status objectedStatus(int id, String objection, boolean hasHeartbeat, @Nullable Config settings) {
+        ConfigEntry manager = settings == null ? null : settings.get(BrokerFile.CLASS_NAME);
+        if (manager != null && !BrokerFile.isPlugin(String.valueOf(manager.value()))) {
+            return new Status(Condition.UNTOUCHED, "");
+        } else if (hasHeartbeat) {
+            return new Status(Condition.TROUBLE, objection);
+        } else if (manager == null) {
+            return new Status(Condition.UNKNOWN, objection);
+        }
+        return new Status(
+                Condition.TROUBLE,
+                "broker " + id + " runs the plugin, but cannot use the catalogue, and so serves no tiered data. Its log"
+                        + " says why, and 'shelfmark migrate --dry-run --broker-config FILE' tries its file");
+    }
+
+    private static Status acceptedStatus(int id, @Nullable BrokerHeartbeat beat) {
+        return beat != null && beat.topicManager() == TopicManagerStatus.RUNNING
+                ? new Status(Condition.WELL, "")
+                : new Status(Condition.WAITING, "broker " + id + " still reads " + MetadataTopic.NAME);
+    }
+
+    private static String summary(Map<Integer, Status> statuses) {
+        return Stream.of(Condition.values())
+                .filter(condition -> !with(condition, statuses).isEmpty())
+                .map(condition -> name(condition) + ": " + list(with(condition, statuses)))
+                .collect(Collectors.joining("; "));
+    }
+
+    private static String advice(Map<Integer, Status> statuses) {
+        Set<Integer> inTrouble = with(Condition.TROUBLE, statuses);
+        if (!inTrouble.isEmpty()) {
+            return "restart no other broker: first correct broker " + list(inTrouble);
+        }
+        Set<Integer> waiting = with(Condition.WAITING, statuses);
+        if (!waiting.isEmpty()) {
+            return "restart no other broker yet: wait for broker " + list(waiting);
+        }
+        if (!with(Condition.UNKNOWN, statuses).isEmpty()) {
+            return "restart the next broker with the plugin only if each one that you have restarted is well. This login"
+                    + " needs DescribeConfigs on the cluster to tell an untouched broker from one in trouble";
+        }
+        return "restart one of the untouched brokers with the plugin; all replicas are in sync (docs/migration.md)";
+    }
+
+    private static Set<Integer> with(Condition condition, Map<Integer, Status> statuses) {
+        Set<Integer> brokers = new TreeSet<>(statuses.keySet());
+        brokers.removeIf(id -> Objects.requireNonNull(statuses.get(id)).condition() != condition);
+        return brokers;
+    }
+
+    private static String list(Set<Integer> brokers) {
+        return brokers.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    }
+
+    private static String name(Condition condition) {
+        return condition.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String line(String label, String text) {
+        return "%-9s%s".formatted(label, text);
+    }
+}

@@ -1,0 +1,121 @@
+package dev.shelfmark.tool.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.TopicManagerStatus;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Broker 1 has the plugin and is well. The test restarts broker 2. */
+final class RollingRestartTest {
+
+    private static final String GO_ON = "next     restart one of the untouched brokers";
+    private static final Map<Integer, String> TWO_ARE_LEFT = Map.of(2, "objection to 2", 3, "objection to 3");
+
+    private final Shell shell;
+    private final RollingRestart restart;
+
+    RollingRestartTest(@TempDir Path directory) throws IOException {
+        shell = new Shell(directory);
+        shell.registered(ClusterState.IMPORTING);
+        shell.brokers.registered = new TreeMap<>(Map.of(1, true, 2, true, 3, true));
+        heartbeat(1, TopicManagerStatus.RUNNING);
+        runs(2, "kafka.OwnManager");
+        runs(3, "kafka.OwnManager");
+        ToolContext context = new ToolContext(
+                List.of(), unused -> shell.brokers, Clock.systemUTC(), Map.of(), "ada", false, () -> false);
+        ProgressDisplay progress = new ProgressDisplay(new PrintWriter(new StringWriter()), false, System::nanoTime);
+        restart = new RollingRestart(new Migration(
+                shell.brokers,
+                shell.store(),
+                shell.store().administration(),
+                new MigrationOptions(),
+                progress,
+                context));
+    }
+
+    @Test
+    void theNextRestartIsAdvisedOnlyWhenTheLastBrokerServesAndIsInTheIsr() {
+        assertThat(show(TWO_ARE_LEFT)).contains("well: 1; untouched: 2, 3", GO_ON);
+
+        shell.brokers.registered.put(2, false);
+        assertThat(show(TWO_ARE_LEFT)).contains("wait for broker 2").doesNotContain(GO_ON);
+
+        shell.brokers.registered.put(2, true);
+        Map<Integer, String> oneIsLeft = Map.of(3, "objection to 3");
+        heartbeat(2, TopicManagerStatus.LOADING);
+        assertThat(show(oneIsLeft)).contains("broker 2 still reads").doesNotContain(GO_ON);
+
+        heartbeat(2, TopicManagerStatus.RUNNING);
+        shell.brokers.outOfSync.add(2);
+        assertThat(show(oneIsLeft))
+                .contains("broker 2 has replicas that are not in the ISR")
+                .doesNotContain(GO_ON);
+
+        shell.brokers.outOfSync.clear();
+        assertThat(show(oneIsLeft)).contains("well: 1, 2; untouched: 3", GO_ON);
+    }
+
+    @Test
+    void aBrokerThatCannotReachTheCatalogueStopsTheAdvice() {
+        runs(2, BrokerInstructions.PLUGIN_CLASS);
+
+        assertThat(show(TWO_ARE_LEFT)).contains("wait for broker 2").doesNotContain("trouble");
+        assertThat(show(TWO_ARE_LEFT))
+                .contains(
+                        "untouched: 3; trouble: 2",
+                        "cannot use the catalogue",
+                        "restart no other broker: first correct broker 2")
+                .doesNotContain(GO_ON);
+    }
+
+    @Test
+    void withoutTheAclNoBrokerIsCalledUntouched() {
+        shell.brokers.settings.clear();
+
+        assertThat(show(TWO_ARE_LEFT))
+                .contains("unknown: 2, 3", "DescribeConfigs on the cluster")
+                .doesNotContain(GO_ON);
+    }
+
+    private String show(Map<Integer, String> objections) {
+        return String.join("\n", restart.describe(objections));
+    }
+
+    private void runs(int broker, String className) {
+        shell.brokers.settings.put(broker, Map.of(BrokerFile.CLASS_NAME, className));
+    }
+
+    private void heartbeat(int broker, TopicManagerStatus manager) {
+        shell.store()
+                .heartbeat(new BrokerHeartbeat(
+                        Shell.CLUSTER,
+                        broker,
+                        "start",
+                        1,
+                        BrokerHeartbeat.Mode.BRIDGE,
+                        "1",
+                        ClusterState.IMPORTING,
+                        1,
+                        Duration.ZERO,
+                        Instant.now(),
+                        "",
+                        manager));
+    }
+}

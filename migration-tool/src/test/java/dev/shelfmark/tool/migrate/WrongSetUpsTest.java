@@ -1,0 +1,284 @@
+package dev.shelfmark.tool.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.argumentSet;
+
+import dev.shelfmark.servers.PostgresServer;
+import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.Shell.Result;
+import java.io.IOException;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Each wrong set-up is named before a broker is restarted. PostgreSQL is real, and the check runs on the broker's machine. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Execution(ExecutionMode.SAME_THREAD)
+final class WrongSetUpsTest {
+
+    private static final String CLASS_PATH = "remote.log.metadata.manager.class.path";
+    private static final String LISTENER = "remote.log.metadata.manager.listener.name";
+    private static final String PARTITIONS = "rlmm.config.remote.log.metadata.topic.num.partitions";
+    private static final String PROTOCOL = "rlmm.config.remote.log.metadata.common.client.security.protocol";
+    private static final String URL = "rlmm.config.jdbc.url";
+    private static final String PASSWORD_FILE = "rlmm.config.jdbc.password.file";
+
+    @AutoClose
+    private final PostgresServer server = PostgresServer.startOwn();
+
+    private final Path directory;
+
+    WrongSetUpsTest(@TempDir Path directory) {
+        this.directory = directory;
+    }
+
+    /** Creates the databases {@code imported}, {@code other} (a second catalogue), {@code roles_only} and {@code bare}. */
+    @BeforeAll
+    void prepare() throws IOException {
+        server.execute(
+                "postgres",
+                "create role admin login createrole password 'admin'; create role nobody login password 'nobody'");
+        for (String database : List.of("imported", "other", "roles_only", "bare")) {
+            server.createDatabase(database, "admin");
+        }
+        Files.writeString(directory.resolve("meta.properties"), "");
+        Files.writeString(directory.resolve("wrong.password"), "wrong");
+        plugin("jdbc", "dev/shelfmark/jdbc/JdbcStoreProvider.class");
+        plugin("dynamodb", "dev/shelfmark/dynamodb/DynamoDbStoreProvider.class");
+        String asAdministrator =
+                "--import-only --skipped-events " + directory.resolve("skipped") + " --create-roles " + directory;
+        assertThat(new SetUp()
+                        .asAdministrator()
+                        .migrate(asAdministrator)
+                        .exits(0)
+                        .out())
+                .contains(URL + "=" + server.url("imported"), "rlmm.config.jdbc.user=shelfmark_broker");
+        for (String database : List.of("other", "roles_only")) {
+            new SetUp().asAdministrator().in(database).migrate(asAdministrator).exits(0);
+        }
+        server.execute("other", "update shelfmark.cluster set changed_at = now()");
+        server.execute(
+                "roles_only",
+                "drop owned by shelfmark_owner cascade; create schema shelfmark authorization shelfmark_owner;"
+                        + " create schema shelfmark_audit authorization shelfmark_owner");
+    }
+
+    private void plugin(String store, String provider) throws IOException {
+        Path jar = Files.createDirectory(directory.resolve(store)).resolve("plugin.jar");
+        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
+            out.putNextEntry(new JarEntry("dev/shelfmark/CatalogueRemoteLogMetadataManager.class"));
+            out.putNextEntry(new JarEntry(provider));
+        }
+    }
+
+    Stream<Arguments> wrongSetUps() {
+        return Stream.of(
+                wrong(
+                        "password",
+                        s -> s.broker.put(PASSWORD_FILE, directory + "/wrong.password"),
+                        "password authentication failed"),
+                wrong(
+                        "password before the schema exists",
+                        s -> s.in("roles_only").broker.put(PASSWORD_FILE, directory + "/wrong.password"),
+                        "password authentication failed"),
+                wrong(
+                        "password file",
+                        s -> s.broker.put(PASSWORD_FILE, directory + "/none"),
+                        "/none (jdbc.password.file), which does not exist"),
+                wrong("URL", s -> s.broker.put(URL, server.url("importd")), "database \"importd\" does not exist"),
+                wrong("another catalogue", s -> s.broker.put(URL, server.url("other")), "would use another catalogue"),
+                wrong("schema", s -> s.broker.put("rlmm.config.jdbc.schema", "shelfmrak"), "found no catalogue"),
+                wrong("grants", s -> s.brokerAs("nobody"), "permission denied for schema shelfmark"),
+                wrong(
+                        "misspelt role",
+                        s -> s.owner.put("jdbc.grant.broker", "shelfmark_brokr"),
+                        "the role shelfmark_brokr, which does not exist"),
+                wrong("roles.sql not run", s -> s.in("bare"), "roles.sql was not run in the database bare"),
+                wrong(
+                        "broker's login as the owner's",
+                        s -> s.in("roles_only").ownerAs("shelfmark_broker"),
+                        "shelfmark_broker may not create tables"),
+                wrong(
+                        "class name",
+                        s -> s.broker.put(BrokerFile.CLASS_NAME, "dev.shelfmark.Catalog"),
+                        "class.name is dev.shelfmark.Catalog."),
+                wrong(
+                        "class path without *",
+                        s -> s.broker.put(CLASS_PATH, directory + "/jdbc"),
+                        "does not hold the plugin"),
+                wrong(
+                        "another store's plugin",
+                        s -> s.broker.put(CLASS_PATH, directory + "/dynamodb/*"),
+                        "for the store jdbc"),
+                wrong(
+                        "misspelt key",
+                        s -> s.broker.put("rlmm.config.jdbc.usr", "x"),
+                        "closest known setting is rlmm.config.jdbc.user"),
+                wrong(
+                        "unprefixed key",
+                        s -> s.broker.put("cache.max.segments", "5000"),
+                        "Give it the prefix rlmm.config."),
+                wrong(
+                        "invalid value",
+                        s -> s.broker.put("rlmm.config.write.threads", "0"),
+                        "write.threads: Value must be at least 1"),
+                wrong(
+                        "tiering off",
+                        s -> s.broker.remove("remote.log.storage.system.enable"),
+                        "system.enable is not true"),
+                wrong("no listener", s -> s.broker.remove(LISTENER), "listener.name is not set"),
+                wrong(
+                        "another listener",
+                        s -> s.broker.put(LISTENER, "CLIENTS"),
+                        "is CLIENTS, but broker 1 runs with INTERNAL"),
+                wrong("manager's login dropped", s -> s.broker.remove(PROTOCOL), "it lacks " + PROTOCOL),
+                wrong(
+                        "partition count",
+                        s -> s.broker.remove(PARTITIONS),
+                        "expects 50 partitions in __remote_log_metadata, which has 3"),
+                wrong(
+                        "ACL",
+                        s -> s.shell.brokers.denied.add(AclOperation.WRITE),
+                        "lacks Write on the topic __remote_log_metadata"));
+    }
+
+    private static Arguments wrong(String name, Consumer<SetUp> mistake, String message) {
+        return argumentSet(name, mistake, message);
+    }
+
+    @ParameterizedTest
+    @MethodSource("wrongSetUps")
+    void theCheckNamesTheMistake(Consumer<SetUp> mistake, String message) throws IOException {
+        SetUp setUp = new SetUp();
+        mistake.accept(setUp);
+
+        assertThat(setUp.check(1)).contains(message, ": 1 obstacle,");
+    }
+
+    @Test
+    void aRightSetUpPassesBeforeAndAfterTheImport() throws IOException {
+        assertThat(new SetUp().check(0)).doesNotContain("server.properties");
+        assertThat(new SetUp().in("roles_only").check(0)).contains("its privileges cannot be tried");
+    }
+
+    @Test
+    void awayFromTheBrokerAMissingFileIsOnlyAWarning() throws IOException {
+        SetUp setUp = new SetUp();
+        setUp.broker.putAll(
+                Map.of("log.dirs", "/nowhere", CLASS_PATH, "/nowhere/*", PASSWORD_FILE, "/nowhere/password"));
+
+        assertThat(setUp.check(0)).contains("/nowhere/*", "/nowhere/password", "run this check on the broker");
+    }
+
+    @Test
+    void migrateRestoresMissingGrantsAndAdvisesNoRestartWithAWrongFile() throws IOException {
+        server.execute("imported", "revoke delete on shelfmark.segment from shelfmark_broker");
+        assertThat(new SetUp().check(1)).contains("lacks delete on segment");
+        SetUp setUp = new SetUp();
+        setUp.broker.remove(LISTENER);
+
+        assertThat(setUp.migrate("--yes --wait 0s --broker-config " + setUp.brokerFile())
+                        .exits(1)
+                        .err())
+                .contains("restart no broker with")
+                .doesNotContain("next ");
+        new SetUp().check(0);
+    }
+
+    /** The right files for the database {@code imported}. */
+    final class SetUp {
+        final Shell shell = new Shell(Files.createTempDirectory(directory, "shell"));
+        final Map<String, String> owner = new TreeMap<>(Map.of("store", "jdbc"));
+        final Map<String, String> broker = new TreeMap<>();
+
+        SetUp() throws IOException {
+            shell.environment.clear();
+            ServiceLoader.load(StoreProvider.class).forEach(shell.providers::add);
+            shell.brokers.createMetadataTopic(3, (short) 1);
+            shell.brokers.settings.put(1, Map.of(LISTENER, "INTERNAL", PROTOCOL, ""));
+            broker.putAll(Map.of(
+                    "node.id",
+                    "1",
+                    "log.dirs",
+                    directory.toString(),
+                    "remote.log.storage.system.enable",
+                    "true",
+                    BrokerFile.CLASS_NAME,
+                    "dev.shelfmark.CatalogueRemoteLogMetadataManager",
+                    CLASS_PATH,
+                    directory + "/jdbc/*",
+                    LISTENER,
+                    "INTERNAL",
+                    PARTITIONS,
+                    "3",
+                    PROTOCOL,
+                    "SASL_SSL",
+                    "rlmm.config.store",
+                    "jdbc",
+                    "rlmm.config.jdbc.user",
+                    "shelfmark_broker"));
+            broker.put(PASSWORD_FILE, directory + "/shelfmark_broker.password");
+            in("imported").ownerAs("shelfmark_owner");
+        }
+
+        SetUp in(String database) {
+            owner.put("jdbc.url", server.url(database));
+            broker.put(URL, server.url(database));
+            return this;
+        }
+
+        void ownerAs(String role) {
+            owner.putAll(Map.of("jdbc.user", role, "jdbc.password.file", directory + "/" + role + ".password"));
+        }
+
+        SetUp asAdministrator() {
+            owner.putAll(Map.of("jdbc.user", "admin", "jdbc.password", "admin"));
+            return this;
+        }
+
+        void brokerAs(String role) {
+            broker.putAll(Map.of("rlmm.config.jdbc.user", role, "rlmm.config.jdbc.password", role));
+        }
+
+        Path brokerFile() throws IOException {
+            return write("server.properties", broker);
+        }
+
+        String check(int exitCode) throws IOException {
+            Result result = migrate("--dry-run --broker-config " + brokerFile());
+            assertThat(result.exit()).as(result.terminal()).isEqualTo(exitCode);
+            return result.terminal().replaceAll("\\s+", " ");
+        }
+
+        Result migrate(String options) throws IOException {
+            return shell.run(
+                    "migrate --bootstrap-server b:1 --config " + write("owner.properties", owner) + " " + options);
+        }
+
+        private Path write(String name, Map<String, String> settings) throws IOException {
+            return Files.write(
+                    directory.resolve(name),
+                    settings.entrySet().stream().map(Object::toString).toList());
+        }
+    }
+}
