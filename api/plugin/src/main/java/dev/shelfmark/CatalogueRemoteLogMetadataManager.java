@@ -188,6 +188,9 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
 
     private Iterator<RemoteLogSegmentMetadata> list(SegmentCatalogue catalogue, TopicIdPartition partition) {
         Iterator<RemoteLogSegmentMetadata> segments = catalogue.list(key(partition), toKafka(partition));
+        if (BrokerThread.current() == BrokerThread.METADATA) {
+            return plugin().listedForDeletion(partition, segments);
+        }
         if (BrokerThread.current().mayRunRetention() && segments.hasNext()) {
             retentionGuard.check(partition, () -> catalogue.highestOffsets(key(partition)));
         }

@@ -1,5 +1,7 @@
 package dev.shelfmark.tool;
 
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.LeaderEpochs;
@@ -12,6 +14,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -105,6 +108,15 @@ public record AuditFixture(CatalogueStore store, PartitionKey key, String topic)
 
     public PartitionHead head() {
         return store.read(key, new Selection.HeadOnly(), unused -> {});
+    }
+
+    /** Sets the deletion mark, as a broker does that dies before it has written any row. */
+    public void markForDeletion(Instant when) {
+        Map<UUID, SegmentRecord> rows = new HashMap<>();
+        PartitionUpdate update = new PartitionUpdate(
+                store.read(key, new Selection.All(), row -> rows.put(row.segmentId(), row)), rows::get);
+        update.apply(topic, new MetadataEvent.MarkSegments(List.copyOf(rows.keySet()), when.toEpochMilli()));
+        store.commit(key, update.commit().orElseThrow());
     }
 
     /** Writes a head that need not be true of the segments. */

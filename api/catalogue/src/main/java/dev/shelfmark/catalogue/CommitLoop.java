@@ -160,8 +160,11 @@ public final class CommitLoop {
             }
         }
         Map<UUID, SegmentRecord> stored = new HashMap<>();
+        boolean marks = events.stream().anyMatch(MetadataEvent.MarkSegments.class::isInstance);
         PartitionHead head = reads.readOnThisThread(
-                key, new Selection.ById(ids), segment -> stored.put(segment.segmentId(), segment));
+                key,
+                marks ? new Selection.All() : new Selection.ById(ids),
+                segment -> stored.put(segment.segmentId(), segment));
         // This broker's lists must show what it reports as done, even if an earlier attempt did it.
         ifCached(key).ifPresent(cached -> cached.expireUnlessAt(head.lastCommit()));
         PartitionUpdate update = new PartitionUpdate(head, stored::get);

@@ -40,6 +40,9 @@ public interface PartitionGuard {
         return Check.NONE;
     }
 
+    /** Called when a read is refused because the partition has the deletion mark. Never blocks. */
+    default void onDeletionMark(PartitionKey key) {}
+
     /**
      * Returns the offset from which the guard will need a partition's finished segments if a follower's poll is answered
      * from this head; empty if it will need none. This only saves a read: see {@link SegmentCatalogue#knownSegments}.

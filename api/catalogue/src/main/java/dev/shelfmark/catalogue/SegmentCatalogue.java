@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.catalogue.index.PartitionIndex;
+import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.CatalogueStore;
@@ -514,7 +515,14 @@ public final class SegmentCatalogue {
         return due;
     }
 
-    private static PartitionIndex requireNotDeleted(PartitionKey key, PartitionIndex index) {
+    private PartitionIndex requireNotDeleted(PartitionKey key, PartitionIndex index) {
+        if (DeletionMark.isOn(index.head())) {
+            guard.onDeletionMark(key);
+            throw new StoreException.Unavailable(
+                    "all segments of partition " + key
+                            + " are being deleted, and it answers again when its rows say so",
+                    null);
+        }
         if (index.head().deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED) {
             throw new CatalogueException.PartitionDeleted("partition " + key + " is deleted");
         }

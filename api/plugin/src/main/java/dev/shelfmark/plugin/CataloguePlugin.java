@@ -5,6 +5,7 @@ import dev.shelfmark.catalogue.CatalogueException;
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.StoreTrust;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.KafkaMapping;
@@ -31,9 +32,13 @@ import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -48,6 +53,7 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +91,7 @@ public final class CataloguePlugin {
     private final ThreadPoolExecutor loads;
     private final ThreadPoolExecutor readers;
     private final DeletionWrites deletions;
+    private final MarkedDeletions markedDeletions;
     private final LogThrottle failures = new LogThrottle(Duration.ofMinutes(1));
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -126,11 +133,12 @@ public final class CataloguePlugin {
                 new BrokerIdentity(config.clusterId(), config.brokerId(), process, config.clusterStatePoll());
         this.guard = new CatalogueGuard(store, broker, trust, failover, config.stateDirectory(), environment);
         this.watch = new ClusterWatch(store, config, broker, guard, environment);
-        this.deletions = new DeletionWrites(watch, store.maxSegmentsPerCommit(), ticker);
+        this.background = environment.scheduler(config.brokerId(), "background");
+        this.markedDeletions = new MarkedDeletions(this::deferDeletions, background, environment.clock());
+        this.deletions = new DeletionWrites(watch, store.maxSegmentsPerCommit(), markedDeletions, ticker);
         this.writes = new WriteQueues(
                 catalogue.writer(), this::mayWrite, store.maxSegmentsPerCommit(), config, metrics, environment);
         this.gate = new ClusterGate(config.clusterId(), config.lease(), config.mode(), catalogue::invalidateCache);
-        this.background = environment.scheduler(config.brokerId(), "background");
     }
 
     /**
@@ -258,7 +266,7 @@ public final class CataloguePlugin {
         if (closedBecause.isPresent()) {
             future = deletions.reject(request, "the catalogue takes no writes now: " + closedBecause.get());
         } else if (BrokerThread.current() == BrokerThread.METADATA) {
-            future = deletions.submit(request, timeout, limit -> writeIfStillOpen(request, limit));
+            future = deletions.submit(request, timeout, this::writeIfStillOpen);
         } else {
             future = writes.submit(key(partition), request, timeout);
         }
@@ -274,6 +282,40 @@ public final class CataloguePlugin {
                 metrics.led().onUploadFinished(partition);
             }
         });
+    }
+
+    /** Returns the list with which Kafka begins to delete a partition, and prepares for the reports that follow. */
+    public Iterator<RemoteLogSegmentMetadata> listedForDeletion(
+            TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> segments) {
+        List<RemoteLogSegmentMetadata> listed = new ArrayList<>();
+        segments.forEachRemaining(listed::add);
+        // For a small partition the reports themselves are one commit.
+        if (listed.size() > store.maxSegmentsPerCommit()) {
+            markedDeletions.onListed(
+                    partition,
+                    listed.stream()
+                            .map(segment -> KafkaMapping.uuid(
+                                    segment.remoteLogSegmentId().id()))
+                            .toList());
+        }
+        return Collections.unmodifiableList(listed).iterator();
+    }
+
+    private CompletableFuture<Void> deferDeletions(TopicIdPartition partition, List<UUID> segmentIds) {
+        Optional<String> closedBecause = rejectsWritesBecause(ticker.nanoTime());
+        if (closedBecause.isPresent()) {
+            // After a rollback, the reports belong in Kafka's topic.
+            return CompletableFuture.failedFuture(
+                    KafkaExceptions.refused(new WriteOutcome.Refused(false, closedBecause.get())));
+        }
+        try {
+            failover.deferDeletions(key(partition), segmentIds);
+            return CompletableFuture.completedFuture(null);
+        } catch (StoreException e) {
+            deletions.logAbandoned(partition, e);
+            return CompletableFuture.failedFuture(
+                    new RemoteStorageException("DELETE_SEGMENT_FINISHED of " + partition + ": " + e.getMessage(), e));
+        }
     }
 
     /** Writes a report that may have waited for its turn since it passed the gate. */
@@ -345,6 +387,7 @@ public final class CataloguePlugin {
         metrics.led().onResignation(partitions);
         catalogue.onStopPartitions(keys(partitions));
         failover.onStopPartitions(keys(partitions));
+        markedDeletions.onDeletionEnded();
     }
 
     private void purge(IntSupplier batch) {
@@ -381,6 +424,7 @@ public final class CataloguePlugin {
             return;
         }
         gate.close();
+        close("deletions", markedDeletions::close);
         close("queues", () -> writes.close(deadline));
         close("watch", watch::close);
         close("journal", failover::close);

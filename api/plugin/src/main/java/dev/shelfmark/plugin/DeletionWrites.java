@@ -1,5 +1,6 @@
 package dev.shelfmark.plugin;
 
+import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
@@ -9,7 +10,7 @@ import dev.shelfmark.retry.LogThrottle;
 import dev.shelfmark.retry.Ticker;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.slf4j.Logger;
@@ -18,6 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the reports of a topic's deletion, and limits how long they block the broker's metadata thread. On that thread
  * Kafka reports all segments of a partition at once, waits for them without a limit, and creates no topic meanwhile.
+ * {@link MarkedDeletions} makes one write of them if the partition is large.
  *
  * <p>Only as many reports as fit into one commit are under way at a time, and the time limit of each begins when it is
  * sent. So a deletion of any size continues while the store makes progress, and ends soon after it stops. No report is
@@ -36,8 +38,10 @@ public final class DeletionWrites {
     private volatile long silentAtNanos;
     private volatile boolean silent;
     private final WriteWindow window;
+    private final MarkedDeletions marked;
 
-    DeletionWrites(ClusterWatch watch, int maxSegmentsPerCommit, Ticker ticker) {
+    DeletionWrites(ClusterWatch watch, int maxSegmentsPerCommit, MarkedDeletions marked, Ticker ticker) {
+        this.marked = marked;
         this.watch = watch;
         this.window = new WriteWindow(maxSegmentsPerCommit);
         this.ticker = ticker;
@@ -46,21 +50,29 @@ public final class DeletionWrites {
     /**
      * Submits a report of the metadata thread, with less than the usual time.
      *
-     * @param submit starts the write, given how long it may take
+     * @param submit starts a write, given how long it may take
      */
     public CompletableFuture<Void> submit(
-            WriteRequest request, Duration usual, Function<Duration, CompletableFuture<Void>> submit) {
+            WriteRequest request, Duration usual, BiFunction<WriteRequest, Duration, CompletableFuture<Void>> submit) {
+        return marked.submit(request, write -> send(write, usual, submit));
+    }
+
+    private CompletableFuture<Void> send(
+            WriteRequest request, Duration usual, BiFunction<WriteRequest, Duration, CompletableFuture<Void>> submit) {
         if (silent && watch.snapshot().seenAtNanos() - silentAtNanos <= 0) {
             return reject(request, "not tried, as the store did not answer a moment ago");
         }
         Duration limit = usual.compareTo(BrokerThread.METADATA_WAIT) < 0 ? usual : BrokerThread.METADATA_WAIT;
-        return window.submit(() -> submit.apply(limit)).whenComplete((done, failure) -> {
+        return window.submit(() -> submit.apply(request, limit)).whenComplete((done, failure) -> {
             if (failure != null) {
                 if (!KafkaExceptions.isRefusal(failure)) {
                     silentAtNanos = ticker.nanoTime();
                     silent = true;
                 }
-                logAbandoned(request.partition(), failure);
+                // After a refused mark the deletion goes on, report by report.
+                if (!(KafkaExceptions.isRefusal(failure) && request.event() instanceof MetadataEvent.MarkSegments)) {
+                    logAbandoned(request.partition(), failure);
+                }
             }
         });
     }

@@ -43,4 +43,9 @@ public enum SegmentState {
     public boolean live() {
         return this != DELETE_SEGMENT_FINISHED;
     }
+
+    /** Whether the deletion of such a segment has begun or finished, so that its objects may be gone. */
+    public boolean inDeletion() {
+        return this == DELETE_SEGMENT_STARTED || this == DELETE_SEGMENT_FINISHED;
+    }
 }

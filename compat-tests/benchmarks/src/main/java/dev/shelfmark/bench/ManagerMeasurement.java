@@ -1,6 +1,8 @@
 package dev.shelfmark.bench;
 
 import dev.shelfmark.compat.harness.Concurrently;
+import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Deadline;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
@@ -27,6 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntToLongFunction;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.common.utils.internals.ChildFirstClassLoader;
 import org.apache.kafka.server.log.remote.metadata.storage.ClassLoaderAwareRemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager;
@@ -297,8 +300,27 @@ final class ManagerMeasurement {
         long begin = System.nanoTime();
         runAs(METADATA_THREAD, () -> deletePartition(manager, topic, partition));
         add("deletion of a partition of " + segments + " segments, ms", millisSince(begin));
-        if (manager.listRemoteLogSegments(partition).hasNext()) {
-            throw new AssertionError(partition + " still has segments after its deletion");
+        awaitEmpty(manager, partition);
+    }
+
+    /** The rows of a large partition follow in the background, and until then it is not listed. */
+    private static void awaitEmpty(RemoteLogMetadataManager manager, TopicIdPartition partition)
+            throws RemoteStorageException {
+        Deadline deadline = Deadline.in(LIMIT);
+        while (true) {
+            try {
+                if (!manager.listRemoteLogSegments(partition).hasNext()) {
+                    return;
+                }
+                if (deadline.passed()) {
+                    throw new AssertionError(partition + " still has segments after its deletion");
+                }
+            } catch (ReplicaNotAvailableException e) {
+                if (deadline.passed()) {
+                    throw e;
+                }
+            }
+            Backoff.sleep(Duration.ofMillis(100));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.shelfmark.simulation;
 
+import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.retry.Deadline;
 import java.time.Duration;
 import java.util.Collections;
@@ -319,7 +320,7 @@ final class History {
         });
     }
 
-    /** As the pages say, the operator turns tiering on again only when all brokers are well and no row is left. */
+    /** As the pages say, the operator turns tiering on again only when all brokers are well, and no row is left that no deletion mark covers. */
     private void turnTieringOnSoon(Partition partition) {
         after(loop.seconds(1, 15), () -> {
             database.causePendingFault();
@@ -333,7 +334,7 @@ final class History {
                 turnTieringOnSoon(partition);
                 return;
             }
-            if (operator.head(partition).liveSegments() > 0) {
+            if (operator.head(partition).liveSegments() > 0 && !DeletionMark.isOn(operator.head(partition))) {
                 operator.repair(partition);
             }
             cluster.turnTieringOn(partition);

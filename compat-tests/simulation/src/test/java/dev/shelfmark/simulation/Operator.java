@@ -3,6 +3,7 @@ package dev.shelfmark.simulation;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionCommit;
+import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -60,7 +61,7 @@ final class Operator {
         return rows;
     }
 
-    /** Makes the rows those of the objects that the log needs, in a new generation. A partition without a leader is left. */
+    /** Makes the rows those of the objects that the log needs, in a new generation and without a deletion mark. A partition without a leader is left. */
     void repair(Partition partition) {
         Leadership leadership = cluster.leadershipOf(partition);
         if (leadership == null) {
@@ -88,7 +89,8 @@ final class Operator {
             }
         }
         long live = rows.values().stream().filter(SegmentRecord::finished).count();
-        PartitionHead repaired = new PartitionHead(version, partition.id.topic(), live, span, head.deletion(), highest);
+        PartitionHead repaired =
+                new PartitionHead(version, partition.id.topic(), live, span, PartitionDeletion.NONE, highest);
         PartitionCommit commit = new PartitionCommit(head.lastCommit(), repaired, List.copyOf(rows.values()), List.of())
                 .stamped(loop.jitter());
         database.primary().write(loop.nanoTime(), store -> store.commit(partition.key(), commit));

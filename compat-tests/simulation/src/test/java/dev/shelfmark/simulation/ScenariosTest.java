@@ -2,7 +2,9 @@ package dev.shelfmark.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
@@ -456,6 +459,51 @@ class ScenariosTest {
         run(20);
 
         assertThat(operator.rows(deleted)).isEmpty();
+    }
+
+    @Test
+    @DisplayName("A broker dies after its deletion mark, and another leader tiers again without a repair")
+    void aBrokerDiesAfterItsDeletionMark() {
+        Partition partition = ledBy(1);
+        List<UUID> marked = turnTieringOffAndDieAfterTheMark(partition);
+
+        cluster.moveLeader(partition);
+        run(1);
+        assertThat(operator.rows(partition))
+                .as("Kafka has reported no deletion as finished")
+                .hasSameSizeAs(marked);
+        cluster.turnTieringOn(partition);
+
+        assertTiering(partition);
+        assertThat(operator.rows(partition)).noneMatch(row -> marked.contains(row.segmentId()) && row.finished());
+    }
+
+    @Test
+    @DisplayName("A deletion mark is lost with its broker, which replays it and finishes no row")
+    void aDeletionMarkIsLost() {
+        Partition partition = ledBy(1);
+        Server before = database.snapshot(Duration.ZERO);
+        List<UUID> marked = turnTieringOffAndDieAfterTheMark(partition);
+        database.restore(before);
+
+        startAgain(1);
+        run(20);
+
+        assertThat(operator.head(partition).highestOffsets()).isEmpty();
+        assertThat(operator.rows(partition))
+                .hasSameSizeAs(marked)
+                .allMatch(row -> row.state() == SegmentState.DELETE_SEGMENT_STARTED);
+    }
+
+    /** Returns the marked segments. Their objects are gone, and Kafka has not reported that. */
+    private List<UUID> turnTieringOffAndDieAfterTheMark(Partition partition) {
+        cluster.turnTieringOff(partition);
+        cluster.process(1).runWriters();
+        assertThat(DeletionMark.isOn(operator.head(partition))).isTrue();
+
+        cluster.kill(cluster.process(1));
+        partition.bucket.clear();
+        return operator.rows(partition).stream().map(SegmentRecord::segmentId).toList();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.shelfmark.compat;
 
+import dev.shelfmark.compat.plugin.DeletionContract;
 import dev.shelfmark.compat.plugin.FailoverContract;
 import dev.shelfmark.compat.plugin.FreshnessContract;
 import dev.shelfmark.compat.plugin.GateContract;
@@ -14,6 +15,7 @@ public abstract class PluginSuite {
 
     private static final List<Class<?>> CONTRACTS = List.of(
             ReportsContract.class,
+            DeletionContract.class,
             GateContract.class,
             FailoverContract.class,
             OutageContract.class,

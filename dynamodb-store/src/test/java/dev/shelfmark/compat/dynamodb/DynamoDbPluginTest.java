@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.compat.PluginSuite;
 import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.compat.plugin.DegradedStoreContract;
+import dev.shelfmark.compat.plugin.DeletionContract;
 import dev.shelfmark.compat.plugin.FailoverContract;
 import dev.shelfmark.compat.plugin.FreshnessContract;
 import dev.shelfmark.compat.plugin.GateContract;
@@ -28,13 +29,23 @@ final class DynamoDbPluginTest extends PluginSuite {
     @Nested
     final class Reports extends ReportsContract {
 
-        /** Each half of this deletion takes longer than the 5 seconds for which the store may be silent. */
+        /** Without a mark, each half of this deletion takes longer than the 5 seconds for which the store may be silent. */
         @Test
         @Tag("long")
         void topicDeletionWithinTheThroughputOfOneKey() throws Exception {
             assertPartitionIsDeleted(
+                    ((CorruptibleHarness) harness()).openDegradable().store(), 1_500);
+        }
+    }
+
+    @Nested
+    final class Deletions extends DeletionContract {
+        @Test
+        @Tag("long")
+        void rowsFollowWithinTheThroughputOfOneKey() throws Exception {
+            assertDeletedWithOneCommit(
                     ((CorruptibleHarness) harness()).openDegradable().store(),
-                    Integer.getInteger("deletion.segments", 1_500));
+                    Integer.getInteger("deletion.segments", 1_000));
         }
     }
 

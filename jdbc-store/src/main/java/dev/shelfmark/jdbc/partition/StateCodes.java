@@ -25,6 +25,7 @@ public final class StateCodes {
             case DELETE_PARTITION_MARKED -> 0;
             case DELETE_PARTITION_STARTED -> 1;
             case DELETE_PARTITION_FINISHED -> 2;
+            case ALL_SEGMENTS_IN_DELETION -> 3;
         };
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.compat.PluginSuite;
 import dev.shelfmark.compat.harness.StoreHarness;
 import dev.shelfmark.compat.plugin.DegradedStoreContract;
+import dev.shelfmark.compat.plugin.DeletionContract;
 import dev.shelfmark.compat.plugin.FailoverContract;
 import dev.shelfmark.compat.plugin.FreshnessContract;
 import dev.shelfmark.compat.plugin.GateContract;
@@ -27,12 +28,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PostgresPluginTest extends PluginSuite {
 
     @Nested
-    final class Reports extends ReportsContract {
+    final class Reports extends ReportsContract {}
+
+    @Nested
+    final class Deletions extends DeletionContract {
 
         @Test
         @Tag("long")
         void topicDeletionOfAHundredThousandSegments() throws Exception {
-            assertPartitionIsDeleted(harness().open(StoreHarness.A_DAY, StoreListener.NONE), 100_000);
+            assertDeletedWithOneCommit(harness().open(StoreHarness.A_DAY, StoreListener.NONE), 100_000);
         }
     }
 

@@ -63,6 +63,22 @@ final class AuditViewsTest {
         AuditFixture.of(store, UUID.randomUUID(), 0, "orders").put(AuditFixture.finished(1, 0, 99));
     }
 
+    @Test
+    void segmentsUnderTheDeletionMarkAreInDeletion() {
+        TestDatabase other = TestServer.shared().database();
+        try (CatalogueStore there = other.store()) {
+            AuditFixture.of(there, UUID.randomUUID(), 0, "marked").put(AuditFixture.finished(1, 0, 99));
+        }
+        other.execute("update shelfmark.topic_partition set deletion = 3");
+        other.execute("update shelfmark.epoch_highest_offset set highest_offset = -2");
+
+        assertThat(other.query("select state from shelfmark_audit.segments")).containsExactly("DELETE_SEGMENT_STARTED");
+        assertThat(other.query(
+                        "select segments || ' ' || delete_started || ' ' || deletion from shelfmark_audit.partitions"))
+                .containsExactly("0 1 ALL_SEGMENTS_IN_DELETION");
+        assertThat(other.query("select kind from shelfmark_audit.anomalies")).isEmpty();
+    }
+
     /** For example from a producer that sends nanoseconds instead of milliseconds. */
     @Test
     void aTimestampOutOfPostgresRangeFailsNoQuery() {

@@ -14,6 +14,7 @@ import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import java.util.Collection;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Reads rows for a command: shows progress, fails when the command is stopped, and names and counts unreadable rows. */
 public final class CatalogueReader {
@@ -101,22 +103,24 @@ public final class CatalogueReader {
         Iterator<PartitionSummary> summaries = partitions.iterator();
         List<PartitionKey> keys = partitions.stream().map(PartitionSummary::key).toList();
         PartitionScan scan = new PartitionScan(listing, this::countRequest);
-        if (states.contains(SegmentState.DELETE_SEGMENT_FINISHED)) {
-            scan.readSegments(
-                    keys,
-                    partition -> each.accept(
-                            summaries.next(),
-                            Iterables.concat(
-                                    segments(partition, Kept.LIVE, states),
-                                    segments(partition, Kept.DELETED, states))));
+        boolean withDeleted = states.contains(SegmentState.DELETE_SEGMENT_FINISHED);
+        Consumer<PartitionScan.Partition> pass = partition -> {
+            PartitionSummary summary = summaries.next();
+            Iterable<SegmentRecord> live = Iterables.transform(
+                    segments(partition, Kept.LIVE), segment -> DeletionMarks.applyTo(segment, summary));
+            Iterable<SegmentRecord> all =
+                    withDeleted ? Iterables.concat(live, segments(partition, Kept.DELETED)) : live;
+            each.accept(summary, Iterables.filter(all, segment -> states.contains(segment.state())));
+        };
+        if (withDeleted) {
+            scan.readSegments(keys, pass);
         } else {
-            scan.readLive(keys, partition -> each.accept(summaries.next(), segments(partition, Kept.LIVE, states)));
+            scan.readLive(keys, pass);
         }
     }
 
-    private Iterable<SegmentRecord> segments(PartitionScan.Partition partition, Kept kept, Set<SegmentState> states) {
-        return Iterables.filter(
-                skipUnreadable(partition.segments(kept), partition.key()), segment -> states.contains(segment.state()));
+    private Iterable<SegmentRecord> segments(PartitionScan.Partition partition, Kept kept) {
+        return skipUnreadable(partition.segments(kept), partition.key());
     }
 
     Pages<RecordedChange> history(PartitionKey key) {

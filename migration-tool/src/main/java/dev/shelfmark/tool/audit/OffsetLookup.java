@@ -2,6 +2,7 @@ package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.catalogue.index.PartitionIndex;
+import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
@@ -29,6 +30,7 @@ final class OffsetLookup {
     static List<Candidate> ofOffset(CatalogueListing listing, PartitionKey key, long offset, @Nullable Integer epoch) {
         List<SegmentRecord> holding = new ArrayList<>();
         PartitionHead head = listing.read(key, new Selection.Holding(offset), holding::add);
+        holding.replaceAll(segment -> DeletionMark.applyTo(segment, head));
         IndexEditor editor = new IndexEditor();
         holding.forEach(editor::put);
         PartitionIndex index = editor.index(head);

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.audit;
 
+import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -30,7 +31,7 @@ record PartitionFacts(
     static PartitionFacts read(CatalogueListing listing, PartitionKey key, @Nullable PartitionLog log) {
         PartitionHead head = listing.head(key);
         List<SegmentRecord> rows = new ArrayList<>();
-        listing.segments(key, Kept.LIVE).forEach(rows::add);
+        listing.segments(key, Kept.LIVE).forEach(row -> rows.add(DeletionMark.applyTo(row, head)));
         List<SegmentRecord> live = List.copyOf(rows);
         listing.segments(key, Kept.DELETED).forEach(rows::add);
         // A commit between the reads changes the count too.

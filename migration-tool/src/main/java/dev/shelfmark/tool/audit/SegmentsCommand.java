@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.audit;
 
+import com.google.common.collect.Iterables;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
@@ -12,6 +13,7 @@ import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.audit.OffsetLookup.Candidate;
 import dev.shelfmark.tool.storage.bucket.SegmentLayout;
 import dev.shelfmark.tool.storage.bucket.SegmentName;
+import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
 import dev.shelfmark.tool.support.console.OutputOption;
@@ -171,7 +173,12 @@ public final class SegmentsCommand extends InspectCommand {
         long from = offset == null ? 0 : offset;
         return timestamp == null
                 ? OffsetLookup.ofOffset(listing, partition.key(), from, epoch)
-                : OffsetLookup.ofTimestamp(listing.segments(partition.key(), Kept.LIVE), timestamp, from);
+                : OffsetLookup.ofTimestamp(
+                        Iterables.transform(
+                                listing.segments(partition.key(), Kept.LIVE),
+                                segment -> DeletionMarks.applyTo(segment, partition)),
+                        timestamp,
+                        from);
     }
 
     private record Row(

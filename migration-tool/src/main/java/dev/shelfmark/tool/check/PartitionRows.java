@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -68,7 +69,9 @@ public record PartitionRows(
         // Twice, so that a commit that is being applied does not pass for damage.
         for (int attempt = 0; attempt < 2; attempt++) {
             try {
-                return new PartitionRows(partition.head(), null, rows, unreadable);
+                PartitionHead head = partition.head();
+                rows.replaceAll((id, row) -> DeletionMark.applyTo(row, head));
+                return new PartitionRows(head, null, rows, unreadable);
             } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
                 headError = String.valueOf(e.getMessage());
                 // A store may read the segments of the last commit with the head, and fail at those.

@@ -12,6 +12,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.storage.bucket.ObjectName;
 import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -184,9 +185,11 @@ public final class Topics {
 
     /** A recent change in any partition means that the deletion is in progress, or that a copy of the cluster has the topic. */
     private void markRecentIfChanged(PartitionScan.Partition partition, Instant lately) {
+        PartitionSummary summary = Objects.requireNonNull(partitions.get(partition.key()));
         for (Kept kept : Kept.values()) {
             for (SegmentRecord row : partition.segments(kept).onUnreadable(reportedLater -> {})) {
-                if (!Actor.isRepair(row.brokerId()) && row.eventTimestampMs() >= lately.toEpochMilli()) {
+                long changedMs = DeletionMarks.applyTo(row, summary).eventTimestampMs();
+                if (!Actor.isRepair(row.brokerId()) && changedMs >= lately.toEpochMilli()) {
                     put(partition.key().topicId(), name(partition.key()), TopicExistence.RECENTLY_DELETED);
                     return;
                 }

@@ -74,7 +74,7 @@ final class MissingEvents {
         Map<Uuid, RemoteLogSegmentMetadata> theirs = kafka.segments();
         records.stream()
                 .sorted(AS_FINISHED)
-                .forEach(ours -> addEventsFor(ours, theirs.remove(KafkaMapping.uuid(ours.segmentId()))));
+                .forEach(ours -> addEventsFor(head, ours, theirs.remove(KafkaMapping.uuid(ours.segmentId()))));
         // The rest was deleted and purged since an earlier pass wrote it.
         theirs.values().forEach(this::delete);
         head.highestOffsets().forEach(this::raiseHighestOffset);
@@ -86,7 +86,7 @@ final class MissingEvents {
     }
 
     /** Takes a segment from its state in the topic to that in the catalogue. */
-    private void addEventsFor(SegmentRecord ours, @Nullable RemoteLogSegmentMetadata inTopic) {
+    private void addEventsFor(PartitionHead head, SegmentRecord ours, @Nullable RemoteLogSegmentMetadata inTopic) {
         if (ours.state() == SegmentState.DELETE_SEGMENT_FINISHED) {
             if (inTopic != null) {
                 delete(inTopic);
@@ -111,10 +111,16 @@ final class MissingEvents {
         }
         boolean finishedMeanwhile =
                 now.state() == RemoteLogSegmentState.COPY_SEGMENT_STARTED && ours.finishedVersion() > 0;
-        if (finishedMeanwhile && ours.state() == SegmentState.DELETE_SEGMENT_STARTED) {
+        if (finishedMeanwhile && ours.state() == SegmentState.DELETE_SEGMENT_STARTED && isCountedBy(head, ours)) {
             add(update(wanted, RemoteLogSegmentState.COPY_SEGMENT_FINISHED));
         }
         add(ours.state() == SegmentState.COPY_SEGMENT_STARTED ? wanted : update(wanted, wanted.state()));
+    }
+
+    /** A deletion mark withdraws the highest offsets while its segments are live. The topic must not raise them again. */
+    private static boolean isCountedBy(PartitionHead head, SegmentRecord segment) {
+        return segment.epochRanges().stream()
+                .allMatch(range -> head.highestOffsets().getOrDefault(range.epoch(), -1L) >= range.end());
     }
 
     private void delete(RemoteLogSegmentMetadata segment) {

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionHead;
@@ -8,6 +9,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
@@ -123,6 +125,10 @@ final class Rollback implements Switchover.Work {
         Map<Uuid, TopicInfo> topics = run.kafka.topics();
         Map<Integer, List<TopicIdPartition>> partitions = new HashMap<>();
         for (PartitionSummary summary : run.store.listing().partitions(run.clusterId)) {
+            if (DeletionMarks.isOn(summary)) {
+                // The topic has no such mark, and no broker writes to the catalogue while a rollback drains.
+                DeletionMarks.lift(run.store, summary.key(), run::checkCancelled);
+            }
             // Kafka's cache tells partitions apart by the topic's name too, which the catalogue may not know.
             Uuid id = KafkaMapping.uuid(summary.key().topicId());
             String name = topics.containsKey(id) ? topics.get(id).name() : summary.topicName();
@@ -153,6 +159,11 @@ final class Rollback implements Switchover.Work {
         Map<UUID, SegmentRecord> rows = new LinkedHashMap<>();
         PartitionHead head = run.store.read(
                 run.key(partition), new Selection.ChangedSince(0), row -> rows.put(row.segmentId(), row));
+        if (DeletionMark.isOn(head)) {
+            // The next pass lifts it.
+            complete = false;
+            return List.of();
+        }
         if (cache == null && head.liveSegments() == 0 && !exists) {
             return List.of();
         }

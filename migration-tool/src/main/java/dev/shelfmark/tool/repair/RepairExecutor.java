@@ -5,6 +5,7 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 
 import com.google.common.collect.Lists;
+import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
@@ -22,6 +23,7 @@ import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -163,6 +165,14 @@ final class RepairExecutor {
                 batch.stream().map(finding -> put(finding).after().segmentId()).collect(Collectors.toSet());
         Map<UUID, SegmentRecord> rows = new HashMap<>();
         PartitionHead head = store.read(place.key(), new Selection.ById(ids), row -> rows.put(row.segmentId(), row));
+        if (DeletionMark.isOn(head)
+                && batch.stream().anyMatch(finding -> put(finding).after().finished())) {
+            // A marked partition takes no upload.
+            DeletionMarks.lift(store, place.key(), beforeCommit);
+            commitRows(place, batch, failed);
+            return;
+        }
+        rows.replaceAll((id, row) -> DeletionMark.applyTo(row, head));
         // Kafka's rules let no deleted segment come back, so they see a retired one as new.
         PartitionUpdate update = new PartitionUpdate(head, id -> live(rows.get(id)) ? rows.get(id) : null);
         for (Finding finding : batch) {

@@ -2,10 +2,18 @@ package dev.shelfmark.tool.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.tool.AuditFixture;
+import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,6 +45,26 @@ class RollbackTest {
                     .isTrue();
             assertThat(proof.result("")).startsWith("6 partitions match");
         }
+    }
+
+    @Test
+    void markedSegmentsReachTheTopicInDeletion(@TempDir Path directory) {
+        MemoryBrokers topic = new MemoryBrokers(ImportFixture.CLUSTER, 3);
+        topic.createMetadataTopic(3, (short) 1);
+        ImportFixture catalogue = new ImportFixture(topic, directory);
+        PartitionKey key = new PartitionKey(ImportFixture.CLUSTER, UUID.randomUUID(), 0);
+        AuditFixture orders = new AuditFixture(catalogue.store, key, "orders");
+        orders.put(AuditFixture.finished(1, 0, 99), AuditFixture.finished(1, 100, 199))
+                .markForDeletion(Shell.NOW);
+
+        assertThat(pass(catalogue, topic, catalogue.verification(topic))).isFalse();
+        Verification proof = catalogue.verification(topic);
+        assertThat(pass(catalogue, topic, proof)).isTrue();
+
+        assertThat(proof.result("")).startsWith("1 partitions match");
+        assertThat(catalogue.store.listing().segments(key, CatalogueListing.Kept.LIVE))
+                .extracting(SegmentRecord::state)
+                .containsExactly(SegmentState.DELETE_SEGMENT_STARTED, SegmentState.DELETE_SEGMENT_STARTED);
     }
 
     private static boolean pass(ImportFixture catalogue, MemoryBrokers topic, Verification verification) {

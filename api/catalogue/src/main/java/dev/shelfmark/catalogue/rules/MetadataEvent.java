@@ -5,6 +5,8 @@ import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StateChangeReason;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -68,9 +70,22 @@ public sealed interface MetadataEvent {
     }
 
     /**
+     * The deletion of all segments begins, with their topic or its tiering. It sets the {@link DeletionMark}, and is refused if
+     * the partition has a live segment that it does not name.
+     *
+     * @param segmentIds the segments that Kafka has reported as DELETE_SEGMENT_STARTED, each once. Fastest in the order of the list
+     * @param eventTimestampMs the broker's clock, in milliseconds since 1970
+     */
+    record MarkSegments(List<UUID> segmentIds, long eventTimestampMs) implements MetadataEvent {
+        public MarkSegments {
+            segmentIds = List.copyOf(new LinkedHashSet<>(segmentIds));
+        }
+    }
+
+    /**
      * The deletion of a partition reaches another state.
      *
-     * @param state the target state, any but NONE
+     * @param state the target state, one of Kafka's
      * @param brokerId the broker that reports it
      * @param eventTimestampMs that broker's clock, in milliseconds since 1970
      */
@@ -78,6 +93,9 @@ public sealed interface MetadataEvent {
         public DeletePartition {
             if (state == PartitionDeletion.NONE) {
                 throw new IllegalArgumentException("a partition's deletion cannot be undone");
+            }
+            if (state == PartitionDeletion.ALL_SEGMENTS_IN_DELETION) {
+                throw new IllegalArgumentException("the deletion mark names its segments: use MarkSegments");
             }
         }
     }

@@ -2,6 +2,7 @@ package dev.shelfmark.catalogue.rules;
 
 import dev.shelfmark.catalogue.rules.MetadataEvent.AddSegment;
 import dev.shelfmark.catalogue.rules.MetadataEvent.DeletePartition;
+import dev.shelfmark.catalogue.rules.MetadataEvent.MarkSegments;
 import dev.shelfmark.catalogue.rules.MetadataEvent.UpdateSegment;
 import dev.shelfmark.catalogue.rules.SegmentLifecycle.Decision;
 import dev.shelfmark.store.Generations;
@@ -67,7 +68,12 @@ public final class PartitionUpdate {
     public WriteOutcome apply(String topic, MetadataEvent event) {
         long before = version;
         WriteOutcome outcome;
-        if (event instanceof AddSegment add) {
+        if (deletion == PartitionDeletion.ALL_SEGMENTS_IN_DELETION && isUpload(event)) {
+            outcome = new WriteOutcome.Refused(
+                    false, "all segments are being deleted: the partition takes no upload until that is recorded");
+        } else if (event instanceof MarkSegments mark) {
+            outcome = mark(mark);
+        } else if (event instanceof AddSegment add) {
             outcome = add(add);
         } else if (event instanceof UpdateSegment update) {
             outcome = put(SegmentLifecycle.decide(current(update.segmentId()), update, version + 1), update.reason());
@@ -82,6 +88,34 @@ public final class PartitionUpdate {
         }
         outcomes.add(outcome);
         return outcome;
+    }
+
+    private static boolean isUpload(MetadataEvent event) {
+        return event instanceof AddSegment
+                || (event instanceof UpdateSegment update && !update.state().inDeletion());
+    }
+
+    private WriteOutcome mark(MarkSegments event) {
+        List<SegmentRecord> named = event.segmentIds().stream()
+                .map(this::current)
+                .filter(Objects::nonNull)
+                .filter(segment -> segment.state().live())
+                .toList();
+        if (deletion != PartitionDeletion.NONE || named.isEmpty() || named.size() != liveSegments) {
+            return new WriteOutcome.Refused(
+                    false, "the partition has changed since Kafka listed its segments, so one mark cannot cover them");
+        }
+        named.forEach(segment -> partitionDeletions.add(
+                segment.toBuilder().state(SegmentState.DELETE_SEGMENT_STARTED).build()));
+        deletion = PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
+        endTiering(event.eventTimestampMs());
+        return new WriteOutcome.Done(true);
+    }
+
+    /** Only {@link DeletionMark#lift} knows that no record needs the mark any more. */
+    void removeDeletionMark() {
+        deletion = PartitionDeletion.NONE;
+        version++;
     }
 
     private void noteDone(UpdateSegment update) {
@@ -125,6 +159,9 @@ public final class PartitionUpdate {
         SegmentRecord before = current(next.segmentId());
         liveSegments += (next.state().live() ? 1 : 0)
                 - (before != null && before.state().live() ? 1 : 0);
+        if (liveSegments == 0 && deletion == PartitionDeletion.ALL_SEGMENTS_IN_DELETION) {
+            deletion = PartitionDeletion.NONE;
+        }
         maxOffsetSpan = Math.max(maxOffsetSpan, next.endOffset() - next.startOffset());
         version++;
         changed.put(next.segmentId(), next);
@@ -150,10 +187,14 @@ public final class PartitionUpdate {
                 && !changes.isEmpty()
                 && changes.get(changes.size() - 1) instanceof StateChange.OfSegment last
                 && last.reason() == StateChangeReason.TOPIC_DELETION) {
-            // Rounded up, so that the generation is later than an upload in the same second.
-            Instant now = Instant.ofEpochMilli(last.eventTimestampMs()).plusSeconds(1);
-            withdrawOffsets(Generations.begin(version, now));
+            endTiering(last.eventTimestampMs());
         }
+    }
+
+    private void endTiering(long timestampMs) {
+        // Rounded up, so that the generation is later than an upload in the same second.
+        withdrawOffsets(
+                Generations.begin(version, Instant.ofEpochMilli(timestampMs).plusSeconds(1)));
     }
 
     /** Withdraws the highest offsets, and makes the version jump to the first of a later generation. */

@@ -83,7 +83,7 @@ public final class SegmentLifecycle {
                     case NONE -> to == PartitionDeletion.DELETE_PARTITION_MARKED;
                     case DELETE_PARTITION_MARKED -> to == PartitionDeletion.DELETE_PARTITION_STARTED;
                     case DELETE_PARTITION_STARTED -> to == PartitionDeletion.DELETE_PARTITION_FINISHED;
-                    case DELETE_PARTITION_FINISHED -> false;
+                    case DELETE_PARTITION_FINISHED, ALL_SEGMENTS_IN_DELETION -> false;
                 };
     }
 

@@ -163,7 +163,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     public CompletableFuture<Void> write(WriteRequest report) {
         Duration wait = config.duration(RlmmConfig.MIGRATION_WRITE_WAIT_MS);
         return BrokerThread.current() == BrokerThread.METADATA
-                ? catalogue.deletions().submit(report, wait, limit -> writes.submit(report, limit))
+                ? catalogue.deletions().submit(report, wait, writes::submit)
                 : writes.submit(report, wait);
     }
 

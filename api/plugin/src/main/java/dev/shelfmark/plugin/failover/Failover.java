@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.BooleanSupplier;
@@ -80,7 +81,13 @@ public final class Failover {
         StateDirectory directory = environment.stateDirectory(stateDirectory);
         this.journal = new Journal(directory, clusterId, brokerId, journalThread, environment.clock());
         this.writer = new JournalWriter(journal, reads, key -> catalogue().knownSegments(key), environment.clock());
-        this.replay = new JournalReplay(reads.store(), reads.trust(), journal, assignments, environment);
+        this.replay = new JournalReplay(
+                reads,
+                journal,
+                assignments,
+                brokerId,
+                () -> permission() == ReplayScheduler.Permission.COMMIT,
+                environment);
         this.scheduler = new ReplayScheduler(
                 clusterId,
                 journal,
@@ -91,7 +98,7 @@ public final class Failover {
                 this::permission,
                 replayThread,
                 ticker);
-        this.catalogue = catalogue.apply(new WatermarkGuard(journal, writer, locks, scheduler::onBehind));
+        this.catalogue = catalogue.apply(new WatermarkGuard(journal, writer, locks, scheduler));
         this.nextUpkeep = Deadline.in(Duration.ZERO, ticker);
     }
 
@@ -201,6 +208,16 @@ public final class Failover {
             segment.ifPresent(found -> writer.beforeAnswering(key, found));
         }
         return segment;
+    }
+
+    /**
+     * Records in the journal that Kafka has deleted the objects of marked segments. Their rows follow in the background.
+     *
+     * @throws StoreException if it cannot be journalled
+     */
+    public void deferDeletions(PartitionKey key, List<UUID> segmentIds) {
+        writer.deferDeletions(key, segmentIds);
+        scheduler.examineSoon(List.of(key));
     }
 
     /** Records one of Kafka's announcements. Both maps have the topic's name for each partition. Never blocks. */

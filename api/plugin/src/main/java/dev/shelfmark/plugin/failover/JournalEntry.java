@@ -25,15 +25,17 @@ sealed interface JournalEntry {
     /**
      * One commit of a whole partition's deletion: its topic was deleted, or its tiering was turned off.
      *
-     * @param watermark the generation that the deletion of the last segment has begun; {@link Watermark#NONE} before that
+     * @param watermark the generation that the deletion mark, or the deletion of the last segment, has begun; else {@link Watermark#NONE}
      * @param generation the generation in which the segments were deleted
      * @param firstOffset the lowest start offset of these segments
      * @param states the state that each segment has reached, by its id
+     * @param isDeferred whether this is no commit, but reports after a deletion mark that are still to be written
      */
-    record Deletions(Watermark watermark, long generation, long firstOffset, Map<UUID, SegmentState> states)
+    record Deletions(
+            Watermark watermark, long generation, long firstOffset, Map<UUID, SegmentState> states, boolean isDeferred)
             implements JournalEntry {
 
-        /** Whether no segment was left after this commit. */
+        /** Whether every segment was in deletion after this commit. */
         boolean isLast() {
             return !watermark.equals(Watermark.NONE);
         }

@@ -28,7 +28,7 @@ import java.util.zip.CRC32C;
  * <pre>
  * checksum kind      topic-id partition time-ms  min-version offsets raised-at (words of its kind)
  * 5e1f03aa UPLOADS   2Yx1o4nJ 7         17983…   0           4:199   17983…  4:99 segment segment …
- * 0c77b2d1 DELETIONS 2Yx1o4nJ 7         17983…   0           -       0       generation first-offset id:state …
+ * 0c77b2d1 DELETIONS 2Yx1o4nJ 7         17983…   0           -       0       generation first-offset deferred id:state …
  * </pre>
  *
  * <p>A segment is its values, with commas between them. Each line stands by itself, so a damaged one costs no other.
@@ -61,7 +61,7 @@ record JournalLine(Kind kind, long timeMs, String text) {
             uploads.segments().forEach(segment -> words.add(encode(segment)));
         } else if (entry instanceof JournalEntry.Deletions deletions) {
             kind = Kind.DELETIONS;
-            words.addAll(List.of(deletions.generation(), deletions.firstOffset()));
+            words.addAll(List.of(deletions.generation(), deletions.firstOffset(), deletions.isDeferred()));
             deletions.states().forEach((id, state) -> words.add(TextualId.of(id) + ":" + state.code()));
         }
         Watermark mark = entry.watermark();
@@ -129,12 +129,16 @@ record JournalLine(Kind kind, long timeMs, String text) {
     JournalEntry.Deletions deletions() {
         List<String> words = wordsOfKind();
         Map<UUID, SegmentState> states = new LinkedHashMap<>();
-        for (String word : words.subList(2, words.size())) {
+        for (String word : words.subList(3, words.size())) {
             String[] idAndState = word.split(":", -1);
             states.put(TextualId.parse(idAndState[0]), SegmentState.ofCode(Integer.parseInt(idAndState[1])));
         }
         return new JournalEntry.Deletions(
-                watermark(), Long.parseLong(words.get(0)), Long.parseLong(words.get(1)), states);
+                watermark(),
+                Long.parseLong(words.get(0)),
+                Long.parseLong(words.get(1)),
+                states,
+                Boolean.parseBoolean(words.get(2)));
     }
 
     private static String encode(SegmentRecord segment) {

@@ -5,7 +5,9 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 
+import dev.shelfmark.catalogue.BoundedReads;
 import dev.shelfmark.catalogue.StoreTrust;
+import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.plugin.config.PluginEnvironment;
@@ -23,6 +25,8 @@ import dev.shelfmark.store.StoreException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,11 +34,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes those entries of the journal to the catalogue that it has lost. Every commit is conditional on the state that it was
+ * Writes those entries of the journal to the catalogue that it has lost, or has not got yet. Every commit is conditional on the state that it was
  * decided on, so a replay can be interrupted and repeated at any point. Each method throws a {@link StoreException} if the
  * store fails or another writer comes first. Not thread-safe, except for {@link #changesReplayed}.
  */
@@ -44,17 +50,23 @@ final class JournalReplay {
     private final StoreTrust trust;
     private final Journal journal;
     private final Assignments assignments;
+    private final int brokerId;
+    private final BooleanSupplier mayCommit;
     private final PluginEnvironment environment;
     private final AtomicLong changesReplayed = new AtomicLong();
 
+    /** @param mayCommit asked before each commit, because a large deletion takes minutes */
     JournalReplay(
-            CatalogueStore store,
-            StoreTrust trust,
+            BoundedReads reads,
             Journal journal,
             Assignments assignments,
+            int brokerId,
+            BooleanSupplier mayCommit,
             PluginEnvironment environment) {
-        this.store = store;
-        this.trust = trust;
+        this.store = reads.store();
+        this.trust = reads.trust();
+        this.brokerId = brokerId;
+        this.mayCommit = mayCommit;
         this.journal = journal;
         this.assignments = assignments;
         this.environment = environment;
@@ -77,7 +89,7 @@ final class JournalReplay {
             if (batch.highestOffsets().equals(head.storedOffsets())) {
                 break;
             }
-            head = commit(key, updateFor(key, batch, head));
+            head = commitAgain(key, updateFor(key, batch, head));
         }
         return head;
     }
@@ -145,6 +157,45 @@ final class JournalReplay {
         return update;
     }
 
+    /** Writes the deletions that Kafka has finished after this broker's deletion mark. Returns the head afterwards. */
+    PartitionHead writeDeferredDeletions(PartitionKey key, PartitionHead start) {
+        Set<UUID> ids = new HashSet<>();
+        deletionsSince(key, start)
+                .filter(JournalEntry.Deletions::isDeferred)
+                .forEach(entry -> ids.addAll(entry.states().keySet()));
+        if (ids.isEmpty() || start.liveSegments() == 0) {
+            return start;
+        }
+        Map<UUID, SegmentRecord> stored = readAll(key, start);
+        long now = environment.clock().millis();
+        List<List<MetadataEvent>> reports = stored.values().stream()
+                .filter(row -> ids.contains(row.segmentId()))
+                .map(row -> Stream.of(DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED)
+                        .filter(step -> step.compareTo(row.state()) > 0)
+                        .<MetadataEvent>map(step -> new MetadataEvent.UpdateSegment(
+                                row.segmentId(),
+                                step,
+                                row.customMetadata(),
+                                brokerId,
+                                now,
+                                StateChangeReason.TOPIC_DELETION))
+                        .toList())
+                .toList();
+        return commitInBatches(key, start, stored, reports, update -> commit(key, update));
+    }
+
+    /** Lifts a partition's deletion mark, if it has one. Returns the head afterwards. */
+    PartitionHead liftDeletionMark(PartitionKey key, PartitionHead start) {
+        return DeletionMark.isOn(start)
+                ? DeletionMark.lift(
+                        start,
+                        readAll(key, start),
+                        brokerId,
+                        store.maxSegmentsPerCommit(),
+                        update -> commit(key, update))
+                : start;
+    }
+
     /**
      * Deletes again what this broker has deleted with a whole partition. Returns the head afterwards.
      *
@@ -152,30 +203,54 @@ final class JournalReplay {
      * partition stays below the generation that the deletion had begun.
      */
     PartitionHead replayDeletions(PartitionKey key, PartitionHead start) {
-        List<JournalEntry.Deletions> entries = journal.deletions(key).stream()
-                .filter(entry -> entry.generation() >= Generations.of(start.version()))
-                .toList();
+        List<JournalEntry.Deletions> entries =
+                deletionsSince(key, start).filter(entry -> !entry.isDeferred()).toList();
         if (entries.isEmpty()) {
             return start;
         }
-        Map<UUID, SegmentRecord> stored = new HashMap<>();
-        PartitionHead head = read(key, new Selection.All(), stored);
-        if (!head.lastCommit().matches(start.lastCommit())) {
-            throw conflict(key);
-        }
-        List<List<MetadataEvent>> lost = lostDeletions(entries, stored.values());
-        for (int from = 0; from < lost.size(); from += store.maxSegmentsPerCommit()) {
-            PartitionUpdate update = new PartitionUpdate(head, stored::get);
-            String topic = topicName(key, head);
-            lost.subList(from, Math.min(lost.size(), from + store.maxSegmentsPerCommit()))
-                    .forEach(events -> events.forEach(event -> update.apply(topic, event)));
-            head = commit(key, update);
-        }
+        Map<UUID, SegmentRecord> stored = readAll(key, start);
+        PartitionHead head = commitInBatches(
+                key, start, stored, lostDeletions(entries, stored.values()), update -> commitAgain(key, update));
         JournalEntry.Deletions last = entries.get(entries.size() - 1);
-        if (last.isLast() && head.liveSegments() == 0) {
+        if (last.isLast()
+                && stored.values().stream().allMatch(row -> row.state().inDeletion())) {
             PartitionUpdate update = new PartitionUpdate(head, stored::get);
             update.withdrawOffsets(last.watermark().minVersion());
-            head = commit(key, update);
+            head = commitAgain(key, update);
+        }
+        return head;
+    }
+
+    /** Returns the deletions that no later generation has made void. */
+    private Stream<JournalEntry.Deletions> deletionsSince(PartitionKey key, PartitionHead head) {
+        return journal.deletions(key).stream().filter(entry -> entry.generation() >= Generations.of(head.version()));
+    }
+
+    /** Reads the live segments of a partition that must still have this head. */
+    private Map<UUID, SegmentRecord> readAll(PartitionKey key, PartitionHead expected) {
+        Map<UUID, SegmentRecord> stored = new LinkedHashMap<>();
+        if (!read(key, new Selection.All(), stored).lastCommit().matches(expected.lastCommit())) {
+            throw conflict(key);
+        }
+        return stored;
+    }
+
+    /** Commits the reports of each segment together, and keeps {@code stored} current. Returns the head afterwards. */
+    private PartitionHead commitInBatches(
+            PartitionKey key,
+            PartitionHead start,
+            Map<UUID, SegmentRecord> stored,
+            List<List<MetadataEvent>> reportsBySegment,
+            Function<PartitionUpdate, PartitionHead> commit) {
+        PartitionHead head = start;
+        for (int from = 0; from < reportsBySegment.size(); from += store.maxSegmentsPerCommit()) {
+            PartitionUpdate update = new PartitionUpdate(head, stored::get);
+            String topic = topicName(key, head);
+            reportsBySegment
+                    .subList(from, Math.min(reportsBySegment.size(), from + store.maxSegmentsPerCommit()))
+                    .forEach(events -> events.forEach(event -> update.apply(topic, event)));
+            head = commit.apply(update);
+            update.segments().forEach(row -> stored.put(row.segmentId(), row));
         }
         return head;
     }
@@ -222,6 +297,14 @@ final class JournalReplay {
         return assignments.isAssigned(key) ? assignments.topicNameOf(key) : head.topicName();
     }
 
+    /** Commits what the catalogue has lost. Returns the head after the commit. */
+    private PartitionHead commitAgain(PartitionKey key, PartitionUpdate update) {
+        PartitionHead head = commit(key, update);
+        update.commit()
+                .ifPresent(commit -> changesReplayed.addAndGet(commit.changes().size()));
+        return head;
+    }
+
     /** Returns the head after the commit. */
     private PartitionHead commit(PartitionKey key, PartitionUpdate update) {
         Optional<PartitionCommit> change = update.commit();
@@ -229,11 +312,13 @@ final class JournalReplay {
             return update.base();
         }
         PartitionCommit commit = change.get().stamped(environment.ticker().jitter());
+        if (!mayCommit.getAsBoolean()) {
+            throw new StoreException.Unavailable("this broker may no longer write to partition " + key, null);
+        }
         trust.require();
         if (store.commit(key, commit) instanceof CommitResult.VersionConflict) {
             throw conflict(key);
         }
-        changesReplayed.addAndGet(commit.changes().size());
         return commit.head().after(update.base());
     }
 

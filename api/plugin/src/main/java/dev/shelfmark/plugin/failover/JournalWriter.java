@@ -2,6 +2,7 @@ package dev.shelfmark.plugin.failover;
 
 import dev.shelfmark.catalogue.BoundedReads;
 import dev.shelfmark.catalogue.KnownSegments;
+import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionHead;
@@ -74,6 +75,15 @@ final class JournalWriter {
         if (!update.partitionDeletions().isEmpty()) {
             journal.append(key, deletions(update));
         }
+        journal.awaitSync(key);
+    }
+
+    /** Called before Kafka learns that the deletion of marked segments has finished. The catalogue does not have that yet. */
+    void deferDeletions(PartitionKey key, List<UUID> segmentIds) {
+        Map<UUID, SegmentState> states = new LinkedHashMap<>();
+        segmentIds.forEach(id -> states.put(id, SegmentState.DELETE_SEGMENT_FINISHED));
+        long generation = journal.watermark(key).generation();
+        journal.append(key, new JournalEntry.Deletions(Watermark.NONE, generation, 0, states, true));
         journal.awaitSync(key);
     }
 
@@ -155,6 +165,10 @@ final class JournalWriter {
         PartitionHead head = known.isPresent() && known.get().covers(range)
                 ? known.get().read(range, collect)
                 : reads.read(key, range, collect);
+        if (DeletionMark.isOn(head)) {
+            throw new StoreException.Unavailable(
+                    "the deletion of all segments of partition " + key + " has just begun", null);
+        }
         Watermark next = Watermark.of(head.version(), epoch, offset, clock.instant());
         List<SegmentRecord> rows = found.values().stream()
                 .filter(SegmentRecord::finished)
@@ -200,6 +214,6 @@ final class JournalWriter {
         Watermark begun = Generations.of(version) > generation
                 ? Watermark.atVersion(Generations.firstVersionOf(version))
                 : Watermark.NONE;
-        return new JournalEntry.Deletions(begun, generation, firstOffset, states);
+        return new JournalEntry.Deletions(begun, generation, firstOffset, states, false);
     }
 }

@@ -32,13 +32,14 @@ import org.slf4j.LoggerFactory;
  *   <li>Only the leader replays uploads. A follower would race with a leader that uploads the same offsets again, and
  *       retention would count both copies.
  *   <li>The broker that has deleted a whole partition replays the deletion, because no other journal has it.
+ *   <li>A deletion mark is lifted by the broker that has set it, and by a leader that needs the partition again.
  *   <li>A leader that stays behind quarantines the partition, until a repair or a leader change. So does a
  *       follower that has seen a lost generation, because no upload brings a generation back.
  * </ul>
  *
  * <p>Thread-safe.
  */
-final class ReplayScheduler {
+final class ReplayScheduler implements WatermarkGuard.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplayScheduler.class);
 
@@ -99,7 +100,8 @@ final class ReplayScheduler {
     }
 
     /** Takes note of a partition that a read has found behind. Returns whether a replay follows. */
-    boolean onBehind(PartitionKey key, Watermark watermark, PartitionHead head) {
+    @Override
+    public boolean onBehind(PartitionKey key, Watermark watermark, PartitionHead head) {
         if (!isResponsible(key, watermark, head) || quarantines.containsKey(key)) {
             return false;
         }
@@ -107,6 +109,13 @@ final class ReplayScheduler {
             schedule();
         }
         return assignments.isLed(key);
+    }
+
+    @Override
+    public void onDeletionMark(PartitionKey key) {
+        if (assignments.isLed(key)) {
+            examineSoon(List.of(key));
+        }
     }
 
     /** Whether this broker must replay or quarantine a partition that is behind. Other followers wait for the leader. */
@@ -191,8 +200,9 @@ final class ReplayScheduler {
         try {
             PartitionHead found = replay.readHead(key);
             if (!locks.isLockedAt(key, found)) {
-                recordOutcome(
-                        key, watermark, found, allowed == Permission.COMMIT ? replay(key, watermark, found) : found);
+                boolean mayCommit = allowed == Permission.COMMIT;
+                PartitionHead start = mayCommit ? completeMarkedDeletion(key, found) : found;
+                recordOutcome(key, watermark, start, mayCommit ? replay(key, watermark, start) : start);
             }
         } catch (StoreException.Corrupt | StoreException.Unsupported | StoreException.PartialCommit damaged) {
             quarantine(key, watermark.voidingVersion(), String.valueOf(damaged.getMessage()));
@@ -201,6 +211,14 @@ final class ReplayScheduler {
             return false;
         }
         return true;
+    }
+
+    private PartitionHead completeMarkedDeletion(PartitionKey key, PartitionHead found) {
+        PartitionHead head = replay.liftDeletionMark(key, replay.writeDeferredDeletions(key, found));
+        if (head.version() != found.version()) {
+            onReplayed.accept(key);
+        }
+        return head;
     }
 
     private PartitionHead replay(PartitionKey key, Watermark watermark, PartitionHead found) {

@@ -19,10 +19,13 @@ final class WatermarkGuard implements PartitionGuard {
     private final RepairLocks locks;
     private final Listener listener;
 
-    /** Learns of partitions that are behind. */
+    /** Learns of partitions that are refused. */
     interface Listener {
         /** Returns whether a replay follows, so that waiting helps. Never blocks. */
         boolean onBehind(PartitionKey key, Watermark watermark, PartitionHead head);
+
+        /** Learns of a partition with the deletion mark. Never blocks. */
+        void onDeletionMark(PartitionKey key);
     }
 
     WatermarkGuard(Journal journal, JournalWriter writer, RepairLocks locks, Listener listener) {
@@ -89,6 +92,11 @@ final class WatermarkGuard implements PartitionGuard {
     @Override
     public Optional<Long> firstOffsetNeededAfterPoll(PartitionKey key, PartitionHead head) {
         return writer.firstOffsetToJournal(key, head);
+    }
+
+    @Override
+    public void onDeletionMark(PartitionKey key) {
+        listener.onDeletionMark(key);
     }
 
     @Override

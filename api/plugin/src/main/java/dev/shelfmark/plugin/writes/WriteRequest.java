@@ -22,6 +22,9 @@ public record WriteRequest(
             return "COPY_SEGMENT_STARTED of segment "
                     + TextualId.of(add.segment().segmentId()) + " of " + partition;
         }
+        if (event instanceof MetadataEvent.MarkSegments mark) {
+            return "DELETE_SEGMENT_STARTED of " + mark.segmentIds().size() + " segments of " + partition;
+        }
         return event instanceof MetadataEvent.UpdateSegment update
                 ? update.state() + " of segment " + TextualId.of(update.segmentId()) + " of " + partition
                 : ((MetadataEvent.DeletePartition) event).state() + " of " + partition;

@@ -12,6 +12,8 @@ import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.bridge.SwitchableProvider.Server;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -45,6 +47,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
@@ -480,6 +483,30 @@ final class BridgeTest {
                 .last()
                 .extracting("change.reason")
                 .isEqualTo(StateChangeReason.TOPIC_DELETION);
+    }
+
+    @Test
+    void aLargeDeletionSetsTheMarkThroughTheBridgeToo() throws Exception {
+        start(ClusterState.READY);
+        CatalogueStore store = new InMemoryCatalogueStore(server.database, Retention.NONE, StoreListener.NONE);
+        done(CompletableFuture.allOf(IntStream.rangeClosed(0, store.maxSegmentsPerCommit())
+                .mapToObj(i -> broker.addRemoteLogSegmentMetadata(started(10L * i)))
+                .toArray(CompletableFuture<?>[]::new)));
+
+        onMetadataThread(() -> {
+            List<CompletableFuture<Void>> reports = new ArrayList<>();
+            broker.listRemoteLogSegments(partition)
+                    .forEachRemaining(segment -> reports.add(update(new RemoteLogSegmentMetadataUpdate(
+                            segment.remoteLogSegmentId(),
+                            1,
+                            Optional.empty(),
+                            RemoteLogSegmentState.DELETE_SEGMENT_STARTED,
+                            1))));
+            done(CompletableFuture.allOf(reports.toArray(CompletableFuture<?>[]::new)));
+        });
+
+        assertThat(store.listing().head(KafkaMapping.key(cluster, partition)).deletion())
+                .isEqualTo(PartitionDeletion.ALL_SEGMENTS_IN_DELETION);
     }
 
     private static void slowPoll() {

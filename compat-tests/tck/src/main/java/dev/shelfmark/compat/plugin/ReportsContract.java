@@ -234,13 +234,13 @@ public abstract class ReportsContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("A partition that needs several commits is deleted with its topic")
+    @DisplayName("Without a mark, a partition that needs several commits is deleted with its topic")
     void largeTopicDeletion() throws Exception {
         CatalogueStore store = harness().open(StoreHarness.A_DAY, StoreListener.NONE);
         assertPartitionIsDeleted(store, 2 * store.maxSegmentsPerCommit() + 1);
     }
 
-    /** Fills a partition, and deletes it as Kafka does when its topic is deleted, by a plugin on the given store. */
+    /** Fills a partition, and deletes it report by report, as after a refused mark, by a plugin on the given store. */
     protected final void assertPartitionIsDeleted(CatalogueStore store, int segments) throws Exception {
         CatalogueRemoteLogMetadataManager uploader = broker(2, Map.of("write.timeout.ms", "600000"));
         done(CompletableFuture.allOf(LongStream.range(0, segments)

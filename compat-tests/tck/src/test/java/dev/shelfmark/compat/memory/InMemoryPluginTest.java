@@ -1,6 +1,7 @@
 package dev.shelfmark.compat.memory;
 
 import dev.shelfmark.compat.PluginSuite;
+import dev.shelfmark.compat.plugin.DeletionContract;
 import dev.shelfmark.compat.plugin.FailoverContract;
 import dev.shelfmark.compat.plugin.FreshnessContract;
 import dev.shelfmark.compat.plugin.GateContract;
@@ -19,6 +20,9 @@ final class InMemoryPluginTest extends PluginSuite {
 
     @Nested
     final class Reports extends ReportsContract {}
+
+    @Nested
+    final class Deletions extends DeletionContract {}
 
     @Nested
     final class Gate extends GateContract {}

@@ -28,6 +28,7 @@ create or replace function deletion_state(code smallint) returns text
           when 0 then 'DELETE_PARTITION_MARKED'
           when 1 then 'DELETE_PARTITION_STARTED'
           when 2 then 'DELETE_PARTITION_FINISHED'
+          when 3 then 'ALL_SEGMENTS_IN_DELETION'
         end $$;
 comment on function deletion_state(smallint) is 'How far a partition''s deletion has come, in Kafka''s words; null for one that no build knows.';
 
@@ -68,6 +69,7 @@ $$;
 -- What is created from here on, to the end of this transaction, is created in the audit's schema.
 select set_config('search_path', format('%I, %I', current_schema() || '_audit', current_schema()), true);
 
+-- Under the deletion mark (deletion = 3) every live segment counts as DELETE_SEGMENT_STARTED, as DeletionMark has it.
 create or replace view segments as
 select p.cluster_id,
        p.topic_name as topic,
@@ -76,7 +78,7 @@ select p.cluster_id,
        textual_id(s.segment_id) as segment_id,
        s.start_offset,
        s.end_offset,
-       segment_state(s.state) as state,
+       segment_state(case when p.deletion = 3 and s.state in (0, 1) then 2::smallint else s.state end) as state,
        s.size_in_bytes,
        case when s.max_timestamp_ms >= 0 then time_of(s.max_timestamp_ms) end as max_timestamp,
        s.leader_epochs,
@@ -98,19 +100,20 @@ select p.cluster_id,
        textual_id(p.topic_id) as topic_id,
        p.partition,
        p.version,
-       count(*) filter (where s.state = 1) as segments,
-       coalesce(sum(s.size_in_bytes::bigint) filter (where s.state = 1), 0)::bigint as bytes,
-       min(s.start_offset) filter (where s.state = 1) as start_offset,
-       max(s.end_offset) filter (where s.state = 1) as end_offset,
-       count(*) filter (where s.state = 0) as copy_started,
-       count(*) filter (where s.state = 1) as copy_finished,
-       count(*) filter (where s.state = 2) as delete_started,
-       time_of(min(s.max_timestamp_ms) filter (where s.state = 1 and s.max_timestamp_ms >= 0)) as oldest,
-       time_of(max(s.max_timestamp_ms) filter (where s.state = 1 and s.max_timestamp_ms >= 0)) as newest,
+       count(*) filter (where m.state = 1) as segments,
+       coalesce(sum(s.size_in_bytes::bigint) filter (where m.state = 1), 0)::bigint as bytes,
+       min(s.start_offset) filter (where m.state = 1) as start_offset,
+       max(s.end_offset) filter (where m.state = 1) as end_offset,
+       count(*) filter (where m.state = 0) as copy_started,
+       count(*) filter (where m.state = 1) as copy_finished,
+       count(*) filter (where m.state = 2) as delete_started,
+       time_of(min(s.max_timestamp_ms) filter (where m.state = 1 and s.max_timestamp_ms >= 0)) as oldest,
+       time_of(max(s.max_timestamp_ms) filter (where m.state = 1 and s.max_timestamp_ms >= 0)) as newest,
        time_of(max(s.event_timestamp_ms)) as changed_at,
        deletion_state(p.deletion) as deletion
 from topic_partition p
 left join segment s on s.partition_id = p.partition_id and s.deleted_at is null
+cross join lateral (select case when p.deletion = 3 and s.state in (0, 1) then 2::smallint else s.state end as state) m
 group by p.partition_id;
 comment on view partitions is 'Each partition with the totals of its finished segments, and the number of live segments in each state.';
 
@@ -140,7 +143,7 @@ select p.cluster_id,
        e.start_offset,
        e.end_offset,
        textual_id(s.segment_id) as segment_id,
-       segment_state(s.state) as state,
+       segment_state(case when p.deletion = 3 and s.state in (0, 1) then 2::smallint else s.state end) as state,
        s.finished_version,
        h.highest_offset
 from segment s
@@ -299,7 +302,9 @@ select f.kind,
        time_of(f.since_ms) as since,
        f.detail
 from found f
-join topic_partition p on p.partition_id = f.partition_id;
+join topic_partition p on p.partition_id = f.partition_id
+-- The deletion mark withdraws the highest offsets before the rows follow.
+where p.deletion is distinct from 3 or f.kind <> 'HIGHEST_OFFSET_TOO_LOW';
 comment on view anomalies is 'What contradicts itself, as `shelfmark check` names it. Reads every live segment: for a look now and then, not for a dashboard.';
 
 -- The partition is looked up within each of the two: what a query asks of it gets no further than to where rows are put together, and all groups

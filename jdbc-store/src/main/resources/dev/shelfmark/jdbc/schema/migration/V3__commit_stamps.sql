@@ -9,3 +9,4 @@ comment on column topic_partition.stamp is 'A random number that the last commit
 comment on column broker_heartbeat.at is 'When it was written, by the database''s clock as the broker knows it.';
 comment on column broker_progress.refusal_at is 'When it last said so, by the database''s clock as the process knows it.';
 comment on column broker_progress.mark_number is 'Rises at least once a minute while the broker works. Nothing needs the other mark, round and doubt columns any more.';
+comment on column topic_partition.deletion is 'Deletion of the whole partition: null none, 0 marked, 1 started, 2 finished; 3 if every live segment counts as DELETE_SEGMENT_STARTED.';

@@ -1,6 +1,8 @@
 package dev.shelfmark.tool.check.data;
 
 import com.google.common.collect.Streams;
+import dev.shelfmark.catalogue.rules.DeletionMark;
+import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
@@ -12,6 +14,7 @@ import dev.shelfmark.tool.storage.reader.SegmentIndexes;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.Workers;
+import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -106,7 +109,8 @@ public final class DataCheck implements AutoCloseable {
         return Streams.stream(listing.segments(partition.key(), CatalogueListing.Kept.LIVE)
                         .onUnreadable(row -> {})
                         .beforeEachPage(context::requireRunning))
-                .filter(row -> row.finished() && depths.apply(row.segmentId()) != Depth.NOTHING);
+                .filter(row -> DeletionMarks.applyTo(row, partition).finished()
+                        && depths.apply(row.segmentId()) != Depth.NOTHING);
     }
 
     private Optional<SegmentFault> read(PartitionSummary partition, SegmentRecord row) {
@@ -154,8 +158,8 @@ public final class DataCheck implements AutoCloseable {
     /** Retention may have deleted the segment since it was listed. */
     private static boolean isStillFinished(CatalogueListing listing, PartitionKey key, SegmentRecord row) {
         List<SegmentRecord> current = new ArrayList<>();
-        listing.read(key, new Selection.ById(Set.of(row.segmentId())), current::add);
-        return current.stream().anyMatch(SegmentRecord::finished);
+        PartitionHead head = listing.read(key, new Selection.ById(Set.of(row.segmentId())), current::add);
+        return !DeletionMark.isOn(head) && current.stream().anyMatch(SegmentRecord::finished);
     }
 
     private String progressText() {

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.storage.reader;
 
+import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
@@ -53,8 +54,10 @@ public final class TopicRows {
     public static List<SegmentRecord> live(CatalogueListing listing, PartitionSummary partition) {
         Map<UUID, SegmentRecord> rows = new HashMap<>();
         PartitionHead head = listing.read(partition.key(), new Selection.All(), row -> rows.put(row.segmentId(), row));
-        List<SegmentRecord> live =
-                rows.values().stream().filter(row -> row.state().live()).toList();
+        List<SegmentRecord> live = rows.values().stream()
+                .filter(row -> row.state().live())
+                .map(row -> DeletionMark.applyTo(row, head))
+                .toList();
         if (live.size() != head.liveSegments()) {
             throw CommandException.refused("the catalogue has " + live.size() + " of the " + head.liveSegments()
                     + " segments of " + partition.topicName() + "-"

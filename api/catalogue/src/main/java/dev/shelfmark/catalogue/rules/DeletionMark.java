@@ -1,0 +1,90 @@
+package dev.shelfmark.catalogue.rules;
+
+import dev.shelfmark.store.Generations;
+import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.StateChangeReason;
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
+
+/**
+ * The rules of the deletion mark, with which one commit begins the deletion of all segments of a partition.
+ *
+ * <ul>
+ *   <li>The mark is set only if Kafka has reported every live segment as DELETE_SEGMENT_STARTED. The same commit withdraws
+ *       the highest offsets and begins a {@linkplain Generations generation}.
+ *   <li>A marked partition takes no upload, so the mark never covers another segment.
+ *   <li>Brokers answer nothing about a marked partition. Other readers pass each record through {@link #applyTo}.
+ *   <li>Anyone may {@link #lift} the mark, because that writes only what the mark says already.
+ * </ul>
+ */
+public final class DeletionMark {
+    private DeletionMark() {}
+
+    /** Whether a partition is marked. */
+    public static boolean isOn(PartitionHead head) {
+        return head.deletion() == PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
+    }
+
+    /** Returns a segment as it counts under its partition's head: in deletion since the mark, if there is one. */
+    public static SegmentRecord applyTo(SegmentRecord segment, PartitionHead head) {
+        return isOn(head) ? covered(segment, head.version()) : segment;
+    }
+
+    /** Returns a segment as it counts in a partition that was marked at this version. */
+    public static SegmentRecord covered(SegmentRecord segment, long markedVersion) {
+        // A record that was read after the head may be of an upload that came after the mark was lifted.
+        if (segment.state().inDeletion() || segment.version() > markedVersion) {
+            return segment;
+        }
+        return segment.toBuilder()
+                .state(SegmentState.DELETE_SEGMENT_STARTED)
+                .eventTimestampMs(
+                        Duration.ofSeconds(Generations.of(markedVersion)).toMillis())
+                .build();
+    }
+
+    /**
+     * Writes DELETE_SEGMENT_STARTED into the records that the mark covers, and removes the mark with the last of them. It can
+     * be interrupted and repeated at any point.
+     *
+     * @param segments all live segments of the partition, as of the marked head
+     * @param brokerId who writes, for the records and the history
+     * @param commit commits an update and returns the head after it; throws if the partition has changed
+     * @return the head without the mark
+     */
+    public static PartitionHead lift(
+            PartitionHead marked,
+            Map<UUID, SegmentRecord> segments,
+            int brokerId,
+            int maxSegmentsPerCommit,
+            Function<PartitionUpdate, PartitionHead> commit) {
+        PartitionUpdate update = new PartitionUpdate(marked, segments::get);
+        int inUpdate = 0;
+        for (SegmentRecord segment : segments.values()) {
+            if (segment.state().inDeletion()) {
+                continue;
+            }
+            if (inUpdate == maxSegmentsPerCommit) {
+                update = new PartitionUpdate(commit.apply(update), segments::get);
+                inUpdate = 0;
+            }
+            update.apply(
+                    marked.topicName(),
+                    new MetadataEvent.UpdateSegment(
+                            segment.segmentId(),
+                            SegmentState.DELETE_SEGMENT_STARTED,
+                            segment.customMetadata(),
+                            brokerId,
+                            applyTo(segment, marked).eventTimestampMs(),
+                            StateChangeReason.TOPIC_DELETION));
+            inUpdate++;
+        }
+        update.removeDeletionMark();
+        return commit.apply(update);
+    }
+}

@@ -1,0 +1,61 @@
+package dev.shelfmark.tool.support.cluster;
+
+import dev.shelfmark.catalogue.rules.DeletionMark;
+import dev.shelfmark.catalogue.rules.PartitionUpdate;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.CommitResult;
+import dev.shelfmark.store.PartitionCommit;
+import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.PartitionSummary;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** The {@link DeletionMark} for commands: in listings, and where they cannot wait for a broker to lift it. */
+public final class DeletionMarks {
+    private DeletionMarks() {}
+
+    /** Whether a partition was marked when it was listed. */
+    public static boolean isOn(PartitionSummary partition) {
+        return partition.deletion() == PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
+    }
+
+    /** Same as {@link DeletionMark#applyTo}, for a partition that a listing has returned. */
+    public static SegmentRecord applyTo(SegmentRecord segment, PartitionSummary partition) {
+        return isOn(partition) ? DeletionMark.covered(segment, partition.version()) : segment;
+    }
+
+    /**
+     * Lifts a partition's mark, if it has one. It can be interrupted and repeated at any point.
+     *
+     * @param beforeCommit throws to stop
+     * @throws StoreException.Unavailable also if a broker is writing to the partition
+     */
+    public static void lift(CatalogueStore store, PartitionKey key, Runnable beforeCommit) {
+        Map<UUID, SegmentRecord> rows = new HashMap<>();
+        PartitionHead head = store.read(key, new Selection.All(), row -> rows.put(row.segmentId(), row));
+        if (DeletionMark.isOn(head)) {
+            DeletionMark.lift(head, rows, Actor.REPAIR_OF_DELETION, store.maxSegmentsPerCommit(), update -> {
+                beforeCommit.run();
+                return commit(store, key, update);
+            });
+        }
+    }
+
+    private static PartitionHead commit(CatalogueStore store, PartitionKey key, PartitionUpdate update) {
+        PartitionCommit commit = update.commit().orElseThrow().stamped(ThreadLocalRandom.current());
+        if (store.commit(key, commit) instanceof CommitResult.VersionConflict) {
+            throw new StoreException.Unavailable(
+                    "a broker is recording the deletion of partition " + key
+                            + "; run the same command again in a few minutes",
+                    null);
+        }
+        return commit.head().after(update.base());
+    }
+}
