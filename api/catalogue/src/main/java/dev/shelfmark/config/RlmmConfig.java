@@ -200,7 +200,7 @@ public final class RlmmConfig {
                         "",
                         LOW,
                         "A directory of this broker alone, on a disk that outlives it. It holds the journal, from which the broker replays "
-                                + "what the database has lost: up to 32 MiB. Empty: the broker's first log directory.")
+                                + "what the database has lost: about 50 MiB at most. Empty: the broker's first log directory.")
                 .define(
                         MIGRATION_MODE,
                         STRING,

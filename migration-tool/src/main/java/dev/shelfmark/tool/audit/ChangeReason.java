@@ -24,7 +24,7 @@ final class ChangeReason {
             return "repair";
         }
         if (change.reason() == StateChangeReason.WRITTEN_AGAIN) {
-            return "written again after a failover";
+            return "replayed after a failover";
         }
         if (change.to() == SegmentState.COPY_SEGMENT_STARTED || change.to() == SegmentState.COPY_SEGMENT_FINISHED) {
             return null;
