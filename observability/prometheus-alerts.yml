@@ -83,25 +83,25 @@ groups:
           summary: "Broker {{ $labels.broker }} has not finished an upload of {{ $labels.topic }}-{{ $labels.partition }} for ten minutes"
           description: "'shelfmark explain {{ $labels.topic }}' says why. If the upload hangs, restart the broker or move the leader."
       - alert: ShelfmarkCheckFoundLoss
-        expr: shelfmark_anomalies{kind=~"UNREADABLE_ROW|ROW_WITHOUT_OBJECT|DAMAGED_OBJECT|ROW_OUTSIDE_LOG|OUTSIDE_LOG|NOT_COVERED|ONLY_LOCAL|GAP|DAMAGED_SEGMENT|SEGMENT_NOT_FOUND|SEGMENT_NOT_DECRYPTED|UNRECOVERED_SEGMENT"} > 0
+        expr: shelfmark_findings{severity="loss"} > 0
         labels: {severity: critical}
         annotations:
           summary: "Cluster {{ $labels.cluster }}: records cannot be read, or are about to be lost ({{ $labels.kind }})"
           description: "'shelfmark check --only {{ $labels.kind }}' with the same options names the offsets and the next step. Do not wait: retention may delete the last copy."
       - alert: ShelfmarkCheckFoundRefusal
-        expr: shelfmark_anomalies{kind=~"REFUSED_BY_BROKER|CLOSED|FOREIGN_BROKER|CLOSED_BROKER|SILENT_BROKER|QUARANTINED"} > 0
+        expr: shelfmark_findings{kind=~"CLOSED|FOREIGN_BROKER|BROKER_NOT_TIERING|QUARANTINED"} > 0
         labels: {severity: critical}
         annotations:
           summary: "Cluster {{ $labels.cluster }}: a broker does not use the catalogue, or a part of it ({{ $labels.kind }})"
           description: "'shelfmark check --only {{ $labels.kind }}' names the broker or partition, and the next step."
       - alert: ShelfmarkCheckFoundStall
-        expr: shelfmark_anomalies{kind="STALLED_UPLOAD"} > 0
+        expr: shelfmark_findings{kind="STALLED_UPLOAD"} > 0
         labels: {severity: warning}
         annotations:
           summary: "Cluster {{ $labels.cluster }}: the uploads of some partitions are stalled"
           description: "Local disks fill up. 'shelfmark check --only STALLED_UPLOAD' names partitions, brokers and the next step."
       - alert: ShelfmarkPurgeBehind
-        expr: shelfmark_anomalies{kind="PURGE_BACKLOG"} > 0
+        expr: shelfmark_findings{kind="PURGE_BACKLOG"} > 0
         labels: {severity: warning}
         annotations:
           summary: "Cluster {{ $labels.cluster }}: records of deleted segments are not purged"

@@ -141,7 +141,7 @@ tests:
   - name: what the check found, and a check that no longer runs
     interval: 1h
     input_series:
-      - series: shelfmark_anomalies{cluster="c",kind="PURGE_BACKLOG"}
+      - series: shelfmark_findings{cluster="c",kind="PURGE_BACKLOG"}
         values: _x20 3x28
       - series: shelfmark_check_completed_timestamp_seconds
         values: 0+3600x20 72000x28
@@ -196,13 +196,13 @@ tests:
   - name: a loss and a refusal, beside findings that can wait
     interval: 1m
     input_series:
-      - series: shelfmark_anomalies{cluster="c",kind="ORPHAN"}
+      - series: shelfmark_findings{cluster="c",kind="ORPHAN",severity="warning"}
         values: 7x4
-      - series: shelfmark_anomalies{cluster="c",kind="EXPIRED_ROW"}
+      - series: shelfmark_findings{cluster="c",kind="DAMAGED_SEGMENT",severity="warning"}
         values: 1x4
-      - series: shelfmark_anomalies{cluster="c",kind="ONLY_LOCAL"}
+      - series: shelfmark_findings{cluster="c",kind="ONLY_LOCAL",severity="loss"}
         values: _ _ 1x2
-      - series: shelfmark_anomalies{cluster="c",kind="CLOSED_BROKER"}
+      - series: shelfmark_findings{cluster="c",kind="BROKER_NOT_TIERING",severity="error"}
         values: _ _ 1x2
     alert_rule_test:
       - {eval_time: 1m, alertname: ShelfmarkCheckFoundLoss, exp_alerts: []}
@@ -217,7 +217,7 @@ tests:
       - eval_time: 2m
         alertname: ShelfmarkCheckFoundRefusal
         exp_alerts:
-          - exp_labels: {severity: critical, cluster: c, kind: CLOSED_BROKER}
+          - exp_labels: {severity: critical, cluster: c, kind: BROKER_NOT_TIERING}
             exp_annotations:
-              summary: "Cluster c: a broker does not use the catalogue, or a part of it (CLOSED_BROKER)"
-              description: "'shelfmark check --only CLOSED_BROKER' names the broker or partition, and the next step."
+              summary: "Cluster c: a broker does not use the catalogue, or a part of it (BROKER_NOT_TIERING)"
+              description: "'shelfmark check --only BROKER_NOT_TIERING' names the broker or partition, and the next step."

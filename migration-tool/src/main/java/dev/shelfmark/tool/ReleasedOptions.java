@@ -1,9 +1,14 @@
 package dev.shelfmark.tool;
 
+import dev.shelfmark.tool.check.FindingCause;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The options of the last release that this one spells differently. A command line is translated before it is parsed,
@@ -33,6 +38,8 @@ final class ReleasedOptions {
             "topics");
 
     private static final List<Alias> TABLE = List.of(
+            new RenamedValues(Set.of("check"), "--only", kindsOfFindings()),
+            new RenamedValues(Set.of("clean"), "--include", Map.of("UNREADABLE_SEGMENT", "DAMAGED_SEGMENT")),
             new Renamed(MIGRATIONS, "--check", "--dry-run"),
             new BareNumber(MIGRATIONS, "--deadline", "s"),
             new BareNumber(MIGRATIONS, "--wait", "m"),
@@ -77,6 +84,14 @@ final class ReleasedOptions {
         }
         options.addAll(arguments.subList(end, arguments.size()));
         return options;
+    }
+
+    /** Returns, for each kind of finding that is only a cause now, the kind that it belongs to. */
+    private static Map<String, String> kindsOfFindings() {
+        return Stream.of(FindingCause.values())
+                .filter(cause -> !cause.releasedKind().equals(cause.kind().name()))
+                .collect(Collectors.toMap(
+                        FindingCause::releasedKind, cause -> cause.kind().name()));
     }
 
     /** Turns {@code --option=value} into two arguments. */
@@ -125,6 +140,31 @@ final class ReleasedOptions {
                 arguments.set(1, number + unit);
                 warnings.accept(option + " " + number + " is now " + option + " " + number + unit + LAST_USE);
             }
+        }
+    }
+
+    /** An option that takes a list and may be repeated, and some of whose values have other names now. */
+    private record RenamedValues(Set<String> commands, String option, Map<String, String> successors) implements Alias {
+        @Override
+        public void translate(List<String> arguments, Consumer<String> warnings) {
+            for (int i = 1; i < arguments.size(); i++) {
+                if (arguments.get(i - 1).equals(option)) {
+                    arguments.set(
+                            i,
+                            Stream.of(arguments.get(i).split(",", -1))
+                                    .map(value -> successorOf(value, warnings))
+                                    .collect(Collectors.joining(",")));
+                }
+            }
+        }
+
+        private String successorOf(String value, Consumer<String> warnings) {
+            String successor = successors.get(value.toUpperCase(Locale.ROOT));
+            if (successor == null) {
+                return value;
+            }
+            warnings.accept(option + " " + value + " is now " + option + " " + successor + LAST_USE);
+            return successor;
         }
     }
 }

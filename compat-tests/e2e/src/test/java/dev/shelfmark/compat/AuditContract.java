@@ -23,7 +23,7 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.FindingCause;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -120,23 +120,23 @@ abstract class AuditContract extends StoreContract {
     }
 
     /** Plants faults and returns the expected findings. */
-    private Map<String, FindingType> plant(String clusterId) {
-        Map<FindingType, SegmentRecord[]> faults = Map.of(
-                FindingType.GAP,
+    private Map<String, FindingCause> plant(String clusterId) {
+        Map<FindingCause, SegmentRecord[]> faults = Map.of(
+                FindingCause.GAP,
                 new SegmentRecord[] {Segments.finished(0, 9), Segments.finished(20, 29)},
-                FindingType.DANGLING_COPY,
+                FindingCause.DANGLING_COPY,
                 new SegmentRecord[] {Segments.finished(0, 9), Segments.started(10, 19)},
-                FindingType.DANGLING_DELETE,
+                FindingCause.DANGLING_DELETE,
                 new SegmentRecord[] {Segments.finished(0, 9), of(SegmentState.DELETE_SEGMENT_STARTED, 5, 9)},
-                FindingType.EPOCHS_OUTSIDE_SEGMENT,
+                FindingCause.EPOCHS_OUTSIDE_SEGMENT,
                 new SegmentRecord[] {
                     Segments.in(
                             SegmentState.COPY_SEGMENT_FINISHED,
                             Segments.started(UUID.randomUUID(), 5, 9, LeaderEpochs.of(3, 2)))
                 },
-                FindingType.PURGE_BACKLOG,
+                FindingCause.PURGE_BACKLOG,
                 new SegmentRecord[] {of(SegmentState.DELETE_SEGMENT_FINISHED, 0, 9), Segments.finished(10, 19)});
-        Map<String, FindingType> expected = new HashMap<>();
+        Map<String, FindingCause> expected = new HashMap<>();
         faults.forEach((kind, segments) -> {
             TestPartition partition = TestPartition.of(store(), clusterId);
             for (SegmentRecord segment : segments) {
@@ -147,12 +147,12 @@ abstract class AuditContract extends StoreContract {
         });
         TestPartition tooLow = TestPartition.of(store(), clusterId);
         tooLow.commit(tooLow.next(Map.of(3, 8L), Segments.finished(0, 9)));
-        expected.put(TextualId.of(tooLow.key().topicId()), FindingType.HIGHEST_OFFSET_TOO_LOW);
+        expected.put(TextualId.of(tooLow.key().topicId()), FindingCause.HIGHEST_OFFSET_TOO_LOW);
         if (harness() instanceof CorruptibleHarness spoilable) {
             TestPartition spoiled = TestPartition.of(store(), clusterId);
             SegmentRecord segment = spoiled.putOne(of(SegmentState.DELETE_SEGMENT_STARTED, 0, 9));
             spoilable.corruptSegmentState(spoiled.key(), segment.segmentId());
-            expected.put(TextualId.of(spoiled.key().topicId()), FindingType.UNREADABLE_ROW);
+            expected.put(TextualId.of(spoiled.key().topicId()), FindingCause.UNREADABLE_ROW);
         }
         return expected;
     }
@@ -161,7 +161,7 @@ abstract class AuditContract extends StoreContract {
     @DisplayName("Every check finds each planted fault once, and does not report work in flight")
     void reportsPlantedFaultsButNotWorkInFlight() throws Exception {
         String clusterId = newCluster();
-        Map<String, FindingType> expected = plant(clusterId);
+        Map<String, FindingCause> expected = plant(clusterId);
         AtomicInteger working = new AtomicInteger(BUSY_PARTITIONS);
         List<CountDownLatch> checks = Stream.generate(() -> new CountDownLatch(1))
                 .limit(UPLOADS / UPLOADS_A_CHECK)
@@ -184,10 +184,10 @@ abstract class AuditContract extends StoreContract {
         Concurrently.run(all);
     }
 
-    private void runCheck(String clusterId, Map<String, FindingType> expected) {
-        Map<String, FindingType> found = new HashMap<>();
+    private void runCheck(String clusterId, Map<String, FindingCause> expected) {
+        Map<String, FindingCause> found = new HashMap<>();
         for (Finding anomaly : check(clusterId)) {
-            assertThat(found.put(anomaly.place().topicId(), anomaly.kind()))
+            assertThat(found.put(anomaly.place().topicId(), anomaly.cause()))
                     .as("a second anomaly of one fault: %s", anomaly)
                     .isNull();
         }

@@ -18,7 +18,7 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.FindingCause;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -195,7 +195,7 @@ final class AuditViewsAgreeTest {
                 StoreAdministration administration = provider.open(auditor).administration()) {
             return Surveys.findings(CLUSTER, listing, administration).stream()
                     .map(finding -> row(
-                            finding.kind(),
+                            finding.cause(),
                             finding.place().topicId(),
                             finding.segmentId(),
                             finding.startOffset(),
@@ -229,7 +229,7 @@ final class AuditViewsAgreeTest {
 
     private static String row(Object kind, @Nullable Object... values) {
         // For a damaged row, the command reports what it can parse, and the view the raw values.
-        boolean damaged = kind.toString().equals(FindingType.UNREADABLE_ROW.name());
+        boolean damaged = kind.toString().equals(FindingCause.UNREADABLE_ROW.name());
         return kind + " "
                 + Stream.of(values)
                         .limit(damaged ? 2 : values.length)

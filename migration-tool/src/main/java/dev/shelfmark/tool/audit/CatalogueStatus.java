@@ -104,9 +104,7 @@ record CatalogueStatus(List<Statement> ofCluster, Map<Integer, Statement> ofLead
         refusals.ofCatalogue().stream()
                 .findFirst()
                 .ifPresent(why -> statements.add(Statement.of(
-                        Situation.REFUSED,
-                        "CLOSED: " + why + ". Rows may be missing.",
-                        FindingType.REFUSED_BY_BROKER.advice())));
+                        Situation.REFUSED, "CLOSED: " + why + ". Rows may be missing.", FindingType.CLOSED.advice())));
         String next = "Run 'shelfmark state'.";
         record.map(ClusterRecord::state)
                 .ifPresent(state -> StateMeaning.pause(state)
@@ -136,7 +134,7 @@ record CatalogueStatus(List<Statement> ofCluster, Map<Integer, Statement> ofLead
                 Statement.of(
                         Situation.LEADER_UNAVAILABLE,
                         "SILENT: " + problem.text() + ", so the partitions that it leads are not tiered.",
-                        FindingType.SILENT_BROKER.advice());
+                        FindingType.BROKER_NOT_TIERING.advice());
         };
     }
 

@@ -36,8 +36,6 @@ import picocli.CommandLine.Option;
             "  shelfmark check --bucket none"
         })
 public final class CheckCommand extends ToolCommand {
-    /** What was not examined may hide a finding of any kind. */
-    private static final Set<FindingType> ALWAYS_SHOWN = Set.of(FindingType.NOT_EXAMINED, FindingType.SEGMENT_NOT_READ);
 
     @Mixin
     private final SessionOptions options = new SessionOptions();
@@ -109,9 +107,10 @@ public final class CheckCommand extends ToolCommand {
         if (findings.isEmpty()) {
             return;
         }
+        // What was not examined may hide a finding of any kind.
         List<Finding> shown = findings.stream()
                 .filter(finding ->
-                        only.isEmpty() || only.contains(finding.kind()) || ALWAYS_SHOWN.contains(finding.kind()))
+                        only.isEmpty() || only.contains(finding.kind()) || finding.kind() == FindingType.NOT_EXAMINED)
                 .toList();
         table.add(shown, finding -> Outcome.FOUND);
         metrics.ifPresent(file -> shown.forEach(file::add));

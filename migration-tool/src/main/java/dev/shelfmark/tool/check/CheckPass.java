@@ -36,8 +36,8 @@ public final class CheckPass {
             "it has no leader, so nobody knows what was tiered. Start one of its replicas, or"
                     + " delete the topic, and run this again";
 
-    private static final Set<FindingType> OF_MISSING_OBJECTS =
-            Set.of(FindingType.ROW_WITHOUT_OBJECT, FindingType.DAMAGED_OBJECT);
+    private static final Set<FindingCause> OF_MISSING_OBJECTS =
+            Set.of(FindingCause.ROW_WITHOUT_OBJECT, FindingCause.DAMAGED_OBJECT);
     private static final int MAX_READS = 5;
     private static final Backoff PAUSES = new Backoff(Duration.ofMillis(50), Duration.ofMillis(100));
 
@@ -49,7 +49,7 @@ public final class CheckPass {
         }
 
         boolean missesObjects() {
-            return findings.stream().map(Finding::kind).anyMatch(OF_MISSING_OBJECTS::contains);
+            return findings.stream().map(Finding::cause).anyMatch(OF_MISSING_OBJECTS::contains);
         }
 
         Set<Object> identities() {
@@ -169,7 +169,7 @@ public final class CheckPass {
                         Unexamined.WORK_IN_PROGRESS,
                         "some partitions changed during every read, so their heads were not compared");
                 List<Finding> confirmed = latest.findings().stream()
-                        .filter(finding -> finding.kind() != FindingType.HEAD_MISMATCH)
+                        .filter(finding -> finding.cause() != FindingCause.HEAD_MISMATCH)
                         .filter(finding -> inEveryRead.contains(finding.identity()))
                         .toList();
                 return new Evaluation(latest.snapshot(), confirmed);
@@ -202,13 +202,13 @@ public final class CheckPass {
         if (scope.mode() == CatalogueMode.IN_USE && !quarantines.isEmpty()) {
             findings.add(Finding.ofQuarantines(snapshot.place(), quarantines));
         }
-        findings.sort(Comparator.comparing(Finding::kind));
+        findings.sort(Comparator.comparing(Finding::cause));
         return new Evaluation(snapshot, findings);
     }
 
     /** Whether a finding is serious, and may only show that retention or producers have moved the log during the pass. */
     private static boolean needsCurrentLog(Finding finding, PartitionSnapshot snapshot) {
-        return switch (finding.kind().severity()) {
+        return switch (finding.cause().severity()) {
             case LOSS -> true;
             case ERROR -> !snapshot.isClosed();
             case WARNING -> false;

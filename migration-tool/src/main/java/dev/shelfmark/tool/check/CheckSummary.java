@@ -52,7 +52,8 @@ public record CheckSummary(long partitions, long segments, Set<Omission> omissio
                 .map(Omission::reason)
                 .distinct()
                 .sorted()
-                .map(reason -> Finding.of(FindingType.NOT_EXAMINED, new Finding.Place(clusterId, "", "", null), reason))
+                .map(reason ->
+                        Finding.of(FindingCause.NOT_EXAMINED, new Finding.Place(clusterId, "", "", null), reason))
                 .toList();
     }
 

@@ -30,30 +30,30 @@ final class ClusterRules {
         String id = sources.clusterId();
         Finding.Place place = new Finding.Place(id, "", "", null);
         List<Finding> findings = new ArrayList<>();
-        BiConsumer<FindingType, String> found = (kind, detail) -> findings.add(Finding.of(kind, place, detail));
+        BiConsumer<FindingCause, String> found = (cause, detail) -> findings.add(Finding.of(cause, place, detail));
 
         Brokers brokers = sources.brokers();
         ClusterRecord cluster = store.cluster(id).orElse(null);
         if (cluster == null) {
-            found.accept(FindingType.CLOSED, "the cluster is not registered");
+            found.accept(FindingCause.CLOSED, "the cluster is not registered");
         } else {
             Refusals refusals = Refusals.read(store, id, now, brokers);
-            refusals.ofCatalogue().forEach(why -> found.accept(FindingType.REFUSED_BY_BROKER, why));
+            refusals.ofCatalogue().forEach(why -> found.accept(FindingCause.REFUSED_BY_BROKER, why));
 
             if (cluster.state() == ClusterState.RESTORING) {
                 String detail = "set to restoring by " + cluster.changedBy() + ": " + cluster.note();
-                findings.add(Finding.of(FindingType.CLOSED, place, detail).withSince(cluster.changedAt()));
+                findings.add(Finding.of(FindingCause.CLOSED, place, detail).withSince(cluster.changedAt()));
             }
             StateMeaning.pause(cluster.state())
                     .ifPresent(why -> findings.add(
-                            Finding.of(FindingType.CLOSED_BROKER, place, why).withSince(cluster.changedAt())));
+                            Finding.of(FindingCause.CLOSED_BROKER, place, why).withSince(cluster.changedAt())));
             BrokerProblems.read(store, cluster, refusals, running(brokers), now)
                     .forEach(problem -> found.accept(findingOf(problem), problem.text()));
         }
         if (brokers != null) {
             for (int broker : Heartbeats.foreignBrokers(store, brokers, now)) {
                 found.accept(
-                        FindingType.FOREIGN_BROKER, "broker " + broker + " is not registered with this Kafka cluster");
+                        FindingCause.FOREIGN_BROKER, "broker " + broker + " is not registered with this Kafka cluster");
             }
         }
         topics.all().forEach((topicId, topic) -> checkCleanupPolicy(sources, topicId, topic.info(), findings));
@@ -67,10 +67,10 @@ final class ClusterRules {
                         .keySet();
     }
 
-    private static FindingType findingOf(BrokerProblems.Problem problem) {
+    private static FindingCause findingOf(BrokerProblems.Problem problem) {
         return switch (problem.kind()) {
-            case CLOSED -> FindingType.CLOSED_BROKER;
-            case SILENT -> FindingType.SILENT_BROKER;
+            case CLOSED -> FindingCause.CLOSED_BROKER;
+            case SILENT -> FindingCause.SILENT_BROKER;
         };
     }
 
@@ -82,7 +82,7 @@ final class ClusterRules {
                 && (topic.retentionMs() >= 0 || topic.retentionBytes() >= 0)
                 && sources.filter().selects(new PartitionKey(sources.clusterId(), id, 0), topic.name())) {
             into.add(Finding.of(
-                    FindingType.EMPTY_CLEANUP_POLICY,
+                    FindingCause.EMPTY_CLEANUP_POLICY,
                     new Finding.Place(sources.clusterId(), topic.name(), TextualId.of(id), null),
                     "retention.ms is " + topic.retentionMs() + ", retention.bytes " + topic.retentionBytes()));
         }

@@ -185,7 +185,7 @@ public final class ConsistencyChecker {
         if (isCopyOfMetadataTopic()) {
             // Such a catalogue is closed to brokers on purpose, and lacks whatever they have done since the copy.
             found.accept(ofCluster.stream()
-                    .filter(finding -> finding.kind() != FindingType.CLOSED)
+                    .filter(finding -> finding.cause() != FindingCause.CLOSED)
                     .toList());
             String reason =
                     "the rows of cluster " + sources.clusterId() + " prove nothing while Kafka's metadata topic is"

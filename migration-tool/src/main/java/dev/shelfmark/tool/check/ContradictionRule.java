@@ -23,7 +23,7 @@ final class ContradictionRule {
             return Optional.empty();
         }
         SegmentRecord retired = snapshot.retirementOf(described).after();
-        return Optional.of(snapshot.finding(FindingType.CONTRADICTION, row, String.join("; ", differences))
+        return Optional.of(snapshot.finding(FindingCause.CONTRADICTION, row, String.join("; ", differences))
                 .withAction(new Finding.PutRow(row, retired)));
     }
 

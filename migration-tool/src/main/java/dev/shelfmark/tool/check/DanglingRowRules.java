@@ -19,15 +19,15 @@ import java.util.stream.Collectors;
 final class DanglingRowRules {
 
     private enum Operation {
-        UPLOAD(FindingType.DANGLING_COPY, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED),
-        DELETION(FindingType.DANGLING_DELETE, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED);
+        UPLOAD(FindingCause.DANGLING_COPY, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED),
+        DELETION(FindingCause.DANGLING_DELETE, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED);
 
-        private final FindingType kind;
+        private final FindingCause cause;
         private final SegmentState started;
         private final SegmentState finished;
 
-        Operation(FindingType kind, SegmentState started, SegmentState finished) {
-            this.kind = kind;
+        Operation(FindingCause cause, SegmentState started, SegmentState finished) {
+            this.cause = cause;
             this.started = started;
             this.finished = finished;
         }
@@ -50,7 +50,7 @@ final class DanglingRowRules {
                     .collect(Collectors.toMap(SegmentRecord::brokerId, SegmentRecord::version, Math::max));
             for (SegmentRecord row : unfinished) {
                 if (!snapshot.isRecent(row.eventTimestampMs()) && !coverage.contains(row.segmentId())) {
-                    findings.add(dangling(snapshot, operation.kind, row, lastVersionByBroker));
+                    findings.add(dangling(snapshot, operation.cause, row, lastVersionByBroker));
                 }
             }
         }
@@ -58,21 +58,24 @@ final class DanglingRowRules {
     }
 
     private static Finding dangling(
-            PartitionSnapshot snapshot, FindingType kind, SegmentRecord row, Map<Integer, Long> lastVersionByBroker) {
+            PartitionSnapshot snapshot, FindingCause cause, SegmentRecord row, Map<Integer, Long> lastVersionByBroker) {
         Integer leader = snapshot.topic().leaders().get(snapshot.key().partition());
-        String begun = "begun by broker " + row.brokerId();
+        String begun =
+                (row.state() == COPY_SEGMENT_STARTED ? "upload" : "deletion") + " begun by broker " + row.brokerId();
         if (leader == null) {
             return snapshot.leftover(
-                    kind, row, begun + "; no leader is known, so it may continue (--bootstrap-server asks)");
+                    cause,
+                    row,
+                    begun + "; no leader is known, so it may continue (--bootstrap-server asks for the leader)");
         }
         if (leader != row.brokerId()) {
-            return snapshot.leftover(kind, row, begun + "; broker " + leader + " leads now")
+            return snapshot.leftover(cause, row, begun + "; broker " + leader + " leads now")
                     .withAction(snapshot.retirementOf(row));
         }
         if (lastVersionByBroker.getOrDefault(leader, -1L) > row.version()) {
-            return snapshot.leftover(kind, row, begun + ", which has gone on to a later one")
+            return snapshot.leftover(cause, row, begun + ", which has gone on to a later one")
                     .withAction(snapshot.retirementOf(row));
         }
-        return snapshot.leftover(kind, row, begun + ", which leads and has begun no later one: see its log");
+        return snapshot.leftover(cause, row, begun + ", which leads and has begun no later one: see its log");
     }
 }

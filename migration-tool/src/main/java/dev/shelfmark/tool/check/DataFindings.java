@@ -19,16 +19,16 @@ final class DataFindings {
     }
 
     private static Finding of(DataCheck.Problem problem) {
-        FindingType kind = switch (problem.fault().kind()) {
-            case DAMAGED_RECORDS -> FindingType.DAMAGED_SEGMENT;
-            case DAMAGED_INDEX -> FindingType.DAMAGED_INDEX;
-            case NOT_FOUND -> FindingType.SEGMENT_NOT_FOUND;
-            case NOT_DECRYPTED -> FindingType.SEGMENT_NOT_DECRYPTED;
-            case ARCHIVED, NOT_READ -> FindingType.SEGMENT_NOT_READ;
+        FindingCause cause = switch (problem.fault().kind()) {
+            case DAMAGED_RECORDS -> FindingCause.DAMAGED_RECORDS;
+            case DAMAGED_INDEX -> FindingCause.DAMAGED_INDEX;
+            case NOT_FOUND -> FindingCause.SEGMENT_NOT_FOUND;
+            case NOT_DECRYPTED -> FindingCause.SEGMENT_NOT_DECRYPTED;
+            case ARCHIVED, NOT_READ -> FindingCause.SEGMENT_NOT_READ;
         };
         Finding.Place place =
                 Finding.Place.of(problem.partition().key(), problem.partition().topicName());
         return Finding.of(
-                kind, place, problem.row(), String.valueOf(problem.fault().getMessage()));
+                cause, place, problem.row(), String.valueOf(problem.fault().getMessage()));
     }
 }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param deletableBytes the size of the objects that {@code clean} would delete, at once or after their row is retired
  */
 public record Finding(
-        FindingType kind,
+        FindingCause cause,
         Place place,
         @Nullable String segmentId,
         @Nullable Long startOffset,
@@ -37,6 +37,11 @@ public record Finding(
         String detail,
         @Nullable Action action,
         long deletableBytes) {
+
+    /** What the operator must do about it. */
+    public FindingType kind() {
+        return cause.kind();
+    }
 
     /** Where a finding is. Topic and id are empty for a whole cluster; the partition is null for a whole topic. */
     public record Place(
@@ -82,12 +87,12 @@ public record Finding(
     /** The operator moves consumer groups past offsets that are proved to be lost. No command of ours does it. */
     public record MoveConsumers() implements Action {}
 
-    static Finding of(FindingType kind, Place place, String detail) {
-        return new Finding(kind, place, null, null, null, null, null, detail, null, 0);
+    static Finding of(FindingCause cause, Place place, String detail) {
+        return new Finding(cause, place, null, null, null, null, null, detail, null, 0);
     }
 
-    static Finding of(FindingType kind, Place place, SegmentRecord row, String detail) {
-        return of(kind, place, detail)
+    static Finding of(FindingCause cause, Place place, SegmentRecord row, String detail) {
+        return of(cause, place, detail)
                 .withSegment(TextualId.of(row.segmentId()))
                 .withOffsets(row.startOffset(), row.endOffset(), null)
                 .withSince(Instant.ofEpochMilli(row.eventTimestampMs()));
@@ -95,34 +100,34 @@ public record Finding(
 
     /** Returns the one finding for all quarantines of a partition. */
     public static Finding ofQuarantines(Place place, List<Quarantine> quarantines) {
-        return of(FindingType.QUARANTINED, place, QuarantineStatus.describe(quarantines));
+        return of(FindingCause.QUARANTINED, place, QuarantineStatus.describe(quarantines));
     }
 
     /** Whether this finding says that its partition is quarantined. */
     public boolean isQuarantine() {
-        return kind == FindingType.QUARANTINED;
+        return cause == FindingCause.QUARANTINED;
     }
 
     Finding withSegment(@Nullable String id) {
-        return new Finding(kind, place, id, startOffset, endOffset, epoch, since, detail, action, deletableBytes);
+        return new Finding(cause, place, id, startOffset, endOffset, epoch, since, detail, action, deletableBytes);
     }
 
     Finding withOffsets(@Nullable Long start, @Nullable Long end, @Nullable Integer ofEpoch) {
-        return new Finding(kind, place, segmentId, start, end, ofEpoch, since, detail, action, deletableBytes);
+        return new Finding(cause, place, segmentId, start, end, ofEpoch, since, detail, action, deletableBytes);
     }
 
     Finding withSince(@Nullable Instant began) {
         return new Finding(
-                kind, place, segmentId, startOffset, endOffset, epoch, began, detail, action, deletableBytes);
+                cause, place, segmentId, startOffset, endOffset, epoch, began, detail, action, deletableBytes);
     }
 
     Finding withAction(@Nullable Action newAction) {
         return new Finding(
-                kind, place, segmentId, startOffset, endOffset, epoch, since, detail, newAction, deletableBytes);
+                cause, place, segmentId, startOffset, endOffset, epoch, since, detail, newAction, deletableBytes);
     }
 
     Finding withDeletableBytes(long bytes) {
-        return new Finding(kind, place, segmentId, startOffset, endOffset, epoch, since, detail, action, bytes);
+        return new Finding(cause, place, segmentId, startOffset, endOffset, epoch, since, detail, action, bytes);
     }
 
     /** The objects of a finding that is resolved by deleting them. */
@@ -133,16 +138,17 @@ public record Finding(
     /** Returns the failure of a command that refuses to continue because of this finding. */
     public CommandException toRefusal(String consequence) {
         String where = place.partition() == null ? "" : " in " + place.topic() + "-" + place.partition();
-        return CommandException.refused(kind + where + ": " + detail + ". " + consequence);
+        String which = kind().causes().size() == 1 ? "" : " (" + cause + ")";
+        return CommandException.refused(kind() + where + which + ": " + detail + ". " + consequence);
     }
 
     /** Whether this can be repaired only while the partition is locked, or the catalogue is closed. */
     public boolean needsRecovery() {
-        return kind.remedy() == FindingType.Remedy.RECOVER;
+        return cause.remedy() == FindingCause.Remedy.RECOVER;
     }
 
     /** A key that is equal for the same finding in another read of the partition. */
     Object identity() {
-        return Arrays.asList(kind, segmentId, startOffset, endOffset, epoch);
+        return Arrays.asList(cause, segmentId, startOffset, endOffset, epoch);
     }
 }

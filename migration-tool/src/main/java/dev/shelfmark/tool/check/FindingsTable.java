@@ -36,11 +36,12 @@ public final class FindingsTable implements AutoCloseable {
             Column.titled("endOffset", "TO", row -> row.first.endOffset()),
             Column.of("epoch", row -> row.first.epoch(), Form.WIDE),
             Column.of("count", Row::count, Form.COUNT),
-            Column.of("severity", row -> row.first.kind().severity().name().toLowerCase(Locale.ROOT)),
+            Column.of("severity", row -> row.first.cause().severity().name().toLowerCase(Locale.ROOT)),
             Column.of("result", Row::result),
             Column.of("since", row -> row.first.since(), Form.NOTE),
             Column.of("detail", Row::detail, Form.NOTE),
-            Column.of("command", row -> command(row.first), Form.WIDE));
+            Column.of("command", row -> command(row.first), Form.WIDE),
+            Column.of("cause", row -> row.first.cause(), Form.WIDE));
 
     /** The findings of one cause. It keeps only the first, widened to all, because the table buffers its rows. */
     record Row(Finding first, int count, String result) {
@@ -55,14 +56,16 @@ public final class FindingsTable implements AutoCloseable {
     private final boolean text;
     private final boolean rowPerSegment;
     private final ProgressDisplay messages;
-    private final Map<FindingType, Long> counts = new EnumMap<>(FindingType.class);
+    private final Map<FindingCause, Long> counts = new EnumMap<>(FindingCause.class);
     private final Set<FindingType> unresolved = EnumSet.noneOf(FindingType.class);
-    private final Set<FindingType> withCommand = EnumSet.noneOf(FindingType.class);
+    private final Set<FindingCause> withCommand = EnumSet.noneOf(FindingCause.class);
     private final Set<String> warnings = new TreeSet<>();
     private final List<String> resets = new ArrayList<>();
 
     FindingsTable(SessionOptions options, PrintWriter out, ProgressDisplay messages) {
-        this.rows = options.output.table(COLUMNS, out).sortedBy(Comparator.comparing(row -> row.first.kind()));
+        this.rows = options.output
+                .table(COLUMNS, out)
+                .sortedBy(Comparator.comparing((Row row) -> row.first.kind()).thenComparing(row -> row.first.cause()));
         this.text = options.output.isTable();
         this.rowPerSegment = options.each;
         this.messages = messages;
@@ -72,10 +75,10 @@ public final class FindingsTable implements AutoCloseable {
     public void add(List<Finding> findings, Function<Finding, Outcome> result) {
         Map<Object, List<Finding>> causes = new LinkedHashMap<>();
         for (Finding finding : findings) {
-            counts.merge(finding.kind(), 1L, Long::sum);
+            counts.merge(finding.cause(), 1L, Long::sum);
             Object cause = rowPerSegment || finding.segmentId() == null
                     ? finding
-                    : List.of(finding.kind(), result.apply(finding), finding.action() == null);
+                    : List.of(finding.cause(), result.apply(finding), finding.action() == null);
             causes.computeIfAbsent(cause, unused -> new ArrayList<>()).add(finding);
             if (movesConsumers(finding) && resets.size() < MAX_RESETS) {
                 resets.add(command(finding));
@@ -89,7 +92,7 @@ public final class FindingsTable implements AutoCloseable {
             unresolved.add(same.get(0).kind());
         }
         if (hasCommand(same.get(0))) {
-            withCommand.add(same.get(0).kind());
+            withCommand.add(same.get(0).cause());
         }
         messages.end();
         Long start = known(same, Finding::startOffset).min(Long::compare).orElse(null);
@@ -117,17 +120,17 @@ public final class FindingsTable implements AutoCloseable {
                     + finding.place().partition() + " --reset-offsets --to-offset "
                     + (Objects.requireNonNull(finding.endOffset()) + 1) + " --execute";
         }
-        return hasCommand(finding) ? finding.kind().command().replace(" TOPIC", " " + topic) : "";
+        return hasCommand(finding) ? finding.cause().command().replace(" TOPIC", " " + topic) : "";
     }
 
     /** A command that gives up records is not offered where the facts permit no change. */
     private static boolean hasCommand(Finding finding) {
-        boolean isPremature = finding.kind().remedy() == FindingType.Remedy.RETIRE && finding.action() == null;
-        return !isPremature && !finding.kind().command().isEmpty();
+        boolean isPremature = finding.cause().remedy() == FindingCause.Remedy.RETIRE && finding.action() == null;
+        return !isPremature && !finding.cause().command().isEmpty();
     }
 
-    /** The number of findings so far, by kind. */
-    public Map<FindingType, Long> counts() {
+    /** The number of findings so far, by cause. */
+    public Map<FindingCause, Long> counts() {
         return counts;
     }
 
@@ -142,17 +145,33 @@ public final class FindingsTable implements AutoCloseable {
     @Override
     public void close() {
         rows.close();
-        counts.forEach((kind, count) -> {
-            messages.line(Formats.count(count) + " x " + kind + ": " + kind.meaning());
-            if (unresolved.contains(kind)) {
-                messages.line("    " + (withCommand.contains(kind) ? kind.command() + ": " : "") + kind.advice());
-            }
-        });
+        counts.keySet().stream().map(FindingCause::kind).distinct().sorted().forEach(this::explain);
         if (!resets.isEmpty()) {
             messages.line(
                     "If a gap stays, stop each consumer group that has reached it, and move it on (--wide shows all commands):");
             resets.forEach(command -> messages.line("    " + command));
         }
         warnings.forEach(warning -> messages.line("warning: " + warning));
+    }
+
+    /** Prints what a kind means, which of its causes were found, and what to do. */
+    private void explain(FindingType kind) {
+        List<FindingCause> causes =
+                kind.causes().stream().filter(counts::containsKey).toList();
+        long total = causes.stream().mapToLong(counts::get).sum();
+        messages.line(Formats.count(total) + " x " + kind + ": " + kind.meaning());
+        counts.forEach((cause, count) -> {
+            if (causes.contains(cause) && !cause.meaning().isEmpty()) {
+                messages.line("    " + Formats.count(count) + " x " + cause + ": " + cause.meaning());
+            }
+        });
+        if (unresolved.contains(kind)) {
+            messages.line("    " + kind.advice());
+            causes.stream()
+                    .filter(withCommand::contains)
+                    .map(FindingCause::command)
+                    .distinct()
+                    .forEach(command -> messages.line("    command: " + command));
+        }
     }
 }

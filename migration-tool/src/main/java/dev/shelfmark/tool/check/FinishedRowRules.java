@@ -49,9 +49,9 @@ final class FinishedRowRules {
             String problem = Objects.requireNonNull(snapshot.objectsOf(row)).problem();
             if (intact.covers(row, snapshot.log().start())) {
                 findings.add(snapshot.finding(
-                        FindingType.CONTRADICTION, row, problem + "; other segments have its records"));
+                        FindingCause.CONTRADICTION, row, problem + "; other segments have its records"));
             } else {
-                findings.add(snapshot.finding(FindingType.DAMAGED_OBJECT, row, problem));
+                findings.add(snapshot.finding(FindingCause.DAMAGED_OBJECT, row, problem));
             }
         }
         return findings;
@@ -76,15 +76,15 @@ final class FinishedRowRules {
         if (whyOutside.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(snapshot.finding(FindingType.ROW_OUTSIDE_LOG, row, whyOutside.get())
+        return Optional.of(snapshot.finding(FindingCause.ROW_OUTSIDE_LOG, row, whyOutside.get())
                 .withAction(snapshot.retirementOf(row)));
     }
 
     private static Finding expired(PartitionSnapshot snapshot, SegmentRecord row) {
         Finding finding = snapshot.finding(
-                FindingType.EXPIRED_ROW,
+                FindingCause.EXPIRED_ROW,
                 row,
-                "the log starts at " + snapshot.log().start());
+                "the segment has expired: the log starts at " + snapshot.log().start());
         boolean objectsAreGone = snapshot.objects() != null && snapshot.objectsOf(row) == null;
         if (objectsAreGone) {
             return finding.withAction(snapshot.retirementOf(row));
@@ -95,8 +95,8 @@ final class FinishedRowRules {
 
     private static Finding withoutObjects(PartitionSnapshot snapshot, SegmentRecord row, String remark) {
         BucketIndex.Segment objects = snapshot.objectsOf(row);
-        String detail = objects == null ? "none of its objects is there" : objects.problem();
-        return snapshot.finding(FindingType.ROW_WITHOUT_OBJECT, row, detail + remark);
+        String detail = objects == null ? "none of the segment's objects exists" : objects.problem();
+        return snapshot.finding(FindingCause.ROW_WITHOUT_OBJECT, row, detail + remark);
     }
 
     private static boolean isIntact(PartitionSnapshot snapshot, SegmentRecord row) {
@@ -125,7 +125,7 @@ final class FinishedRowRules {
         }
         SegmentRecord filled =
                 row.toBuilder().customMetadata(described.customMetadata()).build();
-        return Optional.of(snapshot.finding(FindingType.MISSING_CUSTOM_METADATA, row, "the row has none")
+        return Optional.of(snapshot.finding(FindingCause.MISSING_CUSTOM_METADATA, row, "the row has no custom metadata")
                 .withAction(new Finding.PutRow(row, filled)));
     }
 }

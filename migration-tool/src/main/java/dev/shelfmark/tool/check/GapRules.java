@@ -79,8 +79,8 @@ final class GapRules {
                 : Long.MAX_VALUE;
         List<Finding> findings = new ArrayList<>();
         for (Coverage.Gap gap : Coverage.splitAt(localStart, snapshot.partition(), start, end)) {
-            FindingType kind = gap.position() == Coverage.Position.LOCAL ? FindingType.ONLY_LOCAL : FindingType.GAP;
-            findings.add(finding(kind, snapshot, gap, epoch));
+            FindingCause cause = gap.position() == Coverage.Position.LOCAL ? FindingCause.ONLY_LOCAL : FindingCause.GAP;
+            findings.add(finding(cause, snapshot, gap, epoch));
         }
         return findings;
     }
@@ -93,21 +93,21 @@ final class GapRules {
         TieredOffsets tiered = Coverage.expectedBy(
                 Objects.requireNonNull(snapshot.tiered()), snapshot.rows().head(), snapshot.log());
         return Coverage.gaps(snapshot.partition(), snapshot.log(), tiered, coverage.segments()).stream()
-                .map(gap -> finding(kindAt(gap.position()), snapshot, gap, null))
+                .map(gap -> finding(causeAt(gap.position()), snapshot, gap, null))
                 .toList();
     }
 
-    private static FindingType kindAt(Coverage.Position position) {
+    private static FindingCause causeAt(Coverage.Position position) {
         return switch (position) {
-            case AT_AN_END -> FindingType.NOT_COVERED;
-            case BETWEEN_SEGMENTS -> FindingType.GAP;
-            case LOCAL -> FindingType.ONLY_LOCAL;
+            case AT_AN_END -> FindingCause.NOT_COVERED;
+            case BETWEEN_SEGMENTS -> FindingCause.GAP;
+            case LOCAL -> FindingCause.ONLY_LOCAL;
         };
     }
 
     /** Whether the leader and the bucket were asked, and neither has the records of a gap. Only then may consumers skip it. */
     private static boolean isProvedLost(PartitionSnapshot snapshot, SegmentCoverage coverage, Finding gap) {
-        return gap.kind() != FindingType.ONLY_LOCAL
+        return gap.cause() != FindingCause.ONLY_LOCAL
                 && snapshot.hasLeaderOffsets()
                 && snapshot.areObjectsDecidable()
                 && snapshot.decidableObjects().stream()
@@ -124,9 +124,11 @@ final class GapRules {
     }
 
     private static Finding finding(
-            FindingType kind, PartitionSnapshot snapshot, Coverage.Gap gap, @Nullable Integer epoch) {
+            FindingCause cause, PartitionSnapshot snapshot, Coverage.Gap gap, @Nullable Integer epoch) {
         return Finding.of(
-                        kind, snapshot.place(), "no readable segment holds offsets " + gap.start() + " to " + gap.end())
+                        cause,
+                        snapshot.place(),
+                        "no readable segment holds offsets " + gap.start() + " to " + gap.end())
                 .withOffsets(gap.start(), gap.end(), epoch);
     }
 }

@@ -54,7 +54,7 @@ final class HeadRules {
                     Math.max(head.maxOffsetSpan(), totals.widestSpan()),
                     head.deletion(),
                     offsetsToRaise);
-            findings.add(Finding.of(FindingType.HEAD_MISMATCH, place, mismatch.get())
+            findings.add(Finding.of(FindingCause.HEAD_MISMATCH, place, mismatch.get())
                     .withAction(new Finding.PutHead(head.version(), recounted)));
         }
         boolean headExists = rows.headError() == null && head.version() > 0;
@@ -99,8 +99,9 @@ final class HeadRules {
 
     private static Finding highestOffsetTooLow(Finding.Place place, PartitionHead head, int epoch, long end) {
         Long kept = head.highestOffsets().get(epoch);
-        String detail = Objects.toString(kept, "none") + " is kept, but a segment holds " + end;
-        return Finding.of(FindingType.HIGHEST_OFFSET_TOO_LOW, place, detail)
+        String detail =
+                "the recorded highest offset is " + Objects.toString(kept, "none") + ", but a segment ends at " + end;
+        return Finding.of(FindingCause.HIGHEST_OFFSET_TOO_LOW, place, detail)
                 .withOffsets(kept, end, epoch)
                 .withAction(new Finding.RaiseHighestOffset(epoch, end));
     }

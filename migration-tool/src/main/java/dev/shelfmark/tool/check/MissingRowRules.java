@@ -156,14 +156,14 @@ final class MissingRowRules {
 
     private static Finding missingRow(PartitionSnapshot snapshot, SegmentRecord segment) {
         SegmentRecord row = snapshot.rows().find(segment.segmentId());
-        return snapshot.finding(FindingType.MISSING_ROW, segment, describe(row))
+        return snapshot.finding(FindingCause.MISSING_ROW, segment, describe(row))
                 .withAction(new Finding.PutRow(row, segment));
     }
 
     private static String describe(@Nullable SegmentRecord row) {
         if (row == null) {
-            return "it has no row";
+            return "the segment has no row";
         }
-        return row.state().live() ? "its row is unfinished" : "its row was retired";
+        return row.state().live() ? "the segment's row is unfinished" : "the segment's row was retired";
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which objects may be deleted. Everything that follows in {@code clean} can only spare some of them.
  *
- * <p>Objects are an {@link FindingType#ORPHAN} only if it is proved that nothing can read them again. Those that may be
+ * <p>Objects are an {@link FindingCause#ORPHAN} only if it is proved that nothing can read them again. Those that may be
  * the last copy of their records get another kind, which the operator must name.
  */
 public final class OrphanRules {
@@ -59,7 +59,7 @@ public final class OrphanRules {
     private Optional<Finding> classify(BucketIndex.Segment objects) {
         SegmentRecord row = snapshot.rows().find(objects.id());
         if (wasUndeleted(objects, row) && snapshot.topic().existence() != TopicExistence.UNCERTAIN) {
-            return possibleLastCopy(FindingType.UNDELETED_SEGMENT, objects, "a broker has reported its deletion");
+            return possibleLastCopy(FindingCause.UNDELETED_SEGMENT, objects, "a broker has reported its deletion");
         }
         if (snapshot.isTieringOff()) {
             return classifyLeftover(objects, row, "its topic is not tiered");
@@ -69,7 +69,7 @@ public final class OrphanRules {
             case DELETED -> classifyLeftover(objects, row, "its topic is deleted");
             case UNKNOWN ->
                 possibleLastCopy(
-                        FindingType.OBJECT_OF_UNKNOWN_TOPIC, objects, "its topic is not known to be this cluster's");
+                        FindingCause.OBJECT_OF_UNKNOWN_TOPIC, objects, "its topic is not known to be this cluster's");
             case UNCERTAIN, RECENTLY_DELETED -> Optional.empty();
         };
     }
@@ -85,7 +85,7 @@ public final class OrphanRules {
     private Optional<Finding> classifyLeftover(BucketIndex.Segment objects, @Nullable SegmentRecord row, String why) {
         if (row == null) {
             return possibleLastCopy(
-                    FindingType.OBJECT_OF_UNKNOWN_TOPIC,
+                    FindingCause.OBJECT_OF_UNKNOWN_TOPIC,
                     objects,
                     why + " here, but a copy of the cluster may have uploaded it");
         }
@@ -106,7 +106,7 @@ public final class OrphanRules {
             return orphan(objects, "it ends below the log start " + logStart);
         }
         if (outsideLog.isPresent()) {
-            return possibleLastCopy(FindingType.OUTSIDE_LOG, objects, outsideLog.get());
+            return possibleLastCopy(FindingCause.OUTSIDE_LOG, objects, outsideLog.get());
         }
         if (segment.isPresent() && intactRecords.covers(segment.get(), logStart)) {
             return orphan(objects, "other segments have all its records");
@@ -126,9 +126,9 @@ public final class OrphanRules {
      */
     private Optional<Finding> classifyUnreadable(BucketIndex.Segment objects) {
         if (objects.complete() && snapshot.isClosed() && snapshot.topic().existence() == TopicExistence.ASSUMED) {
-            return Optional.of(finding(FindingType.UNRECOVERED_SEGMENT, objects, objects.problem()));
+            return Optional.of(finding(FindingCause.UNRECOVERED_SEGMENT, objects, objects.problem()));
         }
-        return possibleLastCopy(FindingType.UNREADABLE_SEGMENT, objects, objects.problem());
+        return possibleLastCopy(FindingCause.UNREADABLE_SEGMENT, objects, objects.problem());
     }
 
     /** An upgraded catalogue may hold rows without a size, which stand for unreadable ones. Their offsets mean nothing. */
@@ -153,19 +153,19 @@ public final class OrphanRules {
         if (isRecent(objects)) {
             return Optional.empty();
         }
-        return Optional.of(deletion(FindingType.ORPHAN, objects, why));
+        return Optional.of(deletion(FindingCause.ORPHAN, objects, why));
     }
 
     /** Recent objects are never deleted. These are reported all the same, because records are at stake. */
-    private Optional<Finding> possibleLastCopy(FindingType kind, BucketIndex.Segment objects, String why) {
+    private Optional<Finding> possibleLastCopy(FindingCause cause, BucketIndex.Segment objects, String why) {
         if (isRecent(objects)) {
-            return Optional.of(finding(kind, objects, why + "; younger than --age"));
+            return Optional.of(finding(cause, objects, why + "; younger than --age"));
         }
-        return Optional.of(deletion(kind, objects, why));
+        return Optional.of(deletion(cause, objects, why));
     }
 
-    private Finding deletion(FindingType kind, BucketIndex.Segment objects, String why) {
-        return finding(kind, objects, why)
+    private Finding deletion(FindingCause cause, BucketIndex.Segment objects, String why) {
+        return finding(cause, objects, why)
                 .withAction(new Finding.DeleteObjects(objects.stored()))
                 .withDeletableBytes(objects.stored().size());
     }
@@ -174,8 +174,8 @@ public final class OrphanRules {
         return snapshot.isRecent(objects.stored().writtenMs());
     }
 
-    private Finding finding(FindingType kind, BucketIndex.Segment objects, String why) {
-        return Finding.of(kind, snapshot.place(), why + ": " + objects.firstKey())
+    private Finding finding(FindingCause cause, BucketIndex.Segment objects, String why) {
+        return Finding.of(cause, snapshot.place(), why + ": " + objects.firstKey())
                 .withSegment(TextualId.of(objects.id()))
                 .withSince(Instant.ofEpochMilli(objects.stored().writtenMs()));
     }

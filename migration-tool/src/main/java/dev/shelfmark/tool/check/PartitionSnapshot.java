@@ -125,13 +125,13 @@ record PartitionSnapshot(
                 && rows.unreadable().isEmpty();
     }
 
-    Finding finding(FindingType kind, SegmentRecord row, String detail) {
-        return Finding.of(kind, place(), row, detail);
+    Finding finding(FindingCause cause, SegmentRecord row, String detail) {
+        return Finding.of(cause, place(), row, detail);
     }
 
     /** A finding about a row whose objects {@code clean} deletes once it is retired. */
-    Finding leftover(FindingType kind, SegmentRecord row, String detail) {
-        return finding(kind, row, detail).withDeletableBytes(storedBytes(row));
+    Finding leftover(FindingCause cause, SegmentRecord row, String detail) {
+        return finding(cause, row, detail).withDeletableBytes(storedBytes(row));
     }
 
     /** The size of a row's objects; 0 if no bucket was named. */

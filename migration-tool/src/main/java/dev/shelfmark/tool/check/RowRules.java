@@ -21,7 +21,7 @@ final class RowRules {
         Finding.Place place = snapshot.place();
         List<Finding> findings = new ArrayList<>();
         rows.unreadable()
-                .forEach((id, why) -> findings.add(Finding.of(FindingType.UNREADABLE_ROW, place, why)
+                .forEach((id, why) -> findings.add(Finding.of(FindingCause.UNREADABLE_ROW, place, why)
                         .withSegment(id.isEmpty() ? null : id)
                         .withAction(new Finding.DiscardUnreadable())));
         if (rows.unreadable().isEmpty()) {
@@ -31,7 +31,7 @@ final class RowRules {
             Optional<String> error = epochError(row);
             if (error.isPresent()) {
                 // It needs no action: the row also contradicts its objects.
-                findings.add(Finding.of(FindingType.EPOCHS_OUTSIDE_SEGMENT, place, row, error.get()));
+                findings.add(Finding.of(FindingCause.EPOCHS_OUTSIDE_SEGMENT, place, row, error.get()));
             }
         }
         purgeBacklog(snapshot).ifPresent(findings::add);
@@ -74,7 +74,7 @@ final class RowRules {
             return Optional.empty();
         }
         String detail = "not purged: " + Formats.count(due.getCount(), "record") + " of deleted segments";
-        return Optional.of(Finding.of(FindingType.PURGE_BACKLOG, snapshot.place(), detail)
+        return Optional.of(Finding.of(FindingCause.PURGE_BACKLOG, snapshot.place(), detail)
                 .withSince(Instant.ofEpochMilli(due.getMin())));
     }
 }

@@ -41,7 +41,7 @@ final class SegmentRules {
         List.of(finishedRows.findings(), missingRows.findings(), damaged, gaps, dangling, orphans)
                 .forEach(findings::addAll);
         // Such a row is left to retention, which also moves the log start past it.
-        findings.removeIf(finding -> finding.kind() == FindingType.ROW_WITHOUT_OBJECT
+        findings.removeIf(finding -> finding.cause() == FindingCause.ROW_WITHOUT_OBJECT
                 && Objects.requireNonNull(finding.endOffset()) < retained.start());
         return findings;
     }
@@ -49,7 +49,7 @@ final class SegmentRules {
     private static List<Finding> evaluateDeletedTopic(PartitionSnapshot snapshot) {
         List<Finding> findings = new ArrayList<>();
         for (SegmentRecord row : snapshot.rows().live()) {
-            findings.add(snapshot.leftover(FindingType.UNKNOWN_TOPIC, row, "the cluster has no topic of this id")
+            findings.add(snapshot.leftover(FindingCause.DELETED_TOPIC, row, "the cluster has no topic of this id")
                     .withAction(snapshot.retirementOf(row)));
         }
         findings.addAll(OrphanRules.evaluate(snapshot, SegmentCoverage.EMPTY, List.of()));
@@ -62,11 +62,11 @@ final class SegmentRules {
         for (SegmentRecord row : snapshot.rows().live()) {
             String detail = "remote.storage.enable is false";
             if (!snapshot.isInFlight(row)) {
-                findings.add(
-                        snapshot.leftover(FindingType.TIERING_OFF, row, detail).withAction(snapshot.retirementOf(row)));
+                findings.add(snapshot.leftover(FindingCause.TIERING_OFF, row, detail)
+                        .withAction(snapshot.retirementOf(row)));
             } else if (row.state() != SegmentState.DELETE_SEGMENT_STARTED || row.eventTimestampMs() < stalledMs) {
                 findings.add(snapshot.leftover(
-                        FindingType.TIERING_OFF, row, detail + "; younger than --age, so --retire leaves it"));
+                        FindingCause.TIERING_OFF, row, detail + "; younger than --age, so --retire leaves it"));
             }
         }
         findings.addAll(OrphanRules.evaluate(snapshot, SegmentCoverage.EMPTY, List.of()));

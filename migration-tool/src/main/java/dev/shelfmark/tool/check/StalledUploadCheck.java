@@ -50,9 +50,9 @@ final class StalledUploadCheck {
 
         List<Finding> merged = new ArrayList<>(findings);
         merged.removeIf(
-                finding -> finding.kind() == FindingType.DANGLING_COPY && attempts.contains(finding.segmentId()));
-        merged.add(
-                Finding.of(FindingType.STALLED_UPLOAD, snapshot.place(), detail).withSince(stall.since()));
+                finding -> finding.cause() == FindingCause.DANGLING_COPY && attempts.contains(finding.segmentId()));
+        merged.add(Finding.of(FindingCause.STALLED_UPLOAD, snapshot.place(), detail)
+                .withSince(stall.since()));
         return merged;
     }
 }

@@ -112,7 +112,7 @@ public final class Topics {
         Finding.Place place = id.matches()
                 ? new Finding.Place(clusterId, id.group(1), id.group(1), Integer.valueOf(id.group(2)))
                 : new Finding.Place(clusterId, row.id(), "", null);
-        unreadable.add(Finding.of(FindingType.UNREADABLE_ROW, place, "cluster " + clusterId + ": " + row.reason()));
+        unreadable.add(Finding.of(FindingCause.UNREADABLE_ROW, place, "cluster " + clusterId + ": " + row.reason()));
     }
 
     /** The partitions of all clusters whose heads are missing or cannot be read. */

@@ -3,8 +3,8 @@ package dev.shelfmark.tool.repair;
 import dev.shelfmark.tool.check.BucketOwnership;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.FindingCause.Remedy;
 import dev.shelfmark.tool.check.FindingType;
-import dev.shelfmark.tool.check.FindingType.Remedy;
 import dev.shelfmark.tool.check.SessionOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolCommand;
@@ -54,9 +54,8 @@ public final class CleanCommand extends ToolCommand {
             names = "--include",
             paramLabel = "KIND",
             split = ",",
-            description =
-                    "Also plan objects that may be the last copy of their records: OUTSIDE_LOG, UNREADABLE_SEGMENT,"
-                            + " OBJECT_OF_UNKNOWN_TOPIC.")
+            description = "Also plan objects that may be the last copy of their records: DAMAGED_SEGMENT, OUTSIDE_LOG,"
+                    + " UNDELETED_SEGMENT, OBJECT_OF_UNKNOWN_TOPIC. Objects with a live row are never planned.")
     private Set<FindingType> include = EnumSet.noneOf(FindingType.class);
 
     @Override
@@ -87,7 +86,7 @@ public final class CleanCommand extends ToolCommand {
                     "give --bucket and --bootstrap-server, or name both in the configuration file: only the brokers know what their logs still need");
         }
         for (FindingType kind : include) {
-            if (kind.remedy() != Remedy.CLEAN_IF_NAMED) {
+            if (kind.causes().stream().noneMatch(cause -> cause.remedy() == Remedy.CLEAN_IF_NAMED)) {
                 throw CommandException.usage("--include does not take " + kind + "; see 'shelfmark clean --help'");
             }
         }

@@ -6,8 +6,9 @@ import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.CheckSummary.Unexamined;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.FindingCause.Remedy;
 import dev.shelfmark.tool.check.FindingType;
-import dev.shelfmark.tool.check.FindingType.Remedy;
 import dev.shelfmark.tool.check.FindingsTable;
 import dev.shelfmark.tool.check.OrphanRules;
 import dev.shelfmark.tool.check.Outcome;
@@ -33,8 +34,8 @@ import java.util.function.Predicate;
 final class Cleanup {
 
     private static final Set<Remedy> DELETING_REMEDIES = Set.of(Remedy.CLEAN, Remedy.CLEAN_IF_NAMED);
-    private static final Set<FindingType> UNTRUSTED =
-            Set.of(FindingType.FOREIGN_BROKER, FindingType.CLOSED_BROKER, FindingType.UNREADABLE_ROW);
+    private static final Set<FindingCause> UNTRUSTED =
+            Set.of(FindingCause.FOREIGN_BROKER, FindingCause.CLOSED_BROKER, FindingCause.UNREADABLE_ROW);
 
     /** Plans or deletes the objects of some findings, and passes on each finding for which it has done so. */
     private interface Handler {
@@ -63,7 +64,7 @@ final class Cleanup {
     ExitCode plan(Set<FindingType> included, ResultFile file) {
         requireTrustedCatalogue();
         Predicate<Finding> wanted =
-                finding -> finding.kind().remedy() == Remedy.CLEAN || included.contains(finding.kind());
+                finding -> finding.cause().remedy() == Remedy.CLEAN || included.contains(finding.kind());
         AtomicBoolean complete = new AtomicBoolean();
         file.write(out -> {
             CheckSummary summary = forEachPartition(wanted, Outcome.PLANNED, new CleanPlan(out)::add);
@@ -108,7 +109,7 @@ final class Cleanup {
                 requireTrust(findings);
                 List<Finding> ofObjects = findings.stream()
                         .filter(finding ->
-                                DELETING_REMEDIES.contains(finding.kind().remedy()))
+                                DELETING_REMEDIES.contains(finding.cause().remedy()))
                         .toList();
                 List<Finding> chosen = ofObjects.stream()
                         .filter(finding -> finding.action() != null && wanted.test(finding))
@@ -158,7 +159,7 @@ final class Cleanup {
             return;
         }
         for (Finding finding : findings) {
-            if (finding.needsRecovery() || UNTRUSTED.contains(finding.kind())) {
+            if (finding.needsRecovery() || UNTRUSTED.contains(finding.cause())) {
                 throw finding.toRefusal(
                         "This catalogue may not know every object that is needed, so no object may be deleted"
                                 + " until that is resolved. Is it the one that the brokers use? 'shelfmark check' names the next step");

@@ -11,7 +11,7 @@ import dev.shelfmark.tool.check.CheckScope;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
@@ -109,7 +109,7 @@ record OfflineRepair(
         RepairPlan.Builder builder = new RepairPlan.Builder(policy);
         RepairPlan plan = builder.build(checker.checkPartitions(scope, builder::add));
         RepairPlan ofAllPartitions =
-                hasGapOutsideSelection(brokers, leaderless) ? plan.withLoss(FindingType.GAP) : plan;
+                hasGapOutsideSelection(brokers, leaderless) ? plan.withLoss(FindingCause.GAP) : plan;
         Optional<String> why = reasonToStayClosed(ofAllPartitions, leaderless);
         if (why.isPresent()) {
             try (RepairPass pass = RepairPass.previewing(session, checker, policy)) {

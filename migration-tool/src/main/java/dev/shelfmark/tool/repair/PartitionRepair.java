@@ -15,7 +15,7 @@ import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.CheckedPartition;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.check.Outcome;
 import dev.shelfmark.tool.check.Topics;
 import dev.shelfmark.tool.support.cluster.QuarantineStatus;
@@ -272,7 +272,7 @@ final class PartitionRepair implements Repair {
 
     private static Optional<String> obstacle(CheckedPartition partition, RepairPolicy permitted, int notApplied) {
         if (partition.findings().stream()
-                .anyMatch(finding -> finding.kind() == FindingType.UNREADABLE_ROW && !permitted.rewrites(finding))) {
+                .anyMatch(finding -> finding.cause() == FindingCause.UNREADABLE_ROW && !permitted.rewrites(finding))) {
             return Optional.of("some of its rows cannot be read; add --rewrite");
         }
         RepairPlan.Builder plan = new RepairPlan.Builder(permitted);

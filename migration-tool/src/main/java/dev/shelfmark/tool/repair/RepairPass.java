@@ -8,7 +8,7 @@ import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.check.FindingsTable;
 import dev.shelfmark.tool.check.Outcome;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
@@ -207,7 +207,7 @@ final class RepairPass implements AutoCloseable {
 
     private void printHints() {
         BucketIndex index = checker.bucketIndex();
-        if (index != null && table.counts().containsKey(FindingType.MISSING_ROW)) {
+        if (index != null && table.counts().containsKey(FindingCause.MISSING_ROW)) {
             index.bucket().customMetadataWarning().ifPresent(warning -> session.print("warning: " + warning));
         }
         if (!topicsToRetire.isEmpty()) {

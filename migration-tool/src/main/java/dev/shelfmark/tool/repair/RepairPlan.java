@@ -3,9 +3,9 @@ package dev.shelfmark.tool.repair;
 import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.CheckSummary.Unexamined;
 import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingType;
-import dev.shelfmark.tool.check.FindingType.Remedy;
-import dev.shelfmark.tool.check.FindingType.Severity;
+import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.FindingCause.Remedy;
+import dev.shelfmark.tool.check.FindingCause.Severity;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import java.util.EnumSet;
 import java.util.List;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reasonToRecover the first finding that can be repaired only while the catalogue is closed, or null
  * @param topicsToRetire the topics with rows that wait for {@code --retire}
- * @param losses the kinds of loss that are left after the repair
+ * @param losses the causes of loss that are left after the repair
  * @param notApplied how many changes the store has refused
  */
 record RepairPlan(
@@ -29,7 +29,7 @@ record RepairPlan(
         CheckSummary summary,
         @Nullable Finding reasonToRecover,
         List<String> topicsToRetire,
-        List<FindingType> losses,
+        List<FindingCause> losses,
         long notApplied) {
 
     /** Whether the repair of a catalogue in use leaves nothing for the operator to decide. */
@@ -44,7 +44,7 @@ record RepairPlan(
     /** Says why a closed catalogue or partition must not open after the repair; empty if it may. */
     Optional<String> reasonToStayClosed(String clusterId) {
         String omissions = String.join("; ", summary.warnings());
-        if (losses.stream().anyMatch(kind -> kind.remedy() == Remedy.RETIRE)) {
+        if (losses.stream().anyMatch(cause -> cause.remedy() == Remedy.RETIRE)) {
             return Optional.of(
                     "consumers would get stuck at rows that they cannot read; restore what is missing, or add --retire");
         }
@@ -61,7 +61,8 @@ record RepairPlan(
             return Optional.of(omissions + howToAccept);
         }
         if (!losses.isEmpty()) {
-            return Optional.of("records cannot be read: 'shelfmark check' shows " + losses
+            return Optional.of("records cannot be read: 'shelfmark check' shows "
+                    + losses.stream().map(FindingCause::kind).distinct().toList()
                     + ". Make sure that --bucket names the brokers' own bucket, and no copy of it" + howToAccept);
         }
         if (notApplied > 0) {
@@ -71,9 +72,9 @@ record RepairPlan(
     }
 
     /** Returns this plan with a loss that was found outside its pass. */
-    RepairPlan withLoss(FindingType kind) {
-        List<FindingType> all =
-                Stream.concat(losses.stream(), Stream.of(kind)).distinct().toList();
+    RepairPlan withLoss(FindingCause cause) {
+        List<FindingCause> all =
+                Stream.concat(losses.stream(), Stream.of(cause)).distinct().toList();
         return new RepairPlan(policy, summary, reasonToRecover, topicsToRetire, all, notApplied);
     }
 
@@ -82,7 +83,7 @@ record RepairPlan(
 
         private final RepairPolicy policy;
         private final Set<String> topicsToRetire = new TreeSet<>();
-        private final Set<FindingType> losses = EnumSet.noneOf(FindingType.class);
+        private final Set<FindingCause> losses = EnumSet.noneOf(FindingCause.class);
         private @Nullable Finding reasonToRecover;
         private long notApplied;
 
@@ -99,7 +100,7 @@ record RepairPlan(
                         .orElse(null);
             }
             if (findings.stream()
-                    .anyMatch(finding -> finding.kind() == FindingType.UNREADABLE_ROW && policy.rewrites(finding))) {
+                    .anyMatch(finding -> finding.cause() == FindingCause.UNREADABLE_ROW && policy.rewrites(finding))) {
                 // The gaps that unreadable rows leave mean nothing until those are rewritten.
                 return;
             }
@@ -107,8 +108,8 @@ record RepairPlan(
                 if (policy.needsRetireOption(finding)) {
                     topicsToRetire.add(finding.place().topic());
                 }
-                if (finding.kind().severity() == Severity.LOSS && !policy.retires(finding)) {
-                    losses.add(finding.kind());
+                if (finding.cause().severity() == Severity.LOSS && !policy.retires(finding)) {
+                    losses.add(finding.cause());
                 }
             }
         }

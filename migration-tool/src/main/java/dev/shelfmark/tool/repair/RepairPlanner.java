@@ -8,7 +8,7 @@ import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -65,8 +65,8 @@ record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPol
             checker.requireReady();
         }
         for (Finding finding : ofCluster) {
-            if (finding.kind() == FindingType.FOREIGN_BROKER) {
-                throw finding.toRefusal(finding.kind().advice() + " Nothing was changed");
+            if (finding.cause() == FindingCause.FOREIGN_BROKER) {
+                throw finding.toRefusal(finding.cause().kind().advice() + " Nothing was changed");
             }
         }
     }

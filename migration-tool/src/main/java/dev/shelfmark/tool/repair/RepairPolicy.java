@@ -2,8 +2,8 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.tool.check.CatalogueMode;
 import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingType;
-import dev.shelfmark.tool.check.FindingType.Remedy;
+import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.FindingCause.Remedy;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +43,7 @@ record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
 
     /** Returns those of one partition's findings that are repaired. */
     List<Finding> select(List<Finding> findings, CatalogueMode mode) {
-        if (findings.stream().anyMatch(finding -> finding.kind() == FindingType.UNREADABLE_ROW)) {
+        if (findings.stream().anyMatch(finding -> finding.cause() == FindingCause.UNREADABLE_ROW)) {
             // The store changes nothing else in a partition that it cannot read.
             return findings.stream().filter(this::rewrites).toList();
         }
@@ -53,7 +53,7 @@ record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
     }
 
     private boolean repairs(Finding finding, CatalogueMode mode) {
-        return switch (finding.kind().remedy()) {
+        return switch (finding.cause().remedy()) {
             case REPAIR -> true;
             case RECOVER -> mode == CatalogueMode.CLOSED;
             case RETIRE -> !needsRetireOption(finding);
@@ -70,18 +70,18 @@ record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
     /** Whether a finding's row is removed, to be restored from its objects. */
     boolean rewrites(Finding finding) {
         return permits(Permission.REWRITE_ROWS)
-                && finding.kind().remedy() == Remedy.REWRITE
+                && finding.cause().remedy() == Remedy.REWRITE
                 && finding.action() != null;
     }
 
     /** Whether a finding's row would be retired if the operator named its topic. */
     boolean needsRetireOption(Finding finding) {
-        return finding.kind().remedy() == Remedy.RETIRE && finding.action() != null && !isRetirable(finding.place());
+        return finding.cause().remedy() == Remedy.RETIRE && finding.action() != null && !isRetirable(finding.place());
     }
 
     /** Whether a finding's row is retired, because the operator has named its topic. */
     boolean retires(Finding finding) {
-        return finding.kind().remedy() == Remedy.RETIRE && finding.action() != null && isRetirable(finding.place());
+        return finding.cause().remedy() == Remedy.RETIRE && finding.action() != null && isRetirable(finding.place());
     }
 
     private boolean isRetirable(Finding.Place place) {

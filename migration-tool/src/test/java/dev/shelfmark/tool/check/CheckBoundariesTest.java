@@ -32,12 +32,12 @@ final class CheckBoundariesTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     private final Shell shell;
-    private final AuditFixture isOurs;
+    private final AuditFixture orders;
 
     CheckBoundariesTest(@TempDir Path directory) throws IOException {
         shell = new Shell(directory);
         shell.registered();
-        isOurs = AuditFixture.of(shell.store(), "orders", 0);
+        orders = AuditFixture.of(shell.store(), "orders", 0);
     }
 
     private List<String> check(String... more) {
@@ -47,9 +47,9 @@ final class CheckBoundariesTest {
         return rows;
     }
 
-    private List<String> kinds(String... more) {
+    private List<String> causes(String... more) {
         return check(more).stream()
-                .map(row -> row.substring(0, row.indexOf(',')))
+                .map(row -> row.substring(row.lastIndexOf(',') + 1))
                 .toList();
     }
 
@@ -67,86 +67,86 @@ final class CheckBoundariesTest {
 
     @Test
     void aGapOfOneOffset() {
-        isOurs.put(AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 11, 19));
+        orders.put(AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 11, 19));
         assertThat(check()).singleElement().asString().startsWith("GAP,").contains(",10,10,1,");
     }
 
     @Test
     void aGapIsNotExplainedByWhatWasDeletedLongAgo() {
-        isOurs.put(
+        orders.put(
                 deleted(10, 19, Duration.ofDays(5)), AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 20, 29));
-        assertThat(kinds()).containsExactly("GAP");
+        assertThat(causes()).containsExactly("GAP");
     }
 
     @Test
     void aGapIsNotExplainedByAnUploadThatBeganLongAgo() {
-        isOurs.put(upload(10, 19, MONTH), AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 20, 29));
-        assertThat(kinds()).containsExactlyInAnyOrder("GAP", "DANGLING_COPY");
+        orders.put(upload(10, 19, MONTH), AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 20, 29));
+        assertThat(causes()).containsExactlyInAnyOrder("GAP", "DANGLING_COPY");
     }
 
     @Test
     void workInFlightExplainsTheGapThatItTouches() {
-        isOurs.put(
+        orders.put(
                 AuditFixture.finished(1, 0, 9),
                 AuditFixture.finished(1, 20, 29),
                 upload(0, 9, MINUTE),
                 deleted(20, 29, MINUTE));
-        assertThat(kinds()).as("beside it").containsExactly("GAP");
-        isOurs.put(upload(19, 25, MINUTE));
-        assertThat(kinds()).as("by its last offset").isEmpty();
+        assertThat(causes()).as("beside it").containsExactly("GAP");
+        orders.put(upload(19, 25, MINUTE));
+        assertThat(causes()).as("by its last offset").isEmpty();
     }
 
     @Test
     void workInFlightThatEndsWhereTheGapBegins() {
-        isOurs.put(AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 20, 29), deleted(5, 10, MINUTE));
-        assertThat(kinds()).isEmpty();
+        orders.put(AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 20, 29), deleted(5, 10, MINUTE));
+        assertThat(causes()).isEmpty();
     }
 
     @Test
     void aDeletionUnderWayIsNoReadableSegment() {
-        isOurs.put(
+        orders.put(
                 AuditFixture.finished(1, 0, 9),
                 AuditFixture.segment(DELETE_SEGMENT_STARTED, 10, 19, Map.of(1, 10L), MONTH),
                 AuditFixture.finished(1, 20, 29));
-        assertThat(kinds()).containsExactlyInAnyOrder("GAP", "DANGLING_DELETE");
+        assertThat(causes()).containsExactlyInAnyOrder("GAP", "DANGLING_DELETE");
     }
 
     @Test
     void aSegmentWithinAnotherMakesNoGap() {
-        isOurs.put(finished(10, 19, MINUTE), AuditFixture.finished(1, 0, 29), AuditFixture.finished(1, 30, 39));
-        assertThat(kinds()).isEmpty();
+        orders.put(finished(10, 19, MINUTE), AuditFixture.finished(1, 0, 29), AuditFixture.finished(1, 30, 39));
+        assertThat(causes()).isEmpty();
     }
 
     @Test
     void topicsOfOtherClustersAreNobodysBusiness() {
-        shell.topic(isOurs.key().topicId(), "orders", -1);
-        isOurs.put(AuditFixture.finished(1, 0, 9));
+        shell.topic(orders.key().topicId(), "orders", -1);
+        orders.put(AuditFixture.finished(1, 0, 9));
         shell.cluster(new ClusterRecord("other", ClusterState.READY, 1, Shell.NOW, "bob", ""));
         new AuditFixture(shell.store(), new PartitionKey("other", UUID.randomUUID(), 0), "elsewhere")
                 .put(AuditFixture.finished(1, 0, 9));
-        assertThat(kinds("--bootstrap-server", "here:1")).isEmpty();
+        assertThat(causes("--bootstrap-server", "here:1")).isEmpty();
     }
 
     @Test
     void aPartitionWithNothingReadableHasNoLogStart() {
-        isOurs.put(upload(0, 9, MONTH), upload(10, 19, MONTH));
-        assertThat(kinds()).containsExactly("STALLED_UPLOAD");
+        orders.put(upload(0, 9, MONTH), upload(10, 19, MONTH));
+        assertThat(causes()).containsExactly("STALLED_UPLOAD");
     }
 
     @Test
     void epochsThatBeginElsewhereThanTheSegment() {
-        isOurs.put(
+        orders.put(
                 AuditFixture.segment(COPY_SEGMENT_FINISHED, 0, 9, Map.of(1, 1L), MONTH),
                 AuditFixture.segment(COPY_SEGMENT_FINISHED, 10, 19, Map.of(1, 15L), MONTH));
-        assertThat(kinds()).as("after records were deleted").isEmpty();
-        isOurs.put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 20, 29, Map.of(2, 19L), MONTH));
-        assertThat(kinds()).containsExactly("EPOCHS_OUTSIDE_SEGMENT");
+        assertThat(causes()).as("after records were deleted").isEmpty();
+        orders.put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 20, 29, Map.of(2, 19L), MONTH));
+        assertThat(causes()).containsExactly("EPOCHS_OUTSIDE_SEGMENT");
     }
 
     @Test
     void epochsThatGoBack() {
-        isOurs.put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 0, 9, Map.of(1, 0L, 2, 6L, 3, 4L), MONTH));
-        assertThat(kinds()).contains("EPOCHS_OUTSIDE_SEGMENT");
+        orders.put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 0, 9, Map.of(1, 0L, 2, 6L, 3, 4L), MONTH));
+        assertThat(causes()).contains("EPOCHS_OUTSIDE_SEGMENT");
     }
 
     @Test
@@ -155,22 +155,22 @@ final class CheckBoundariesTest {
         assertThat(check())
                 .singleElement()
                 .asString()
-                .startsWith("HIGHEST_OFFSET_TOO_LOW,")
-                .contains("none is kept");
+                .endsWith(",HIGHEST_OFFSET_TOO_LOW")
+                .contains("offset is none");
         commit(2, 1, Map.of(1, 8L));
         assertThat(check())
                 .singleElement()
                 .asString()
-                .startsWith("HIGHEST_OFFSET_TOO_LOW,")
-                .contains("8 is kept");
+                .endsWith(",HIGHEST_OFFSET_TOO_LOW")
+                .contains("offset is 8");
         commit(3, 1, Map.of(1, 9L));
-        assertThat(kinds()).isEmpty();
+        assertThat(causes()).isEmpty();
     }
 
     @Test
     void aHeadThatCountsTooFew() {
         commit(2, 1, Map.of(1, 19L), at(1, AuditFixture.finished(1, 0, 9)), at(2, AuditFixture.finished(1, 10, 19)));
-        assertThat(check()).singleElement().asString().startsWith("HEAD_MISMATCH,");
+        assertThat(check()).singleElement().asString().endsWith(",HEAD_MISMATCH");
     }
 
     @Test
@@ -179,7 +179,7 @@ final class CheckBoundariesTest {
         assertThat(check())
                 .singleElement()
                 .asString()
-                .startsWith("HEAD_MISMATCH,")
+                .endsWith(",HEAD_MISMATCH")
                 .contains("version 1, one segment at 2");
     }
 
@@ -189,15 +189,15 @@ final class CheckBoundariesTest {
         assertThat(check())
                 .singleElement()
                 .asString()
-                .startsWith("HEAD_MISMATCH,")
+                .endsWith(",HEAD_MISMATCH")
                 .contains("version 1, one segment at 2");
     }
 
     @Test
     void aTopicThatWasDeletedJustNow() {
         shell.topic(UUID.randomUUID(), "another", -1);
-        isOurs.put(AuditFixture.finished(1, 10, 19), deleted(0, 9, MINUTE));
-        assertThat(kinds("--bootstrap-server", "here:1"))
+        orders.put(AuditFixture.finished(1, 10, 19), deleted(0, 9, MINUTE));
+        assertThat(causes("--bootstrap-server", "here:1"))
                 .as("its deletion continues")
                 .isEmpty();
     }
@@ -212,7 +212,7 @@ final class CheckBoundariesTest {
     }
 
     private void commit(long version, long live, Map<Integer, Long> highest, SegmentRecord... segments) {
-        isOurs.commit(
+        orders.commit(
                 new PartitionHead(version, "orders", live, 9, PartitionDeletion.NONE, new TreeMap<>(highest)),
                 segments);
     }

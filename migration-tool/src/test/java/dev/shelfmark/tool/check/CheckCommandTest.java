@@ -64,16 +64,17 @@ final class CheckCommandTest {
         return shell.runConfigured(List.of("check", "--output", "csv"), more);
     }
 
-    private void finds(FindingType kind, String... facts) {
+    private void finds(FindingCause cause, String... facts) {
         Result result = check();
         List<String> lines = result.out().lines().skip(1).toList();
         assertThat(lines)
                 .as(result.out())
                 .singleElement()
                 .asString()
-                .startsWith(kind.name())
+                .startsWith(cause.kind() + ",")
+                .endsWith("," + cause)
                 .contains(facts);
-        assertThat(result.err()).contains("1 x " + kind, kind.advice());
+        assertThat(result.err()).contains("1 x " + cause, cause.kind().advice());
         assertThat(result.exit()).isEqualTo(1);
     }
 
@@ -90,13 +91,13 @@ final class CheckCommandTest {
     void aGapWithinAnEpoch() {
         healthy();
         healthy().put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 800, 899));
-        finds(FindingType.GAP, ",700,799,4,");
+        finds(FindingCause.GAP, ",700,799,4,");
     }
 
     @Test
     void aGapBetweenEpochs() {
         healthy().put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(6, 750, 799));
-        finds(FindingType.GAP, ",700,749,6,");
+        finds(FindingCause.GAP, ",700,749,6,");
     }
 
     @Test
@@ -126,7 +127,7 @@ final class CheckCommandTest {
     void anUploadThatNeverEnded() {
         SegmentRecord dangling = AuditFixture.segment(COPY_SEGMENT_STARTED, 600, 699, Map.of(4, 600L), MONTH);
         healthy().put(dangling);
-        finds(FindingType.DANGLING_COPY, TextualId.of(dangling.segmentId()), "by broker 7");
+        finds(FindingCause.DANGLING_COPY, TextualId.of(dangling.segmentId()), "by broker 7");
         check("--age", "31d").exits(0);
     }
 
@@ -134,13 +135,13 @@ final class CheckCommandTest {
     void aDeletionThatNeverEnded() {
         SegmentRecord dangling = AuditFixture.segment(DELETE_SEGMENT_STARTED, 150, 199, Map.of(1, 150L), MONTH);
         healthy().put(dangling);
-        finds(FindingType.DANGLING_DELETE, TextualId.of(dangling.segmentId()));
+        finds(FindingCause.DANGLING_DELETE, TextualId.of(dangling.segmentId()));
     }
 
     @Test
     void epochsThatDoNotCoverTheSegment() {
         healthy().put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 600, 699, Map.of(4, 600L, 5, 750L), MONTH));
-        finds(FindingType.EPOCHS_OUTSIDE_SEGMENT, "epoch 5 begins at 750", "after the segment's end");
+        finds(FindingCause.EPOCHS_OUTSIDE_SEGMENT, "epoch 5 begins at 750", "after the segment's end");
     }
 
     @Test
@@ -148,7 +149,7 @@ final class CheckCommandTest {
         AuditFixture isOurs = healthy();
         PartitionHead head = isOurs.head();
         isOurs.headOf(head.liveSegments(), head.maxOffsetSpan(), Map.of(3, 555L));
-        finds(FindingType.HIGHEST_OFFSET_TOO_LOW, ",555,599,3,");
+        finds(FindingCause.HIGHEST_OFFSET_TOO_LOW, ",555,599,3,");
     }
 
     @Test
@@ -156,7 +157,7 @@ final class CheckCommandTest {
         AuditFixture isOurs = healthy();
         PartitionHead head = isOurs.head();
         isOurs.headOf(head.liveSegments() + 1, head.maxOffsetSpan(), Map.of());
-        finds(FindingType.HEAD_MISMATCH, "counts 7 live segments, there are 6");
+        finds(FindingCause.HEAD_MISMATCH, "counts 7 live segments, there are 6");
     }
 
     @Test
@@ -164,7 +165,7 @@ final class CheckCommandTest {
         AuditFixture isOurs = healthy();
         PartitionHead head = isOurs.head();
         isOurs.headOf(head.liveSegments(), 42, Map.of());
-        finds(FindingType.HEAD_MISMATCH, "span of 42");
+        finds(FindingCause.HEAD_MISMATCH, "span of 42");
     }
 
     @Test
@@ -173,7 +174,7 @@ final class CheckCommandTest {
                 .put(
                         AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 9, Map.of(1, 0L), MONTH),
                         AuditFixture.segment(DELETE_SEGMENT_FINISHED, 10, 19, Map.of(1, 10L), MONTH));
-        finds(FindingType.PURGE_BACKLOG, "2 records");
+        finds(FindingCause.PURGE_BACKLOG, "2 records");
         shell.configure("rlmm.config.deleted.segments.retention.ms="
                 + Duration.ofDays(37).toMillis());
         check().exits(0);
@@ -196,7 +197,7 @@ final class CheckCommandTest {
         assertThat(result.out().lines().skip(1))
                 .singleElement()
                 .asString()
-                .startsWith("UNKNOWN_TOPIC," + Shell.CLUSTER + ",gone,")
+                .startsWith("LEFTOVER_SEGMENT," + Shell.CLUSTER + ",gone,")
                 .contains("shelfmark repair --retire gone");
         check().exits(0);
     }
@@ -258,7 +259,7 @@ final class CheckCommandTest {
         shell.brokers.hidden.add("secret");
         assertThat(check("--bootstrap-server", "here:1").exits(1).err())
                 .contains("1 x NOT_EXAMINED", "hide topics from this login (secret)", "Describe")
-                .doesNotContain("UNKNOWN_TOPIC");
+                .doesNotContain("DELETED_TOPIC");
         check("--bootstrap-server", "here:1", "--topic", "visible").exits(0);
     }
 
@@ -304,7 +305,7 @@ final class CheckCommandTest {
         shell.store().putRegistration(Shell.CLUSTER, 3, Shell.refusing(Shell.NOW, "another process works"));
         shell.store().putRegistration(Shell.CLUSTER, 4, Shell.refusing(Shell.NOW.minusSeconds(600), "long ago"));
 
-        finds(FindingType.CLOSED_BROKER, "broker 3 stays closed: another process works");
+        finds(FindingCause.CLOSED_BROKER, "broker 3 stays closed: another process works");
         assertThat(shell.runConfigured("state").exits(0).err())
                 .contains("broker 3 stays closed")
                 .doesNotContain("long ago");
@@ -328,6 +329,9 @@ final class CheckCommandTest {
                         "# TYPE shelfmark_anomalies gauge\n",
                         "shelfmark_check_completed_timestamp_seconds " + Shell.NOW.getEpochSecond() + "\n",
                         "shelfmark_check_findings 3\n",
+                        "shelfmark_findings" + cluster + "\"INCOMPLETE_ROW\",severity=\"warning\"} 2\n",
+                        "shelfmark_oldest_finding_timestamp_seconds" + cluster
+                                + "\"INCOMPLETE_ROW\",severity=\"warning\"} " + since + "\n",
                         "shelfmark_anomalies" + cluster + "\"DANGLING_COPY\"} 2\n",
                         "shelfmark_anomalies" + cluster + "\"GAP\"} 1\n",
                         "shelfmark_oldest_anomaly_timestamp_seconds" + cluster + "\"DANGLING_COPY\"} " + since + "\n");

@@ -84,7 +84,7 @@ final class CoverageTest extends TieredCluster {
         localStart(200);
         latestTiered(399);
 
-        assertThat(kinds()).containsExactly("ONLY_LOCAL", "GAP");
+        assertThat(causes()).containsExactly("ONLY_LOCAL", "GAP");
         assertThat(check("").terminal()).contains("--to-offset 200").doesNotContain("--to-offset 300");
     }
 

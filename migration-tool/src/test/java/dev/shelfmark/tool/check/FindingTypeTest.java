@@ -7,39 +7,52 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** {@code docs/repair.md} has the table of kinds; {@code -Dshelfmark.docs=write} brings it up to date. */
 final class FindingTypeTest {
 
     private static final Path PAGE = Path.of("..", "docs", "repair.md");
+    private static final String CAUSES = """
+
+            ### Causes
+            The field `cause` says what exactly was found, and decides the severity. A *loss* means that records cannot be read.
+            An *error* means that brokers do not work as they should. A *warning* can wait.
+
+            | kind | cause | severity | what was found |
+            |---|---|---|---|
+            """;
     private static final String BEGIN = "<!-- kinds: generated -->\n";
 
     @Test
-    void everyKindOfLossRaisesTheAlert() throws IOException {
-        String losses = Stream.of(FindingType.values())
-                .filter(kind -> kind.severity() == FindingType.Severity.LOSS)
-                .map(FindingType::name)
-                .collect(Collectors.joining("|"));
-
-        assertThat(Path.of("..", "observability", "prometheus-alerts.yml"))
-                .content()
-                .contains("{kind=~\"" + losses + "\"}");
+    void aCauseHasAMeaningOfItsOwnUnlessItIsTheOnlyOneOfItsKind() {
+        for (FindingType kind : FindingType.values()) {
+            assertThat(kind.causes())
+                    .as("%s", kind)
+                    .isNotEmpty()
+                    .allMatch(
+                            cause -> cause.meaning().isEmpty() == (kind.causes().size() == 1));
+        }
     }
 
     @Test
     void thePageSaysWhatTheCommandsSay() throws IOException {
-        StringBuilder table =
-                new StringBuilder("| kind | severity | what it is | what repairs it |\n|---|---|---|---|\n");
+        StringBuilder table = new StringBuilder("| kind | what it is | what to do | command |\n|---|---|---|---|\n");
         for (FindingType kind : FindingType.values()) {
-            String command = kind.command().isEmpty() ? "" : "`" + kind.command() + "`. ";
-            table.append("| `%s` | %s | %s | %s |\n"
-                    .formatted(
-                            kind,
-                            kind.severity().name().toLowerCase(Locale.ROOT),
-                            kind.meaning(),
-                            command + kind.advice()));
+            String commands = kind.causes().stream()
+                    .map(FindingCause::command)
+                    .filter(command -> !command.isEmpty())
+                    .distinct()
+                    .map(command -> "`" + command + "`")
+                    .collect(Collectors.joining(", "));
+            table.append("| `%s` | %s | %s | %s |\n".formatted(kind, kind.meaning(), kind.advice(), commands));
+        }
+        table.append(CAUSES);
+        for (FindingType kind : FindingType.values()) {
+            for (FindingCause cause : kind.causes()) {
+                String severity = cause.severity().name().toLowerCase(Locale.ROOT);
+                table.append("| `%s` | `%s` | %s | %s |\n".formatted(kind, cause, severity, cause.meaning()));
+            }
         }
         String page = Files.readString(PAGE);
         String expected = page.substring(0, page.indexOf(BEGIN))

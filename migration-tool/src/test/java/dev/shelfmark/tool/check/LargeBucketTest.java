@@ -109,7 +109,7 @@ final class LargeBucketTest extends TieredCluster implements ObjectStorage {
             checker.checkPartitions(
                     CheckScope.all(CatalogueMode.CLOSED),
                     findings -> missing.addAndGet(findings.stream()
-                            .filter(finding -> finding.kind() == FindingType.MISSING_ROW)
+                            .filter(finding -> finding.cause() == FindingCause.MISSING_ROW)
                             .count()));
         }
         return missing.get();

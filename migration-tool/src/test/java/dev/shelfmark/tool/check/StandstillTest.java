@@ -55,7 +55,7 @@ final class StandstillTest extends TieredCluster {
      * @param words what each command must say
      * @param trace leaves in the catalogue what brokers leave
      */
-    private record Way(String name, FindingType finding, String words, Consumer<StandstillTest> trace) {
+    private record Way(String name, FindingCause finding, String words, Consumer<StandstillTest> trace) {
         @Override
         public String toString() {
             return name;
@@ -92,11 +92,11 @@ final class StandstillTest extends TieredCluster {
         };
         return switch (state) {
             case READY -> Stream.empty();
-            case RESTORING -> Stream.of(new Way(state.name(), FindingType.CLOSED, "restoring", trace));
+            case RESTORING -> Stream.of(new Way(state.name(), FindingCause.CLOSED, "restoring", trace));
             case IMPORTING, BRIDGED ->
-                Stream.of(new Way(state.name(), FindingType.CLOSED_BROKER, "not in bridge mode", trace));
+                Stream.of(new Way(state.name(), FindingCause.CLOSED_BROKER, "not in bridge mode", trace));
             case DRAINING_TO_READY, DRAINING_TO_BRIDGED ->
-                Stream.of(new Way(state.name(), FindingType.CLOSED_BROKER, "uploads pause", trace));
+                Stream.of(new Way(state.name(), FindingCause.CLOSED_BROKER, "uploads pause", trace));
         };
     }
 
@@ -105,19 +105,19 @@ final class StandstillTest extends TieredCluster {
         return Stream.of(
                 new Way(
                         "the leader stays closed: " + kind,
-                        kind.blamesCatalogue() ? FindingType.REFUSED_BY_BROKER : FindingType.CLOSED_BROKER,
+                        kind.blamesCatalogue() ? FindingCause.REFUSED_BY_BROKER : FindingCause.CLOSED_BROKER,
                         REASON,
                         test -> test.register(RUNNING.withRefusal(new ProcessRefusal("1@kafka", Shell.NOW, refusal)))),
                 new Way(
                         "another broker closes the cluster: " + kind,
-                        FindingType.REFUSED_BY_BROKER,
+                        FindingCause.REFUSED_BY_BROKER,
                         REASON,
                         test -> test.report(2, BrokerStatus.of(ID).withClosure(refusal))));
     }
 
     private static Way ofQuarantine(Quarantine.Cause cause) {
         Quarantine quarantine = new Quarantine(cause, Long.MAX_VALUE);
-        return new Way("a quarantine: " + cause, FindingType.QUARANTINED, quarantine.describe(), test -> {
+        return new Way("a quarantine: " + cause, FindingCause.QUARANTINED, quarantine.describe(), test -> {
             QuarantinedPartition partition = new QuarantinedPartition(test.orders.key(), TOPIC, quarantine);
             test.report(1, BrokerStatus.of(ID).withQuarantine(new QuarantineNotice(List.of(partition), 0, 0)));
         });
@@ -133,12 +133,12 @@ final class StandstillTest extends TieredCluster {
         return Stream.of(
                 new Way(
                         "closed since a restart",
-                        FindingType.SILENT_BROKER,
+                        FindingCause.SILENT_BROKER,
                         "since it last shut down",
                         test -> test.register(BrokerRegistration.stopped(""))),
                 new Way(
                         "closed in bridge mode",
-                        FindingType.CLOSED_BROKER,
+                        FindingCause.CLOSED_BROKER,
                         REASON,
                         test -> test.bridgeHeartbeat(null, REASON)));
     }
@@ -147,12 +147,12 @@ final class StandstillTest extends TieredCluster {
         return Stream.of(
                 new Way(
                         "no broker reaches the database",
-                        FindingType.SILENT_BROKER,
+                        FindingCause.SILENT_BROKER,
                         "no heartbeat since",
                         test -> test.heartbeat(1, 1, SEVEN_MINUTES_AGO)),
                 new Way(
                         "the leader has never reached it",
-                        FindingType.SILENT_BROKER,
+                        FindingCause.SILENT_BROKER,
                         "never written a heartbeat",
                         test -> {
                             test.shell.provider.administration().forgetBroker(Shell.CLUSTER, 1);
@@ -160,7 +160,7 @@ final class StandstillTest extends TieredCluster {
                         }),
                 new Way(
                         "a broker's row cannot be read",
-                        FindingType.REFUSED_BY_BROKER,
+                        FindingCause.REFUSED_BY_BROKER,
                         "cannot be read",
                         test -> test.shell.provider.hasUnreadableCoordination = true));
     }
@@ -174,8 +174,7 @@ final class StandstillTest extends TieredCluster {
         way.trace().accept(this);
 
         assertThat(check("").exits(1).out().lines())
-                .anySatisfy(
-                        row -> assertThat(row).startsWith(way.finding() + ",").contains(way.words()));
+                .anySatisfy(row -> assertThat(row).endsWith("," + way.finding()).contains(way.words()));
         JsonNode statements = explain();
         assertThat(statements.get(0).get("text").asText()).contains(way.words());
         assertThat(statements.get(0).get("next").asText()).isNotEmpty();
@@ -192,7 +191,7 @@ final class StandstillTest extends TieredCluster {
     void aClusterThatIsNotRegisteredIsNamedFirst() throws IOException {
         shell.provider.administration().deleteCluster(Shell.CLUSTER, partitions -> {});
 
-        assertThat(kinds()).startsWith("CLOSED");
+        assertThat(causes()).startsWith("CLOSED");
         assertThat(explain().get(0).get("text").asText()).contains("not registered");
     }
 

@@ -142,13 +142,13 @@ public abstract class TieredCluster {
         return offline("clean --plan " + directory.resolve("plan") + BROKERS + more);
     }
 
-    /** The kind of each row that {@code check} prints. */
-    protected List<String> kinds() {
+    /** The cause of each row that {@code check} prints. */
+    protected List<String> causes() {
         return check("")
                 .out()
                 .lines()
                 .skip(1)
-                .map(line -> line.substring(0, line.indexOf(',')))
+                .map(line -> line.substring(line.lastIndexOf(',') + 1))
                 .toList();
     }
 

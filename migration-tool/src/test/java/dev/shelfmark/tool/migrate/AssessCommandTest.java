@@ -88,16 +88,16 @@ class AssessCommandTest extends MigratingCluster {
         assertThat(found.findValues("defaultHeapBytes")).map(JsonNode::asLong).containsExactly(3 * 583L, 3 * 583L);
         assertThat(found.findValues("shelfmarkHeapBytes")).map(JsonNode::asLong).containsExactly(3 * 81L, 0L);
         assertThat(found.at("/catalogue/segmentsPerDay").asLong()).isEqualTo(2);
-        assertThat(found.get("findings").findValuesAsText("kind")).containsExactly("DANGLING_COPY");
+        assertThat(found.get("findings").findValuesAsText("cause")).containsExactly("DANGLING_COPY");
         assertThat(found.get("obstacles")).isEmpty();
         assertThat(shell.brokers.size()).isEqualTo(9);
         assertThat(shell.provider.database.clusters()).isEmpty();
 
         Path report = directory.resolve("report.html");
         String screen = assess("--report", report.toString()).exits(0).out();
-        assertThat(screen).contains("orders: 2.0 KiB in 2 segments", "1 DANGLING_COPY", "Kafka's default will do");
+        assertThat(screen).contains("orders: 2.0 KiB in 2 segments", "1 INCOMPLETE_ROW", "Kafka's default will do");
         assertThat(screen.lines()).hasSizeLessThan(25);
-        assertThat(report).content().contains("DANGLING_COPY", "shelfmark assess");
+        assertThat(report).content().contains("INCOMPLETE_ROW", "shelfmark assess");
         assertThat(report)
                 .content()
                 .contains("default will do", "broker 1: about", "a month on demand", "stands in the way");
@@ -146,7 +146,7 @@ class AssessCommandTest extends MigratingCluster {
             shell.brokers.localStarts.put(ORDERS, start + 10);
         };
 
-        assertThat(json(0).get("findings").findValuesAsText("kind")).containsExactly("DANGLING_COPY");
+        assertThat(json(0).get("findings").findValuesAsText("cause")).containsExactly("DANGLING_COPY");
     }
 
     @Test

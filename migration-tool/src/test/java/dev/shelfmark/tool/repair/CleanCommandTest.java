@@ -12,7 +12,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.check.TieredCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +76,7 @@ final class CleanCommandTest extends TieredCluster {
         SegmentRecord expired = whole(segment(50, 99));
         row(in(DELETE_SEGMENT_FINISHED, expired).toBuilder().finishedVersion(1).build());
 
-        assertThat(kinds()).contains("UNDELETED_SEGMENT");
+        assertThat(causes()).contains("UNDELETED_SEGMENT");
         planAndApply("");
         assertThat(exists(expired)).isTrue();
 
@@ -127,7 +127,7 @@ final class CleanCommandTest extends TieredCluster {
         // Other segments have its records, but a newer catalogue would answer with this one.
         upload(at(MONTH_AGO.plusSeconds(3600), segment(150, 249)));
 
-        assertThat(clean(" --yes").exits(1).err()).contains("MISSING_ROW in orders-7", "no object may be deleted");
+        assertThat(clean(" --yes").exits(1).err()).contains("OUTDATED_ROWS in orders-7", "no object may be deleted");
         assertThat(exists(orphan)).isTrue();
     }
 
@@ -211,7 +211,7 @@ final class CleanCommandTest extends TieredCluster {
         planAndApply("");
 
         assertThat(theirs).exists();
-        assertThat(kinds()).contains("OBJECT_OF_UNKNOWN_TOPIC");
+        assertThat(causes()).contains("OBJECT_OF_UNKNOWN_TOPIC");
     }
 
     @Test
@@ -272,7 +272,7 @@ final class CleanCommandTest extends TieredCluster {
 
         assertThat(clean(" --output csv --yes").exits(0).terminal())
                 .contains(",deleted,")
-                .doesNotContain("planned", FindingType.ORPHAN.advice());
+                .doesNotContain("planned", FindingCause.ORPHAN.kind().advice());
     }
 
     @Test
@@ -302,7 +302,29 @@ final class CleanCommandTest extends TieredCluster {
 
         planAndApply("");
         assertThat(exists(damaged)).isTrue();
-        planAndApply(" --include UNREADABLE_SEGMENT");
+        planAndApply(" --include DAMAGED_SEGMENT");
+        assertThat(exists(damaged)).isFalse();
+    }
+
+    @Test
+    void theDamagedObjectsOfALiveRowAreNeverDeleted() {
+        write(object(orders, live, "log"), new byte[1], MONTH_AGO);
+        assertThat(check("").out()).contains("DAMAGED_SEGMENT");
+
+        planAndApply(" --include DAMAGED_SEGMENT");
+        assertThat(exists(live)).isTrue();
+    }
+
+    @Test
+    void theKindOfTheLastReleaseWorksInTheOptionAndInAPlan() throws IOException {
+        SegmentRecord damaged = upload(segment(300, 399));
+        write(object(orders, damaged, "rsm-manifest"), new byte[0], MONTH_AGO);
+        Path plan = directory.resolve("plan");
+
+        assertThat(clean(" --include UNREADABLE_SEGMENT").exits(0).err()).contains("is now --include DAMAGED_SEGMENT");
+        assertThat(plan).content().contains("DAMAGED_SEGMENT");
+        Files.writeString(plan, Files.readString(plan).replace("DAMAGED_SEGMENT", "UNREADABLE_SEGMENT"));
+        clean(" --yes").exits(0);
         assertThat(exists(damaged)).isFalse();
     }
 

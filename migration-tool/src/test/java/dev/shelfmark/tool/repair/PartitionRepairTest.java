@@ -121,7 +121,7 @@ final class PartitionRepairTest extends TieredCluster {
         long required = Generations.begin(0, Shell.NOW.plusSeconds(3_600));
         quarantine(orders, Quarantine.rolledBack(required));
 
-        assertThat(kinds()).containsExactly("QUARANTINED", "MISSING_ROW", "EXPIRED_ROW");
+        assertThat(causes()).containsExactly("QUARANTINED", "MISSING_ROW", "EXPIRED_ROW");
         for (String command : List.of("state", "explain orders", "check", "rollback --dry-run" + BROKERS)) {
             assertThat(shell.runConfigured(command).terminal())
                     .contains("its leader cannot replay", "shelfmark repair");
@@ -129,7 +129,7 @@ final class PartitionRepairTest extends TieredCluster {
         assertThat(repair("").exits(0).err()).contains("would repair 3", "keep away from 1 partition");
         assertThat(coordination().repairLock()).isEqualTo(RepairLock.NONE);
 
-        assertThat(repair(" --yes --output json").exits(0).out()).containsOnlyOnce("QUARANTINED");
+        assertThat(repair(" --yes --output json").exits(0).out()).containsOnlyOnce("\"kind\" : \"QUARANTINED\"");
 
         assertThat(version(orders.key())).isEqualTo(required);
         assertThat(Stream.of(revived, lost).map(this::state))
@@ -311,7 +311,7 @@ final class PartitionRepairTest extends TieredCluster {
         refuseAlone(1, Refusal.Kind.STRANGER, "staging");
         refuseAlone(9, Refusal.Kind.OTHER_CATALOGUE, "laptop");
 
-        assertThat(kinds()).containsExactly("CLOSED_BROKER", "CLOSED_BROKER");
+        assertThat(causes()).containsExactly("CLOSED_BROKER", "CLOSED_BROKER");
         assertThat(check("").out()).contains("7@staging", "7@laptop");
         repair(" --yes").exits(0);
         assertThat(coordination().catalogueId()).isEqualTo(ID);
@@ -341,7 +341,7 @@ final class PartitionRepairTest extends TieredCluster {
     void aScaleDownLeavesNoForeignBroker() {
         heartbeat(3, 1);
         shell.store().putRegistration(Shell.CLUSTER, 3, BrokerRegistration.running("3@copy", ""));
-        assertThat(kinds()).containsExactly("FOREIGN_BROKER");
+        assertThat(causes()).containsExactly("FOREIGN_BROKER");
 
         shell.store().putRegistration(Shell.CLUSTER, 3, BrokerRegistration.stopped(""));
         check("").exits(0);

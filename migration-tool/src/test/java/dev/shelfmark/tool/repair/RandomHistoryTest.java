@@ -20,8 +20,8 @@ import dev.shelfmark.tool.check.CatalogueMode;
 import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.check.CheckScope;
 import dev.shelfmark.tool.check.ConsistencyChecker;
-import dev.shelfmark.tool.check.FindingType;
-import dev.shelfmark.tool.check.FindingType.Remedy;
+import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.FindingCause.Remedy;
 import dev.shelfmark.tool.storage.bucket.AivenCustomMetadata;
 import dev.shelfmark.tool.storage.bucket.AivenLayout;
 import dev.shelfmark.tool.storage.bucket.Bucket;
@@ -78,7 +78,7 @@ final class RandomHistoryTest {
     }
 
     /** Recovers a catalogue without brokers, and returns the kinds that it found. */
-    private Set<FindingType> rebuild(RandomHistory history, CatalogueStore into) {
+    private Set<FindingCause> rebuild(RandomHistory history, CatalogueStore into) {
         CheckOptions options = new CheckOptions();
 
         ConsistencyChecker checker = new ConsistencyChecker(
@@ -108,7 +108,7 @@ final class RandomHistoryTest {
                         .collect(Collectors.toSet()),
                 null);
         RepairExecutor executor = new RepairExecutor(into, () -> {});
-        Set<FindingType> kinds = EnumSet.noneOf(FindingType.class);
+        Set<FindingCause> kinds = EnumSet.noneOf(FindingCause.class);
         try (Workers requests = new Workers(4, 100, () -> false);
                 BucketIndex index = new BucketIndex(
                         bucket, RandomHistory.CLUSTER, requests, BucketIndex.Depth.EVERY_SEGMENT, directory)) {
@@ -116,8 +116,8 @@ final class RandomHistoryTest {
             checker.checkPartitions(
                     CheckScope.all(CatalogueMode.CLOSED),
                     findings -> findings.forEach(finding -> {
-                        kinds.add(finding.kind());
-                        if (finding.kind().remedy() == Remedy.RECOVER) {
+                        kinds.add(finding.cause());
+                        if (finding.cause().remedy() == Remedy.RECOVER) {
                             assertThat(executor.apply(List.of(finding))).isEmpty();
                         }
                     }));
@@ -190,7 +190,7 @@ final class RandomHistoryTest {
         }
         assertThat(rebuild(history, rebuilt))
                 .as("a second run")
-                .doesNotContain(FindingType.MISSING_ROW, FindingType.CONTRADICTION, FindingType.HEAD_MISMATCH);
+                .doesNotContain(FindingCause.MISSING_ROW, FindingCause.CONTRADICTION, FindingCause.HEAD_MISMATCH);
     }
 
     private static boolean givenUp(RandomHistory history, Map<UUID, SegmentRecord> rows, int epoch) {
@@ -206,14 +206,16 @@ final class RandomHistoryTest {
         RandomHistory history = new RandomHistory(seed, original).play(STEPS);
         Map<UUID, SegmentRecord> before = new HashMap<>();
         List<PartitionHead> heads = List.of(read(history, original, 0, before), read(history, original, 1, before));
-        Set<FindingType> kinds = rebuild(history, original);
+        Set<FindingCause> kinds = rebuild(history, original);
         Map<UUID, SegmentRecord> after = new HashMap<>();
         assertThat(List.of(read(history, original, 0, after), read(history, original, 1, after)))
                 .isEqualTo(heads);
         assertThat(after).isEqualTo(before);
         assertThat(kinds)
                 .doesNotContain(
-                        FindingType.CONTRADICTION, FindingType.ROW_WITHOUT_OBJECT, FindingType.MISSING_CUSTOM_METADATA);
+                        FindingCause.CONTRADICTION,
+                        FindingCause.ROW_WITHOUT_OBJECT,
+                        FindingCause.MISSING_CUSTOM_METADATA);
     }
 
     @ParameterizedTest

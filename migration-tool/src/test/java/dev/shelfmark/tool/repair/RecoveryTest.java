@@ -83,7 +83,7 @@ final class RecoveryTest extends TieredCluster {
             assertThat(shell.runConfigured(command).terminal())
                     .contains("no broker uses the catalogue", "docs/restore.md");
         }
-        assertThat(kinds()).containsExactly("REFUSED_BY_BROKER", "MISSING_ROW", "EXPIRED_ROW");
+        assertThat(causes()).containsExactly("REFUSED_BY_BROKER", "MISSING_ROW", "EXPIRED_ROW");
 
         follow("## Close the catalogue");
         follow("## The database is older, or lost");
@@ -232,9 +232,9 @@ final class RecoveryTest extends TieredCluster {
         clean("").exits(0);
         clean(" --yes").exits(0);
         assertThat(object(orders, withoutRow, "log")).exists();
-        assertThat(kinds()).as("also while the catalogue is open").contains("ONLY_LOCAL");
+        assertThat(causes()).as("also while the catalogue is open").contains("ONLY_LOCAL");
         shell.logStart(TOPIC, 7, 120, 3);
-        assertThat(kinds()).as("the log no longer has that epoch").doesNotContain("ONLY_LOCAL");
+        assertThat(causes()).as("the log no longer has that epoch").doesNotContain("ONLY_LOCAL");
     }
 
     @Test
@@ -340,7 +340,7 @@ final class RecoveryTest extends TieredCluster {
         repair(" --yes").exits(0);
 
         assertThat(rows()).map(SegmentRecord::leaderEpochs).containsExactly(across.leaderEpochs());
-        assertThat(kinds()).containsExactly("ORPHAN");
+        assertThat(causes()).containsExactly("ORPHAN");
     }
 
     @Test

@@ -17,7 +17,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.check.PartitionRows;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
@@ -50,7 +50,7 @@ final class RepairCommandTest extends TieredCluster {
         upload(segment(100, 199));
         whole(segment(200, 299));
         orders.headOf(3, 99, Map.of());
-        assertThat(kinds()).containsExactly("HEAD_MISMATCH", "MISSING_ROW");
+        assertThat(causes()).containsExactly("HEAD_MISMATCH", "MISSING_ROW");
         shell.runConfigured("repair --yes").exits(1);
         offline("repair --yes").exits(1);
         assertThat(state()).as("it could not have been opened").isEqualTo(ClusterState.READY);
@@ -77,10 +77,10 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
 
         repair(" --yes --retire orders").exits(1);
-        assertThat(kinds()).containsExactly("GAP");
+        assertThat(causes()).containsExactly("GAP");
 
         upload(lost);
-        assertThat(clean("").exits(1).err()).contains("its row was retired", "no object may be deleted");
+        assertThat(clean("").exits(1).err()).contains("row was retired", "no object may be deleted");
         repair(" --yes").exits(0);
         assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
         check("").exits(0);
@@ -177,11 +177,11 @@ final class RepairCommandTest extends TieredCluster {
     @Test
     void aClosedCatalogueIsSaidToBeClosedAndNotStalled() {
         row(in(COPY_SEGMENT_STARTED, segment(100, 199)));
-        assertThat(kinds()).containsExactly("STALLED_UPLOAD");
+        assertThat(causes()).containsExactly("STALLED_UPLOAD");
 
         shell.registered(ClusterState.RESTORING);
 
-        assertThat(kinds()).containsExactly("CLOSED");
+        assertThat(causes()).containsExactly("CLOSED");
     }
 
     @Test
@@ -198,7 +198,7 @@ final class RepairCommandTest extends TieredCluster {
     void aTopicThatAnyBrokerWroteLatelyIsNotDeleted() {
         AuditFixture quiet = AuditFixture.of(shell.store(), "twin", 0);
         quiet.put(upload(quiet, segment(0, 99)));
-        assertThat(kinds()).containsExactly("UNKNOWN_TOPIC");
+        assertThat(causes()).containsExactly("DELETED_TOPIC");
 
         AuditFixture.of(shell.store(), "twin", 1).put(at(Shell.NOW, segment(0, 99)));
 
@@ -211,7 +211,7 @@ final class RepairCommandTest extends TieredCluster {
     void aBrokerOfAnotherClusterWithTheSameIdStopsEverything() {
         heartbeat(9, 1);
 
-        assertThat(kinds()).containsExactly("FOREIGN_BROKER");
+        assertThat(causes()).containsExactly("FOREIGN_BROKER");
         assertThat(repair(" --yes").exits(1).err()).contains("broker 9 is not registered");
         assertThat(clean("").exits(1).err()).contains("broker 9 is not registered");
     }
@@ -265,7 +265,7 @@ final class RepairCommandTest extends TieredCluster {
 
         assertThat(object(orders, stillLocal, "log")).doesNotExist();
         assertThat(object(orders, ofACopy, "log")).exists();
-        assertThat(kinds()).containsExactly("OBJECT_OF_UNKNOWN_TOPIC");
+        assertThat(causes()).containsExactly("OBJECT_OF_UNKNOWN_TOPIC");
     }
 
     @Test
@@ -291,14 +291,14 @@ final class RepairCommandTest extends TieredCluster {
         upload(cut);
         repair(" --yes --aiven-custom-metadata REMOTE_SIZE").exits(0);
         write(object(orders, cut, "log"), new byte[700], MONTH_AGO);
-        assertThat(kinds()).containsExactly("DAMAGED_OBJECT");
+        assertThat(causes()).containsExactly("DAMAGED_OBJECT");
     }
 
     @Test
     void aBrokerOfAMigratedClusterWithoutHeartbeatsIsNamed() {
         shell.topic(UUID.randomUUID(), MetadataTopic.NAME, -1);
         shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.READY, 2, MONTH_AGO, "bob", ""));
-        assertThat(kinds()).containsExactly("SILENT_BROKER");
+        assertThat(causes()).containsExactly("SILENT_BROKER");
         assertThat(check("").exits(1).terminal()).contains("has never written a heartbeat");
 
         heartbeat(1, 1);
@@ -329,7 +329,7 @@ final class RepairCommandTest extends TieredCluster {
 
         repair(" --yes").exits(0);
 
-        assertThat(kinds()).containsExactly("ORPHAN");
+        assertThat(causes()).containsExactly("ORPHAN");
     }
 
     @Test
@@ -343,7 +343,7 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(state(newer)).isEqualTo(COPY_SEGMENT_FINISHED);
 
         upload(segment(200, 299));
-        assertThat(kinds()).as("it has a later upload").contains("ROW_WITHOUT_OBJECT");
+        assertThat(causes()).as("it has a later upload").contains("ROW_WITHOUT_OBJECT");
     }
 
     @Test
@@ -385,8 +385,11 @@ final class RepairCommandTest extends TieredCluster {
         localStart(200);
 
         assertThat(repair(" --yes --retire orders --trust-bucket").exits(1).err())
-                .contains("repaired 1", "1 x ROW_WITHOUT_OBJECT", FindingType.NOT_COVERED.advice())
-                .doesNotContain(FindingType.ROW_WITHOUT_OBJECT.advice());
+                .contains(
+                        "repaired 1",
+                        "1 x ROW_WITHOUT_OBJECT",
+                        FindingCause.NOT_COVERED.kind().advice())
+                .doesNotContain(FindingCause.ROW_WITHOUT_OBJECT.kind().advice());
         repair(" --yes" + LOSE).exits(0);
     }
 
@@ -437,7 +440,7 @@ final class RepairCommandTest extends TieredCluster {
         shell.store().putRegistration(Shell.CLUSTER, 1, Shell.refusing(storeTime, "it is a copy"));
         heartbeat(9, 1, storeTime);
 
-        assertThat(kinds()).contains("CLOSED_BROKER", "FOREIGN_BROKER");
+        assertThat(causes()).contains("CLOSED_BROKER", "FOREIGN_BROKER");
         assertThat(shell.runConfigured("state").err()).contains("it is a copy");
         assertThat(shell.runConfigured("state forget-broker " + Shell.CLUSTER + " 9" + BROKERS)
                         .exits(1)

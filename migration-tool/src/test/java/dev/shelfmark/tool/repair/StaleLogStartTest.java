@@ -66,7 +66,7 @@ final class StaleLogStartTest extends TieredCluster {
     }
 
     private void assertNothingLost() {
-        assertThat(kinds()).containsExactly("CLOSED");
+        assertThat(causes()).containsExactly("CLOSED");
         repair(" --yes").exits(0);
         check("").exits(0);
         assertThat(shell.runConfigured("explain orders" + BROKERS).terminal()).doesNotContain("shelfmark check");
@@ -177,9 +177,9 @@ final class StaleLogStartTest extends TieredCluster {
         row(aged(9, segment(10, 19)));
         whole(aged(9, segment(20, 29)));
         retain("retention.ms=1");
-        assertThat(kinds()).contains("ROW_WITHOUT_OBJECT", "GAP");
+        assertThat(causes()).contains("ROW_WITHOUT_OBJECT", "GAP");
 
         retain("retention.bytes=1");
-        assertThat(kinds()).contains("ROW_WITHOUT_OBJECT", "GAP");
+        assertThat(causes()).contains("ROW_WITHOUT_OBJECT", "GAP");
     }
 }

@@ -164,7 +164,7 @@ abstract class AuditScenarios {
         }
 
         private List<String> check(String age) {
-            String command = "check --each --output csv --columns kind,topic,segmentId,detail"
+            String command = "check --each --output csv --columns cause,topic,segmentId,detail"
                     + " --rows-per-second 1000000 --age " + age
                     + " --bucket " + cluster.remoteTier().toAbsolutePath()
                     + " --bootstrap-server " + auditor.bootstrapServers()

@@ -220,7 +220,8 @@ final class ObservabilityBrokerTest {
                 .exits(1);
         String written = Files.readString(file);
         assertThat(written)
-                .contains("shelfmark_anomalies{cluster=\"" + cluster + "\",kind=\"STALLED_UPLOAD\"} 1\n")
+                .contains("shelfmark_findings{cluster=\"" + cluster
+                        + "\",kind=\"STALLED_UPLOAD\",severity=\"error\"} 1\n")
                 .contains("shelfmark_oldest_anomaly_timestamp_seconds{cluster=\"" + cluster
                         + "\",kind=\"STALLED_UPLOAD\"} " + LONG_AGO / 1000 + "\n");
         return written;

@@ -393,7 +393,7 @@ class RecoveryBrokerTest {
         /** Runs the commands of docs/repair.md for a deletion that Kafka has given up. */
         void finishDeletionOf(TieredTopic topic) {
             String options = " --config owner.properties --bootstrap-server broker:9092 --bucket s3://tiered --age 1m";
-            assertThat(shelfmark("shelfmark check" + options).exits(1).output()).contains("UNKNOWN_TOPIC");
+            assertThat(shelfmark("shelfmark check" + options).exits(1).output()).contains("DELETED_TOPIC");
 
             run("shelfmark repair" + options + " --retire " + topic.name() + " --yes");
             run("shelfmark clean" + options + " --plan plan.jsonl");

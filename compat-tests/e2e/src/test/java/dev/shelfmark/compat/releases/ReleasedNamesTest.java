@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,9 +56,7 @@ class ReleasedNamesTest {
         Set<String> gone = new TreeSet<>(Files.readAllLines(release.resolve("names.txt")));
         gone.removeAll(names());
         // The tests below try these, because the pages do not show a name that only an alias keeps alive.
-        gone.removeIf(name -> name.startsWith("shelfmark") || name.startsWith("setting "));
-        // It was reported during a healing round. There are none any more, so no script misses it.
-        gone.remove("kind HEALING");
+        gone.removeIf(name -> name.startsWith("shelfmark") || name.startsWith("setting ") || name.startsWith("kind "));
 
         assertThat(gone).as("see docs/versions.md#what-an-upgrade-keeps").isEmpty();
     }
@@ -100,6 +99,19 @@ class ReleasedNamesTest {
                 .contains("chooses the store '1'");
     }
 
+    @ParameterizedTest
+    @MethodSource("dev.shelfmark.compat.releases.Releases#all")
+    void everyKindOfFindingIsAccepted(Path release) throws IOException {
+        List<String> kinds = new ArrayList<>(released(release, "kind "));
+        // It was reported during a healing round. There are none any more, so no script misses it.
+        kinds.remove("HEALING");
+
+        assertThat(kinds).hasSizeGreaterThan(10).allMatch(kind -> isAccepted("check --only " + kind));
+        assertThat(isAccepted("check --only " + String.join(",", kinds) + " --only=" + kinds.get(1)))
+                .isTrue();
+        assertThat(isAccepted("check --only GAPS")).isFalse();
+    }
+
     private static List<String> released(Path release, String kind) throws IOException {
         return Files.readAllLines(release.resolve("names.txt")).stream()
                 .filter(name -> name.startsWith(kind))
@@ -112,7 +124,7 @@ class ReleasedNamesTest {
         CommandLine root = command(Writer.nullWriter());
         collectErrors(root);
         return root.parseArgs(line.split(" ")).asCommandLineList().stream()
-                .allMatch(command -> command.getUnmatchedArguments().isEmpty());
+                .allMatch(command -> command.getUnmatchedArguments().isEmpty() && !hasInvalidValue(command));
     }
 
     private static CommandLine command(Writer output) {
@@ -127,6 +139,11 @@ class ReleasedNamesTest {
                 false,
                 () -> false);
         return Shelfmark.commandLine(nowhere, new PrintWriter(output), new PrintWriter(output));
+    }
+
+    private static boolean hasInvalidValue(CommandLine command) {
+        return command.getParseResult().errors().stream()
+                .anyMatch(error -> String.valueOf(error.getMessage()).startsWith("Invalid value"));
     }
 
     private static void collectErrors(CommandLine command) {

@@ -6,7 +6,7 @@ import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.support.console.Formats;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,18 +15,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The findings of a report: all are counted, and the first of each type are kept. */
+/** The findings of a report: all are counted, and the first of each cause are kept. */
 final class ReportFindings {
 
-    private static final int SHOWN_OF_A_TYPE = 200;
+    private static final int SHOWN_PER_CAUSE = 200;
 
-    /** The findings of one type, as the template shows them. */
+    /** The findings with one cause, as the template shows them. */
     record Section(String type, String count, String explanation, List<Row> rows, boolean truncated) {}
 
     record Row(String cluster, String place, String detail) {}
 
-    private final Map<FindingType, List<Row>> shown = new EnumMap<>(FindingType.class);
-    private final Multiset<FindingType> types = HashMultiset.create();
+    private final Map<FindingCause, List<Row>> shown = new EnumMap<>(FindingCause.class);
+    private final Multiset<FindingCause> causes = HashMultiset.create();
     private final Multiset<PartitionKey> keys = HashMultiset.create();
     private final Map<PartitionKey, PartitionSummary> partitions = new HashMap<>();
 
@@ -38,15 +38,15 @@ final class ReportFindings {
             keys.add(place.key());
             partitions.put(place.key(), new PartitionSummary(place.key(), place.topic(), 0, 0, PartitionDeletion.NONE));
         }
-        types.add(finding.kind());
-        List<Row> rows = shown.computeIfAbsent(finding.kind(), unused -> new ArrayList<>());
-        if (rows.size() < SHOWN_OF_A_TYPE) {
+        causes.add(finding.cause());
+        List<Row> rows = shown.computeIfAbsent(finding.cause(), unused -> new ArrayList<>());
+        if (rows.size() < SHOWN_PER_CAUSE) {
             rows.add(new Row(place.clusterId(), name, finding.detail()));
         }
     }
 
     int count() {
-        return types.size();
+        return causes.size();
     }
 
     int countOf(PartitionKey key) {
@@ -60,13 +60,14 @@ final class ReportFindings {
 
     List<Section> sections() {
         List<Section> sections = new ArrayList<>();
-        shown.forEach((type, rows) -> {
-            String command = type.command().isEmpty() ? "" : type.command() + ": ";
-            int count = types.count(type);
+        shown.forEach((cause, rows) -> {
+            String command = cause.command().isEmpty() ? "" : cause.command() + ": ";
+            int count = causes.count(cause);
             sections.add(new Section(
-                    type.name(),
+                    cause.kind().name(),
                     Formats.count(count),
-                    type.meaning() + " " + command + type.advice(),
+                    (cause.kind().meaning() + " " + cause.meaning()).strip() + " " + command
+                            + cause.kind().advice(),
                     rows,
                     count > rows.size()));
         });

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate.assess;
 
+import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.check.RecentLeftovers;
 import dev.shelfmark.tool.migrate.Obstacle;
@@ -56,14 +57,20 @@ record Assessment(
             double dynamoDbDollarsPerMonth) {}
 
     /**
-     * The findings of one kind.
+     * The findings with one cause.
      *
      * @param bytes the size of the objects that could be deleted
      */
-    record FindingCount(FindingType kind, FindingType.Severity severity, long count, long bytes, String example) {
+    record FindingCount(
+            FindingType kind,
+            FindingCause cause,
+            FindingCause.Severity severity,
+            long count,
+            long bytes,
+            String example) {
 
         FindingCount plus(FindingCount other) {
-            return new FindingCount(kind, severity, count + other.count, bytes + other.bytes, example);
+            return new FindingCount(kind, cause, severity, count + other.count, bytes + other.bytes, example);
         }
     }
 }

@@ -4,7 +4,7 @@ import dev.shelfmark.tool.audit.report.Report;
 import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.FindingCause;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -14,21 +14,21 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The findings of one pass of the checker, counted by kind and kept for the HTML report. */
+/** The findings of one pass of the checker, counted by cause and kept for the HTML report. */
 final class FindingTally {
 
-    private final Map<FindingType, Assessment.FindingCount> counts = new EnumMap<>(FindingType.class);
+    private final Map<FindingCause, Assessment.FindingCount> counts = new EnumMap<>(FindingCause.class);
     private final Report report = new Report();
     private final List<String> notExamined = new ArrayList<>();
 
     /** What identifies a finding in a later pass. The end of a range moves on a partition that is being written. */
     private record Identity(
-            FindingType kind,
+            FindingCause cause,
             Finding.Place place,
             @Nullable String segmentId,
             @Nullable Long startOffset) {
         static Identity of(Finding finding) {
-            return new Identity(finding.kind(), finding.place(), finding.segmentId(), finding.startOffset());
+            return new Identity(finding.cause(), finding.place(), finding.segmentId(), finding.startOffset());
         }
     }
 
@@ -53,7 +53,7 @@ final class FindingTally {
     }
 
     private static boolean isSerious(Finding finding) {
-        return finding.kind().severity() != FindingType.Severity.WARNING;
+        return finding.cause().severity() != FindingCause.Severity.WARNING;
     }
 
     private static FindingTally pass(ConsistencyChecker checker, Predicate<Finding> counted) {
@@ -69,11 +69,12 @@ final class FindingTally {
         String where = place.partition() == null ? place.topic() : place.topic() + "-" + place.partition();
         Assessment.FindingCount one = new Assessment.FindingCount(
                 finding.kind(),
-                finding.kind().severity(),
+                finding.cause(),
+                finding.cause().severity(),
                 1,
                 finding.deletableBytes(),
                 where + ": " + finding.detail());
-        counts.merge(finding.kind(), one, Assessment.FindingCount::plus);
+        counts.merge(finding.cause(), one, Assessment.FindingCount::plus);
         report.add(finding);
     }
 

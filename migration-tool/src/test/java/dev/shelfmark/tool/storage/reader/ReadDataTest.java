@@ -59,25 +59,25 @@ final class ReadDataTest {
         List<String> findings = new ArrayList<>();
         Json.MAPPER
                 .readTree(result.out())
-                .forEach(row -> findings.add(row.get("kind").asText() + " at "
+                .forEach(row -> findings.add(row.get("cause").asText() + " at "
                         + row.get("startOffset").asLong() + ": "
                         + row.get("detail").asText()));
         result.exits(findings.isEmpty() ? 0 : 1);
         return findings;
     }
 
-    private void assertFound(String kind, String detail) throws IOException {
+    private void assertFound(String cause, String detail) throws IOException {
         assertThat(findings("--read-data"))
                 .singleElement()
                 .asString()
-                .startsWith(kind + " at 12")
+                .startsWith(cause + " at 12")
                 .contains(detail);
     }
 
     private void assertDamageFound(String object, UnaryOperator<ByteBuffer> damage, String detail) throws IOException {
         byte[] intact = Files.readAllBytes(orders.object(second, object));
         orders.damage(second, object, damage);
-        assertFound(object.equals("log") ? "DAMAGED_SEGMENT" : "DAMAGED_INDEX", detail);
+        assertFound(object.equals("log") ? "DAMAGED_RECORDS" : "DAMAGED_INDEX", detail);
         Files.write(orders.object(second, object), intact);
     }
 

@@ -1,0 +1,237 @@
+package dev.shelfmark.tool.check;
+
+/**
+ * What exactly a rule has found. The cause decides how bad a finding is, and what {@code repair} and {@code clean} may
+ * do about it. A partition's findings are repaired in this order.
+ */
+public enum FindingCause {
+    REFUSED_BY_BROKER(
+            FindingType.CLOSED,
+            Severity.ERROR,
+            Remedy.RECOVER,
+            "A broker has seen more than the catalogue holds now, or cannot read another broker's"
+                    + " coordination state."),
+    CLOSED(FindingType.CLOSED, Severity.ERROR, Remedy.RECOVER, "The cluster is restoring, or is not registered."),
+    FOREIGN_BROKER(FindingType.FOREIGN_BROKER, Severity.ERROR, Remedy.BY_HAND),
+    CLOSED_BROKER(
+            FindingType.BROKER_NOT_TIERING,
+            Severity.ERROR,
+            Remedy.BY_HAND,
+            "The broker, or another process with its id, is closed or waits. A refused process is reported"
+                    + " for up to five minutes after it has stopped."),
+    SILENT_BROKER(
+            FindingType.BROKER_NOT_TIERING,
+            Severity.ERROR,
+            Remedy.BY_HAND,
+            "The broker has not shut down, but writes no heartbeats."),
+    QUARANTINED(FindingType.QUARANTINED, Severity.ERROR, Remedy.RECOVER),
+    UNREADABLE_ROW(
+            FindingType.DAMAGED_ROW,
+            Severity.LOSS,
+            Remedy.REWRITE,
+            "The row cannot be read, so brokers do not answer for its partition."),
+    HEAD_MISMATCH(
+            FindingType.OUTDATED_ROWS,
+            Severity.ERROR,
+            Remedy.RECOVER,
+            "The partition's head is missing, or does not match its rows. Brokers refuse the partition, or"
+                    + " miss a segment."),
+    HIGHEST_OFFSET_TOO_LOW(
+            FindingType.INCOMPLETE_ROW,
+            Severity.WARNING,
+            Remedy.REPAIR,
+            "A segment ends above the highest offset that is recorded for its leader epoch, so brokers"
+                    + " upload it again."),
+    MISSING_ROW(
+            FindingType.OUTDATED_ROWS,
+            Severity.ERROR,
+            Remedy.RECOVER,
+            "The bucket has a complete segment of the log, but its row is missing, unfinished or retired."),
+    MISSING_CUSTOM_METADATA(
+            FindingType.INCOMPLETE_ROW,
+            Severity.WARNING,
+            Remedy.REPAIR,
+            "The row lacks the storage plugin's custom metadata."),
+    EXPIRED_ROW(
+            FindingType.OUTDATED_ROWS,
+            Severity.WARNING,
+            Remedy.RECOVER,
+            "A segment lies below the log start offset. Kafka would count it towards retention.bytes, and"
+                    + " delete others in its place."),
+    ROW_WITHOUT_OBJECT(
+            FindingType.MISSING_OBJECT, Severity.LOSS, Remedy.RETIRE, "The bucket does not have the object."),
+    DAMAGED_OBJECT(
+            FindingType.DAMAGED_SEGMENT,
+            Severity.LOSS,
+            Remedy.BY_HAND,
+            "An object is cut short, malformed, archived or below another prefix, and no other segment has"
+                    + " its records. Consumers get stuck, or skip records without an error."),
+    ROW_OUTSIDE_LOG(
+            FindingType.OUTSIDE_LOG,
+            Severity.LOSS,
+            Remedy.RETIRE,
+            "The segment has a finished row. Once that is retired, brokers neither read nor delete the" + " objects."),
+    OUTSIDE_LOG(
+            FindingType.OUTSIDE_LOG, Severity.LOSS, Remedy.CLEAN_IF_NAMED, "The segment has objects, and no live row."),
+    NOT_COVERED(
+            FindingType.GAP,
+            Severity.LOSS,
+            Remedy.BY_HAND,
+            "The first or the last tiered offsets are missing. At the next leader change Kafka may give"
+                    + " them up permanently."),
+    ONLY_LOCAL(FindingType.ONLY_LOCAL, Severity.LOSS, Remedy.BY_HAND),
+    GAP(
+            FindingType.GAP,
+            Severity.LOSS,
+            Remedy.BY_HAND,
+            "Offsets between two segments are missing. Consumers skip ahead there, or start over again and"
+                    + " again."),
+    DAMAGED_RECORDS(
+            FindingType.DAMAGED_SEGMENT,
+            Severity.LOSS,
+            Remedy.BY_HAND,
+            "The records fail their CRC, or do not have the size, offsets or leader epochs of their row."),
+    SEGMENT_NOT_FOUND(
+            FindingType.MISSING_OBJECT,
+            Severity.LOSS,
+            Remedy.BY_HAND,
+            "The storage plugin does not find the object. 'shelfmark check --bucket' tells whether the row"
+                    + " can be retired."),
+    SEGMENT_NOT_DECRYPTED(FindingType.SEGMENT_NOT_DECRYPTED, Severity.LOSS, Remedy.BY_HAND),
+    DAMAGED_INDEX(
+            FindingType.DAMAGED_SEGMENT,
+            Severity.ERROR,
+            Remedy.BY_HAND,
+            "An index does not match the records. Consumers may skip records, or see aborted ones."),
+    SEGMENT_NOT_READ(
+            FindingType.NOT_EXAMINED,
+            Severity.WARNING,
+            Remedy.BY_HAND,
+            "Reading a segment failed, for example with a timeout, an archived object or an unknown key."
+                    + " The segment may be intact."),
+    UNRECOVERED_SEGMENT(
+            FindingType.DAMAGED_SEGMENT,
+            Severity.LOSS,
+            Remedy.BY_HAND,
+            "A recovery without brokers cannot read the segment, so a restored cluster would lack its" + " records."),
+    UNREADABLE_SEGMENT(
+            FindingType.DAMAGED_SEGMENT,
+            Severity.WARNING,
+            Remedy.CLEAN_IF_NAMED,
+            "The objects have no live row, and may be the last copy of their records."),
+    CONTRADICTION(
+            FindingType.DAMAGED_ROW,
+            Severity.ERROR,
+            Remedy.REWRITE,
+            "The row and its objects describe different segments, or the objects are a damaged duplicate."),
+    EPOCHS_OUTSIDE_SEGMENT(
+            FindingType.DAMAGED_ROW,
+            Severity.ERROR,
+            Remedy.REWRITE,
+            "The row's leader epochs lie outside its offsets, or are out of order. Some lookups fail."),
+    STALLED_UPLOAD(FindingType.STALLED_UPLOAD, Severity.ERROR, Remedy.BY_HAND),
+    EMPTY_CLEANUP_POLICY(FindingType.EMPTY_CLEANUP_POLICY, Severity.ERROR, Remedy.BY_HAND),
+    DELETED_TOPIC(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE, "The segment's topic was deleted."),
+    TIERING_OFF(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE, "The topic's tiering was turned off."),
+    DANGLING_COPY(
+            FindingType.INCOMPLETE_ROW, Severity.WARNING, Remedy.REPAIR, "An upload began long ago, and never ended."),
+    DANGLING_DELETE(
+            FindingType.INCOMPLETE_ROW,
+            Severity.WARNING,
+            Remedy.REPAIR,
+            "A deletion began long ago, and never ended. Look for failed deletions in the leader's log."),
+    ORPHAN(FindingType.ORPHAN, Severity.WARNING, Remedy.CLEAN),
+    UNDELETED_SEGMENT(FindingType.UNDELETED_SEGMENT, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
+    OBJECT_OF_UNKNOWN_TOPIC(FindingType.OBJECT_OF_UNKNOWN_TOPIC, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
+    PURGE_BACKLOG(FindingType.PURGE_BACKLOG, Severity.WARNING, Remedy.BY_HAND),
+    NOT_EXAMINED(
+            FindingType.NOT_EXAMINED,
+            Severity.WARNING,
+            Remedy.BY_HAND,
+            "A partition, a topic or the sizes of objects could not be examined.");
+
+    /** How bad a finding is. */
+    public enum Severity {
+        /** Records cannot be read, and may be gone. A catalogue with such a finding opens only if an operator says so. */
+        LOSS,
+        /** Brokers do not work as they should. */
+        ERROR,
+        /** It can wait. */
+        WARNING
+    }
+
+    /** Which command repairs a finding, and in which state of the cluster. */
+    public enum Remedy {
+        /** Rows are changed while brokers work. */
+        REPAIR("shelfmark repair"),
+        /** The catalogue has lost something. Rows are changed only while they are locked for repair. */
+        RECOVER("shelfmark repair --bootstrap-server ... --bucket ..."),
+        /** If the operator asks for it, wrong rows are retired in a recovery, which then finds them missing. */
+        REWRITE("shelfmark repair --bootstrap-server ... --bucket ... --rewrite"),
+        /** Finished rows are given up, but only those of topics that the operator names. */
+        RETIRE("shelfmark repair --retire TOPIC"),
+        /** Objects are deleted, while every cluster is ready. */
+        CLEAN("shelfmark clean"),
+        /** Objects are deleted, but only if the operator names the kind. */
+        CLEAN_IF_NAMED("shelfmark clean --include KIND"),
+        /** The advice says what to do. */
+        BY_HAND("");
+
+        private final String command;
+
+        Remedy(String command) {
+            this.command = command;
+        }
+    }
+
+    private final FindingType kind;
+    private final Severity severity;
+    private final Remedy remedy;
+    private final String meaning;
+
+    /** Creates the only cause of a kind, whose meaning says it all. */
+    FindingCause(FindingType kind, Severity severity, Remedy remedy) {
+        this(kind, severity, remedy, "");
+    }
+
+    FindingCause(FindingType kind, Severity severity, Remedy remedy, String meaning) {
+        this.kind = kind;
+        this.severity = severity;
+        this.remedy = remedy;
+        this.meaning = meaning;
+    }
+
+    /** What the operator must do about it. */
+    public FindingType kind() {
+        return kind;
+    }
+
+    /** How bad a finding with this cause is. */
+    public Severity severity() {
+        return severity;
+    }
+
+    /** How a finding with this cause is resolved. */
+    public Remedy remedy() {
+        return remedy;
+    }
+
+    /** What sets it apart from the other causes of its kind, in whole sentences; empty if there are no others. */
+    public String meaning() {
+        return meaning;
+    }
+
+    /** The command that repairs it; empty if there is none. */
+    public String command() {
+        return remedy.command.replace("KIND", kind.name());
+    }
+
+    /** The kind under which release 0.2.0 reported this cause. Its options and metrics work until 0.4.0. */
+    public String releasedKind() {
+        return switch (this) {
+            case DAMAGED_RECORDS -> "DAMAGED_SEGMENT";
+            case DELETED_TOPIC -> "UNKNOWN_TOPIC";
+            default -> name();
+        };
+    }
+}
