@@ -44,7 +44,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@code shelfmark check} and the view {@code shelfmark_audit.anomalies} agree on randomly damaged catalogues. */
+/** {@code shelfmark check} and the view {@code shelfmark_audit.anomalies} agree on randomly damaged catalogues, but for gaps. */
 @Timeout(300)
 final class AuditViewsAgreeTest {
 
@@ -81,7 +81,7 @@ final class AuditViewsAgreeTest {
                     + " alter partition_id add generated always as identity");
             try (CatalogueStore store = provider.open(context(database.settings(PostgresDatabase.BROKER)))) {
                 for (int i = 0; i < PARTITIONS; i++) {
-                    plant(TestPartition.of(store, CLUSTER), i == 0 ? 1_001 : 2 + random.nextInt(7));
+                    plant(TestPartition.of(store, CLUSTER), 2 + random.nextInt(7));
                 }
             }
             database.execute("""
@@ -97,16 +97,11 @@ final class AuditViewsAgreeTest {
                       and epoch_start_offsets[1] = start_offset and epoch_start_offsets[cardinality(epoch_start_offsets)] <= end_offset + 1;
                     """);
             Set<String> check = check(database);
-            Set<String> view = view(database);
 
-            assertThat(without(check, view)).as("findings of check only").isEmpty();
-            assertThat(without(view, check))
-                    .as("findings of the view only")
-                    .allMatch(row -> row.matches("(OVERLAP|SUPERSEDED|LOG_START_NOT_READABLE|SMALL_SEGMENTS) .*"));
+            assertThat(view(database)).containsExactlyInAnyOrderElementsOf(check);
             assertThat(check.stream().map(row -> row.split(" ", 2)[0]).collect(Collectors.toSet()))
                     .as("kinds that occurred")
                     .containsExactlyInAnyOrder(
-                            "GAP",
                             "DANGLING_COPY",
                             "DANGLING_DELETE",
                             "EPOCHS_OUTSIDE_SEGMENT",
@@ -115,10 +110,6 @@ final class AuditViewsAgreeTest {
                             "UNREADABLE_ROW",
                             "PURGE_BACKLOG");
         }
-    }
-
-    private static Set<String> without(Set<String> all, Set<String> others) {
-        return all.stream().filter(row -> !others.contains(row)).collect(Collectors.toSet());
     }
 
     /** A chain of segments, some of which are missing, duplicated, moved or in another state. */
@@ -134,7 +125,7 @@ final class AuditViewsAgreeTest {
                 epoch += 1 + random.nextInt(2);
                 epochs.put(epoch, start + random.nextInt(11));
             }
-            int accident = count > 100 ? 9 : random.nextInt(12);
+            int accident = random.nextInt(12);
             if (accident == 0) {
                 continue;
             }
@@ -143,7 +134,7 @@ final class AuditViewsAgreeTest {
                 epochs.replaceAll((each, from) -> from + random.nextInt(2));
                 epochs.put(epoch + 9, start + 9 + random.nextInt(4));
             }
-            segments.add(segment(start, end, epochs, count > 100 ? SegmentState.COPY_SEGMENT_FINISHED : state()));
+            segments.add(segment(start, end, epochs, state()));
             if (accident == 2) {
                 segments.add(segment(start, end + random.nextInt(6), epochs, SegmentState.COPY_SEGMENT_FINISHED));
             } else if (accident == 3) {
@@ -194,6 +185,7 @@ final class AuditViewsAgreeTest {
         try (CatalogueListing listing = provider.open(auditor).listing();
                 StoreAdministration administration = provider.open(auditor).administration()) {
             return Surveys.findings(CLUSTER, listing, administration).stream()
+                    .filter(finding -> finding.cause() != FindingCause.GAP)
                     .map(finding -> row(
                             finding.cause(),
                             finding.place().topicId(),

@@ -178,9 +178,7 @@ final class AuditViewsTest {
                         row -> row.get("leader_epoch") + ":" + row.get("start_offset") + "-" + row.get("end_offset"))
                 .containsExactly("3:83000-84099", "4:84100-84999");
         assertThat(answers.get("Which partitions have many small segments?")).isEmpty();
-        assertThat(answers.get("What is wrong?"))
-                .extracting(row -> row.get("kind"))
-                .containsExactly("SUPERSEDED");
+        assertThat(answers.get("What is wrong?")).isEmpty();
     }
 
     @Test
@@ -190,10 +188,7 @@ final class AuditViewsTest {
             healthy(planted, "HEALTHY");
             healthy(planted, "RECORDS_DELETED_BEFORE_THE_UPLOAD")
                     .put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 600, 699, Map.of(4, 650L), MONTH));
-            healthy(planted, "GAP").put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 800, 899));
-            healthy(planted, "GAP").put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(6, 750, 799));
-            healthy(planted, "OVERLAP").put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 650, 749));
-            healthy(planted, "SUPERSEDED").put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 600, 799));
+
             healthy(planted, "DANGLING_COPY")
                     .put(AuditFixture.segment(COPY_SEGMENT_STARTED, 600, 699, Map.of(4, 600L), MONTH));
             healthy(planted, "DANGLING_DELETE")
@@ -204,7 +199,7 @@ final class AuditViewsTest {
             healthy(planted, "HEAD_MISMATCH");
             healthy(planted, "UNREADABLE_ROW").put(AuditFixture.finished(4, 600, 699));
             healthy(planted, "PURGE_BACKLOG");
-            healthy(planted, "SMALL_SEGMENTS");
+
             other.execute("""
                     update shelfmark.epoch_highest_offset h set highest_offset = 555 from shelfmark.topic_partition p
                     where p.partition_id = h.partition_id and p.topic_name = 'HIGHEST_OFFSET_TOO_LOW' and h.leader_epoch = 3;
@@ -213,15 +208,6 @@ final class AuditViewsTest {
                     where p.partition_id = s.partition_id and p.topic_name = 'UNREADABLE_ROW' and s.start_offset = 600 and s.state = 1;
                     update shelfmark.segment s set deleted_at = now() - interval '11 days' from shelfmark.topic_partition p
                     where p.partition_id = s.partition_id and p.topic_name = 'PURGE_BACKLOG' and s.deleted_at is not null;
-                    insert into shelfmark.segment
-                      (partition_id, segment_id, start_offset, end_offset, max_timestamp_ms, event_timestamp_ms, version,
-                       finished_version, size_in_bytes, broker_id, state, txn_index_empty, leader_epochs, epoch_start_offsets)
-                    select p.partition_id, gen_random_uuid(), 600 + i, 600 + i, 0, 0, 7, 7, 10, 1, 1, true, '{4}', array[600 + i]
-                    from shelfmark.topic_partition p cross join generate_series(0, 9999) i
-                    where p.topic_name = 'SMALL_SEGMENTS';
-                    update shelfmark.topic_partition set live_segments = 10006 where topic_name = 'SMALL_SEGMENTS';
-                    update shelfmark.epoch_highest_offset h set highest_offset = 20000 from shelfmark.topic_partition p
-                    where p.partition_id = h.partition_id and p.topic_name = 'SMALL_SEGMENTS' and h.leader_epoch = 4;
                     """);
         }
         List<String> found = other.query("select topic || ' is ' || kind from shelfmark_audit.anomalies order by 1");
@@ -230,21 +216,10 @@ final class AuditViewsTest {
                         "DANGLING_COPY is DANGLING_COPY",
                         "DANGLING_DELETE is DANGLING_DELETE",
                         "EPOCHS_OUTSIDE_SEGMENT is EPOCHS_OUTSIDE_SEGMENT",
-                        "GAP is GAP",
-                        "GAP is GAP",
                         "HEAD_MISMATCH is HEAD_MISMATCH",
                         "HIGHEST_OFFSET_TOO_LOW is HIGHEST_OFFSET_TOO_LOW",
-                        "OVERLAP is OVERLAP",
                         "PURGE_BACKLOG is PURGE_BACKLOG",
-                        "SMALL_SEGMENTS is SMALL_SEGMENTS",
-                        "SUPERSEDED is SUPERSEDED",
                         "UNREADABLE_ROW is UNREADABLE_ROW");
-        other.execute("""
-                update shelfmark.segment s set event_timestamp_ms = 0 from shelfmark.topic_partition p
-                where p.partition_id = s.partition_id and p.topic_name = 'HEALTHY' and s.state = 2
-                """);
-        assertThat(other.query("select kind from shelfmark_audit.anomalies where topic = 'HEALTHY' order by 1"))
-                .containsExactly("DANGLING_DELETE", "LOG_START_NOT_READABLE");
     }
 
     private static AuditFixture healthy(CatalogueStore store, String topic) {

@@ -153,97 +153,14 @@ left join epoch_highest_offset h on h.partition_id = p.partition_id and h.leader
 where s.deleted_at is null;
 comment on view epoch_coverage is 'What each live segment holds of each leader epoch, and the highest offset of the epoch that was ever uploaded.';
 
--- As `shelfmark check` finds them, with its defaults, and by the same names; docs/audit.md names four more. In flight is what changed within
--- six hours.
+-- Only plain facts of the rows, under the names of their causes in `shelfmark check` and with its default ages. Whatever takes a judgement,
+-- such as a gap, is left to the command.
 create or replace view anomalies as
-with finished as (
-  -- A segment's first epoch begins inside it if records were deleted before the upload. That is no gap.
-  select s.partition_id, e.leader_epoch, e.end_offset,
-         case when e.leader_epoch = s.leader_epochs[1] then s.start_offset else e.start_offset end as start_offset
-  from segment s
-  cross join lateral epoch_ranges(s.leader_epochs, s.epoch_start_offsets, s.end_offset) e
-  where s.deleted_at is null and s.state = 1 and e.end_offset >= e.start_offset
-), reached as (
-  select f.*,
-         coalesce(
-           max(f.end_offset) over (partition by f.partition_id, f.leader_epoch order by f.start_offset
-                                   rows between unbounded preceding and 1 preceding),
-           max(f.end_offset) over (partition by f.partition_id order by f.leader_epoch
-                                   range between unbounded preceding and 1 preceding)) as reached
-  from finished f
-), pair as (
-  select a.partition_id,
-         case when a.finished_version <= b.finished_version then a.segment_id else b.segment_id end as earlier,
-         case when a.finished_version <= b.finished_version then b.segment_id else a.segment_id end as later,
-         greatest(a.start_offset, b.start_offset) as start_offset,
-         least(a.end_offset, b.end_offset) as end_offset
-  from segment a
-  join segment b on b.partition_id = a.partition_id and b.deleted_at is null and b.state = 1
-                and b.start_offset between a.start_offset and a.end_offset
-                and (b.start_offset, b.segment_id) > (a.start_offset, a.segment_id)
-  where a.deleted_at is null and a.state = 1
-    and exists (
-      select
-      from epoch_ranges(a.leader_epochs, a.epoch_start_offsets, a.end_offset) x
-      join epoch_ranges(b.leader_epochs, b.epoch_start_offsets, b.end_offset) y
-        on y.leader_epoch = x.leader_epoch and x.start_offset <= y.end_offset and y.start_offset <= x.end_offset
-      where x.start_offset <= x.end_offset and y.start_offset <= y.end_offset)
-), judged as (
-  select pair.*, e.max_timestamp_ms, e.event_timestamp_ms as earlier_changed, l.event_timestamp_ms as later_changed,
-         not exists (
-           select
-           from epoch_ranges(e.leader_epochs, e.epoch_start_offsets, e.end_offset) x
-           where x.start_offset <= x.end_offset
-             and not exists (
-               select
-               from epoch_ranges(l.leader_epochs, l.epoch_start_offsets, l.end_offset) y
-               where y.leader_epoch = x.leader_epoch
-                 and y.start_offset <= x.start_offset and x.end_offset <= y.end_offset)) as superseded
-  from pair
-  join segment e on e.partition_id = pair.partition_id and e.segment_id = pair.earlier
-  join segment l on l.partition_id = pair.partition_id and l.segment_id = pair.later
-), in_flight as (
-  select (extract(epoch from now() - interval '6 hours') * 1000)::bigint as since_ms
-), found as (
-  select 'GAP' as kind, r.partition_id, null::uuid as segment_id, r.reached + 1 as start_offset, r.start_offset - 1 as end_offset,
-         r.leader_epoch, null::bigint as since_ms, 'no readable segment holds these offsets' as detail
-  from reached r, in_flight
-  where r.start_offset > r.reached + 1
-    and not exists (
-      select
-      from segment t
-      where t.partition_id = r.partition_id and t.state <> 1 and t.event_timestamp_ms >= in_flight.since_ms
-        and t.start_offset <= r.start_offset - 1 and r.reached + 1 <= t.end_offset)
-  union all
-  select 'OVERLAP', j.partition_id, j.later, j.start_offset, j.end_offset, null, j.later_changed,
-         'overlaps segment ' || textual_id(j.earlier) || ', which was finished before it'
-  from judged j
-  where not j.superseded
-  union all
-  select distinct on (j.partition_id, j.earlier)
-         'SUPERSEDED', j.partition_id, j.earlier, j.start_offset, j.end_offset, null::integer, j.earlier_changed,
-         'all its offsets are held by segment ' || textual_id(j.later)
-  from judged j, in_flight
-  where j.superseded and j.earlier_changed < in_flight.since_ms
-    and j.max_timestamp_ms < in_flight.since_ms - 7 * 24 * 3600 * 1000::bigint
-  union all
+with found (kind, partition_id, segment_id, start_offset, end_offset, leader_epoch, since_ms, detail) as (
   select case s.state when 0 then 'DANGLING_COPY' else 'DANGLING_DELETE' end, s.partition_id, s.segment_id, s.start_offset,
-         s.end_offset, null, s.event_timestamp_ms, segment_state(s.state) || ' by broker ' || s.broker_id
-  from segment s, in_flight
-  where s.deleted_at is null and s.state in (0, 2) and s.event_timestamp_ms < in_flight.since_ms
-  union all
-  select 'LOG_START_NOT_READABLE', lowest.partition_id, lowest.segment_id, lowest.start_offset, lowest.end_offset, null,
-         lowest.event_timestamp_ms, 'it is ' || segment_state(lowest.state)
-  from topic_partition p
-  cross join in_flight
-  cross join lateral (
-    select * from segment s where s.partition_id = p.partition_id and s.deleted_at is null and s.state <> 1
-    order by s.start_offset, s.segment_id limit 1) lowest
-  where lowest.state in (0, 2) and lowest.event_timestamp_ms < in_flight.since_ms
-    and exists (select from segment s where s.partition_id = p.partition_id and s.deleted_at is null and s.state = 1)
-    and not exists (
-      select from segment s
-      where s.partition_id = p.partition_id and s.deleted_at is null and s.state = 1 and s.start_offset <= lowest.start_offset)
+         s.end_offset, null::integer, s.event_timestamp_ms, segment_state(s.state) || ' by broker ' || s.broker_id
+  from segment s
+  where s.deleted_at is null and s.state in (0, 2) and time_of(s.event_timestamp_ms) < now() - interval '6 hours'
   union all
   select 'EPOCHS_OUTSIDE_SEGMENT', s.partition_id, s.segment_id, s.start_offset, s.end_offset, null, s.event_timestamp_ms,
          'the leader epochs do not cover the segment'
@@ -255,12 +172,14 @@ with finished as (
            select from unnest(s.epoch_start_offsets) with ordinality as e (start_offset, n)
            where e.start_offset > s.epoch_start_offsets[(e.n + 1)::int]))
   union all
-  select 'HIGHEST_OFFSET_TOO_LOW', f.partition_id, null, h.highest_offset, max(f.end_offset), f.leader_epoch, null,
-         coalesce(h.highest_offset || ' is kept', 'none is kept') || ', but a segment holds ' || max(f.end_offset)
-  from finished f
-  left join epoch_highest_offset h on h.partition_id = f.partition_id and h.leader_epoch = f.leader_epoch and h.highest_offset <> -2
-  group by f.partition_id, f.leader_epoch, h.highest_offset
-  having coalesce(h.highest_offset, -1) < max(f.end_offset)
+  select 'HIGHEST_OFFSET_TOO_LOW', s.partition_id, null, h.highest_offset, max(e.end_offset), e.leader_epoch, null,
+         coalesce(h.highest_offset || ' is kept', 'none is kept') || ', but a segment holds ' || max(e.end_offset)
+  from segment s
+  cross join lateral epoch_ranges(s.leader_epochs, s.epoch_start_offsets, s.end_offset) e
+  left join epoch_highest_offset h on h.partition_id = s.partition_id and h.leader_epoch = e.leader_epoch and h.highest_offset <> -2
+  where s.deleted_at is null and s.state = 1 and e.end_offset >= e.start_offset
+  group by s.partition_id, e.leader_epoch, h.highest_offset
+  having coalesce(h.highest_offset, -1) < max(e.end_offset)
   union all
   select 'HEAD_MISMATCH', p.partition_id, null, null, null, null, null,
          'the head counts ' || p.live_segments || ' live segments, there are ' || count(s.segment_id)
@@ -282,13 +201,6 @@ with finished as (
   from segment s
   where s.deleted_at < now() - interval '10 days'
   group by s.partition_id
-  union all
-  select 'SMALL_SEGMENTS', s.partition_id, null, null, null, null, null,
-         count(*) || ' segments of ' || sum(s.size_in_bytes::bigint) / count(*) || ' bytes on average'
-  from segment s
-  where s.deleted_at is null and s.state = 1
-  group by s.partition_id
-  having count(*) >= 1000 and sum(s.size_in_bytes::bigint) / count(*) < 1048576
 )
 select f.kind,
        p.cluster_id,
@@ -305,7 +217,7 @@ from found f
 join topic_partition p on p.partition_id = f.partition_id
 -- The deletion mark withdraws the highest offsets before the rows follow.
 where p.deletion is distinct from 3 or f.kind <> 'HIGHEST_OFFSET_TOO_LOW';
-comment on view anomalies is 'What contradicts itself, as `shelfmark check` names it. Reads every live segment: for a look now and then, not for a dashboard.';
+comment on view anomalies is 'Rows that are wrong or overdue in themselves; `shelfmark check` finds more. Reads every live segment, so do not use it in a dashboard.';
 
 -- The partition is looked up within each of the two: what a query asks of it gets no further than to where rows are put together, and all groups
 -- would be read for one partition's.
