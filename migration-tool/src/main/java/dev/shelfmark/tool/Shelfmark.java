@@ -6,6 +6,7 @@ import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.audit.ExplainCommand;
 import dev.shelfmark.tool.audit.HistoryCommand;
+import dev.shelfmark.tool.audit.SegmentSource;
 import dev.shelfmark.tool.audit.SegmentsCommand;
 import dev.shelfmark.tool.audit.TopicsCommand;
 import dev.shelfmark.tool.audit.dump.DumpCommand;
@@ -14,6 +15,7 @@ import dev.shelfmark.tool.check.CheckCommand;
 import dev.shelfmark.tool.migrate.MigrateCommand;
 import dev.shelfmark.tool.migrate.RollbackCommand;
 import dev.shelfmark.tool.migrate.assess.AssessCommand;
+import dev.shelfmark.tool.migrate.assess.MetadataTopicCopy;
 import dev.shelfmark.tool.migrate.setup.InitCommand;
 import dev.shelfmark.tool.migrate.setup.StateCommand;
 import dev.shelfmark.tool.migrate.setup.UpgradeSchemaCommand;
@@ -26,9 +28,11 @@ import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.Durations;
 import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.Keyboard;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.console.StopSignal;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.failure.Secrets;
+import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaBrokers;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -84,7 +88,7 @@ import picocli.CommandLine.Spec;
             "Run 'shelfmark COMMAND --help' for a command's options."
         },
         mixinStandardHelpOptions = true)
-public final class Shelfmark implements Callable<Integer>, ToolContext.Root {
+public final class Shelfmark implements Callable<Integer>, ToolContext.Root, SegmentSource.Importer {
 
     private static final List<Class<?>> COMMANDS = List.of(
             InitCommand.class,
@@ -123,6 +127,11 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root {
 
     private Shelfmark(ToolContext context) {
         this.context = context;
+    }
+
+    @Override
+    public SegmentSource copyMetadataTopic(Brokers kafka, ProgressDisplay progress) {
+        return MetadataTopicCopy.read(kafka, context, progress);
     }
 
     /** Runs one command and exits the process with its exit code. */

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  */
 record CatalogueStatus(List<Statement> ofCluster, Map<Integer, Statement> ofLeaders, List<Statement> ofQuarantines) {
 
+    /** Nothing keeps a leader from its work. Kafka's own manager reports nothing else. */
+    static final CatalogueStatus UNHINDERED = new CatalogueStatus(List.of(), Map.of(), List.of());
+
     static CatalogueStatus read(
             StoreAdministration administration,
             CatalogueListing listing,

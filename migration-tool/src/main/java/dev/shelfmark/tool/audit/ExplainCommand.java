@@ -14,13 +14,14 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.OutputOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 
 /** {@code shelfmark explain}: tells whether a topic is tiered, where its data is, and what retention deletes. */
 @Command(
@@ -28,7 +29,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Tells whether a topic is tiered, and if not, why; how much of it is in the remote storage and on disk; and"
                     + " what retention deletes next. With --retention or --retention-bytes it shows what that would delete.",
-            "Changes nothing. Needs an auditor's privileges, and --bootstrap-server for most answers."
+            "Without a store it reads __remote_log_metadata, as assess does, and needs neither a database nor the plugin.",
+            "Changes nothing. With a store it needs an auditor's privileges, and --bootstrap-server for most answers."
         },
         footer = {
             "",
@@ -83,6 +85,9 @@ public final class ExplainCommand extends ToolCommand {
     @Mixin
     private final OutputOption output = new OutputOption();
 
+    @ParentCommand
+    private SegmentSource.@Nullable Importer importer;
+
     @Override
     protected void run() {
         RetentionPass.Overrides overrides = new RetentionPass.Overrides(retention, retentionBytes);
@@ -98,21 +103,48 @@ public final class ExplainCommand extends ToolCommand {
     }
 
     private TopicExplanation explain(RetentionPass.Overrides overrides) {
+        if (!namesStore() && brokerOptions.connection().isPresent()) {
+            return explainFromMetadataTopic(overrides);
+        }
         CatalogueListing listing = PacedListing.of(target().listing(), SelectionOptions.ROWS_PER_SECOND);
         listing.verify();
         target().warnOfRefusals();
         try (Brokers brokers = brokerOptions.connect(context(), cluster)) {
             TopicLookup.Topic found = new TopicLookup(listing, brokers, cluster)
                     .find(topic, context().now());
-            Instant now = context().now();
-            CatalogueStatus catalogue = CatalogueStatus.read(target().administration(), listing, found, brokers, now);
-            return new TopicExplainer(found, catalogue, brokers, now, stalledAfter).explain(listing, overrides, key -> {
-                context().requireRunning();
-                progress()
-                        .showStatus(() -> "reading partition " + key.partition() + " of "
-                                + found.keys().size());
-            });
+            CatalogueStatus status = CatalogueStatus.read(
+                    target().administration(),
+                    listing,
+                    found,
+                    brokers,
+                    context().now());
+            return explain(found, () -> listing, status, brokers, overrides);
         }
+    }
+
+    private TopicExplanation explainFromMetadataTopic(RetentionPass.Overrides overrides) {
+        try (Brokers brokers = Objects.requireNonNull(brokerOptions.connect(context(), cluster))) {
+            SegmentSource copy = Objects.requireNonNull(importer).copyMetadataTopic(brokers, progress());
+            TopicLookup.Topic found = new TopicLookup(copy.listing(), brokers, cluster)
+                    .find(topic, context().now());
+            return explain(found, copy, CatalogueStatus.UNHINDERED, brokers, overrides)
+                    .fromMetadataTopic(copy.problems());
+        }
+    }
+
+    private TopicExplanation explain(
+            TopicLookup.Topic found,
+            SegmentSource source,
+            CatalogueStatus status,
+            @Nullable Brokers brokers,
+            RetentionPass.Overrides overrides) {
+        return new TopicExplainer(found, status, brokers, context().now(), stalledAfter)
+                .explain(source, overrides, key -> {
+                    context().requireRunning();
+                    progress()
+                            .showStatus(() -> "reading partition " + key.partition() + " of "
+                                    + found.keys().size());
+                });
     }
 
     private void printPreview(TopicExplanation explanation) {

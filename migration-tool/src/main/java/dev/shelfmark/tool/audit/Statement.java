@@ -49,6 +49,8 @@ record Statement(Situation situation, String text, String next, List<Integer> pa
     /** What a statement says, as a code for scripts. */
     enum Situation {
         NOT_SOURCE_OF_TRUTH(Subject.SOURCE),
+        METADATA_TOPIC(Subject.SOURCE),
+        METADATA_TOPIC_FAULTY(Subject.SOURCE),
         IDENTITY(Subject.TOPIC),
         DELETED(Subject.TOPIC),
         REFUSED(Subject.CATALOGUE),
@@ -76,6 +78,9 @@ record Statement(Situation situation, String text, String next, List<Integer> pa
         REMOTE_SIZE(Subject.REMOTE),
         LOCAL_SIZE(Subject.LOCAL),
         LOCAL_SIZE_UNKNOWN(Subject.LOCAL),
+        LOCAL_COPY_KEPT(Subject.LOCAL),
+        LOCAL_DELETION_DUE(Subject.LOCAL),
+        LARGER_REPLICA(Subject.LOCAL),
         RETENTION_SETTINGS(Subject.RETENTION),
         DELETION_UNFINISHED(Subject.RETENTION),
         LEFT_BEHIND(Subject.RETENTION),

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -38,17 +39,23 @@ record TopicExplainer(
         Duration stalledAfter) {
 
     TopicExplanation explain(
-            CatalogueListing listing, RetentionPass.Overrides overrides, Consumer<PartitionKey> beforeEachPartition) {
+            SegmentSource source, RetentionPass.Overrides overrides, Consumer<PartitionKey> beforeEachPartition) {
         TopicSizes sizes = new TopicSizes(now);
         List<PartitionNote> notes = new ArrayList<>();
         List<RetentionPass> passes = new ArrayList<>();
         Map<TopicPartition, Long> latestTiered = readLatestTieredOffsets();
+        Map<TopicPartition, Map<Integer, Long>> replicaSizes =
+                brokers == null ? Map.of() : brokers.replicaSizes(topic.name());
+        // Rows that are older than the leaders' answers would look as if segments were missing.
+        source.catchUp();
+        CatalogueListing listing = source.listing();
         for (PartitionKey key : topic.keys()) {
             beforeEachPartition.accept(key);
             PartitionFacts partition =
-                    PartitionFacts.read(listing, key, topic.logs().get(key));
+                    PartitionFacts.read(source, key, topic.logs().get(key));
             sizes.add(partition);
             notes.addAll(explainPartition(partition, gaps(listing, key, partition, latestTiered)));
+            notes.addAll(explainDisks(partition, replicaSizes));
             passes.add(RetentionPass.of(partition, overrides, now));
         }
         List<Statement> statements = explainTopic(sizes);
@@ -110,6 +117,19 @@ record TopicExplainer(
             explainer.uploads(brokers).ifPresent(notes::add);
         }
         return notes;
+    }
+
+    private List<PartitionNote> explainDisks(
+            PartitionFacts partition, Map<TopicPartition, Map<Integer, Long>> replicaSizes) {
+        PartitionLog log = partition.log();
+        if (log == null || !log.topic().uploadsEnabled() || partition.damaged() || !catalogue.isSourceOfTruth()) {
+            return List.of();
+        }
+        DiskExplainer disks = new DiskExplainer(partition, log, now);
+        return Stream.concat(
+                        disks.tieredCopies().stream(),
+                        disks.largerReplica(replicaSizes.getOrDefault(log.partition(), Map.of())).stream())
+                .toList();
     }
 
     private List<Statement> explainTopic(TopicSizes sizes) {

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.tool.audit.Statement.Situation;
 import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,6 +26,18 @@ record TopicExplanation(List<Statement> statements, List<Preview> preview) {
         statements = statements.stream()
                 .sorted(Comparator.comparing(Statement::subject))
                 .toList();
+    }
+
+    /** Returns this explanation with statements about Kafka's metadata topic as its source. */
+    TopicExplanation fromMetadataTopic(List<String> problems) {
+        List<Statement> all = new ArrayList<>(statements);
+        all.add(Statement.of(
+                Situation.METADATA_TOPIC,
+                "Read from " + MetadataTopic.NAME
+                        + ", because no store is named. Use 'shelfmark assess' in the place of 'shelfmark check'."));
+        problems.forEach(
+                problem -> all.add(Statement.of(Situation.METADATA_TOPIC_FAULTY, "WARNING: " + problem + ".")));
+        return new TopicExplanation(all, preview);
     }
 
     /** Returns this explanation with a statement that sums up the preview. */

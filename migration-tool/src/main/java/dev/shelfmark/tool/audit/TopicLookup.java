@@ -101,7 +101,7 @@ record TopicLookup(
                     brokers == null ? "; add --bootstrap-server to learn why" : ", and the brokers have no such topic";
             List<String> sentences =
                     new ArrayList<>(SourceOfTruthNotice.ofAll(listing.clusters(), filter.cluster(), now));
-            sentences.add("The catalogue has no rows of topic '" + nameOrId + "'" + hint
+            sentences.add("There are no segments of topic '" + nameOrId + "'" + hint
                     + CommandException.didYouMean(nameOrId, names, ""));
             throw CommandException.refused(String.join(" ", sentences));
         }

@@ -43,7 +43,7 @@ final class TopicSizes {
 
     Statement remote() {
         if (remote.segments() == 0) {
-            return Statement.of(Situation.REMOTE_SIZE, "Nothing in the catalogue.");
+            return Statement.of(Situation.REMOTE_SIZE, "No segment.");
         }
         String text = Formats.bytes(remote.bytes()) + " in " + Formats.count(remote.segments(), "segment");
         Instant oldest = remote.oldest();

@@ -58,8 +58,9 @@ public final class TrialImport {
     }
 
     private CommandException alreadyMigrated() {
-        return CommandException.refused("cluster " + run.clusterId + " is migrated already, so " + MetadataTopic.NAME
-                + " is out of date; 'shelfmark topics' and 'shelfmark check' read its catalogue");
+        return CommandException.refused(
+                "cluster " + run.clusterId + " is migrated already, so " + MetadataTopic.NAME
+                        + " is out of date; with --config, 'shelfmark explain', 'shelfmark topics' and 'shelfmark check' read its catalogue");
     }
 
     /**
@@ -108,6 +109,11 @@ public final class TrialImport {
     /** Returns the number of events that changed nothing, such as the deletion of an unknown segment. */
     public long skippedEvents() {
         return skipped.count();
+    }
+
+    /** Returns an obstacle if the metadata topic does not keep all records. */
+    public Optional<Obstacle> limitedRetention() {
+        return KafkaRules.retention(run.topic().settings());
     }
 
     /** Returns an obstacle if the import has met records that cannot be read. */

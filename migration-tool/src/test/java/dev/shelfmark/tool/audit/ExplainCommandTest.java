@@ -48,7 +48,7 @@ final class ExplainCommandTest {
             partition(i, 20);
         }
         assertThat(shell.runConfigured("explain orders --bootstrap-server b:1").out())
-                .satisfies(screen -> assertThat(screen.lines()).hasSizeLessThan(15));
+                .satisfies(screen -> assertThat(screen.lines()).hasSizeLessThan(20));
         assertThat(explain(""))
                 .contains(
                         "the active segment (1.0 MiB) has not rolled",

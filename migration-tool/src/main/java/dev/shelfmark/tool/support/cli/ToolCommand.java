@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.cli;
 
+import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import java.io.PrintWriter;
@@ -54,6 +55,13 @@ public abstract class ToolCommand implements Callable<Integer> {
     /** Returns a setting of {@link CommandKeys}; empty if the configuration file lacks it. */
     protected final Optional<String> setting(String key) {
         return config.setting(key);
+    }
+
+    /** Returns whether a configuration file is given, and chooses a store. */
+    protected final boolean namesStore() {
+        return config.file()
+                .filter(file -> file.pluginSettings().containsKey(RlmmConfig.STORE))
+                .isPresent();
     }
 
     /** Returns the store that the options name, without connecting. */

@@ -84,7 +84,9 @@ public final class UploadProgress {
         this.lastUploadVersion = uploadVersion;
         this.attempts = new ArrayList<>(rows);
         attempts.removeIf(row -> !isPendingAttempt(row));
-        attempts.sort(Comparator.comparingLong(SegmentRecord::version));
+        // An import gives many rows the same version.
+        attempts.sort(
+                Comparator.comparingLong(SegmentRecord::version).thenComparingLong(SegmentRecord::eventTimestampMs));
     }
 
     private static long max(Collection<SegmentRecord> rows, ToLongFunction<SegmentRecord> value) {

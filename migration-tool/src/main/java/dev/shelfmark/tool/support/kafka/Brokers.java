@@ -72,6 +72,12 @@ public interface Brokers extends AutoCloseable {
     Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics);
 
     /**
+     * Returns the size in bytes of each replica of a topic, by broker id. Leaves out brokers that do not answer, and all
+     * if this login lacks Describe on the cluster.
+     */
+    Map<TopicPartition, Map<Integer, Long>> replicaSizes(String topic);
+
+    /**
      * The timestamp of the first record that is not older than a time, in milliseconds since 1970; -1 if there is none,
      * or if the leader does not answer.
      */

@@ -123,6 +123,11 @@ public final class KafkaBrokers implements Brokers {
     }
 
     @Override
+    public Map<TopicPartition, Map<Integer, Long>> replicaSizes(String topic) {
+        return logs.replicaSizes(topic);
+    }
+
+    @Override
     public long firstTimestampSince(TopicPartition partition, long timestampMs) {
         return logs.firstTimestampSince(partition, timestampMs);
     }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
@@ -18,6 +19,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 
@@ -44,7 +46,7 @@ final class PartitionLogs {
         ListOffsetsResult local = list(leaders.keySet(), OffsetSpec.earliestLocal(), IsolationLevel.READ_UNCOMMITTED);
         ListOffsetsResult newest = list(leaders.keySet(), OffsetSpec.maxTimestamp(), IsolationLevel.READ_UNCOMMITTED);
         ListOffsetsResult ends = list(leaders.keySet(), OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
-        Map<TopicPartition, Long> sizes = sizes(leaders);
+        Map<TopicPartition, Map<Integer, Long>> sizes = sizesOn(Set.copyOf(leaders.values()));
         // After the ends, so that records written in between do not look like an open transaction.
         ListOffsetsResult stable = list(leaders.keySet(), OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
 
@@ -64,7 +66,7 @@ final class PartitionLogs {
                                     offset(local, partition),
                                     offset(stable, partition),
                                     offset(ends, partition),
-                                    sizes.getOrDefault(partition, -1L),
+                                    sizes.getOrDefault(partition, Map.of()).getOrDefault(leader, -1L),
                                     timestamp("list offsets", newest, partition)));
         }));
         return logs;
@@ -81,22 +83,35 @@ final class PartitionLogs {
         return timestamp(action, list(Set.of(partition), since, IsolationLevel.READ_UNCOMMITTED), partition);
     }
 
-    private Map<TopicPartition, Long> sizes(Map<TopicPartition, Integer> leaders) {
-        Map<TopicPartition, Long> sizes = new HashMap<>();
-        kafka.admin()
-                .describeLogDirs(Set.copyOf(leaders.values()))
-                .descriptions()
-                .forEach((broker, directories) -> {
-                    for (LogDirDescription directory : answer("read the sizes of logs", directories)
-                            .orElse(Map.of())
-                            .values()) {
-                        directory.replicaInfos().forEach((partition, replica) -> {
-                            if (broker.equals(leaders.get(partition)) && !replica.isFuture()) {
-                                sizes.put(partition, replica.size());
-                            }
-                        });
+    /** See {@link Brokers#replicaSizes}. */
+    Map<TopicPartition, Map<Integer, Long>> replicaSizes(String topic) {
+        // A broker outside the ISR may be down, and a request to it would wait for the whole timeout.
+        Set<Integer> brokers = kafka.describe(List.of(topic)).stream()
+                .flatMap(described -> described.partitions().stream())
+                .filter(partition ->
+                        partition.leader() != null && !partition.leader().isEmpty())
+                .flatMap(partition -> partition.isr().stream())
+                .map(Node::id)
+                .collect(Collectors.toSet());
+        Map<TopicPartition, Map<Integer, Long>> sizes = sizesOn(brokers);
+        sizes.keySet().removeIf(partition -> !partition.topic().equals(topic));
+        return sizes;
+    }
+
+    private Map<TopicPartition, Map<Integer, Long>> sizesOn(Set<Integer> brokers) {
+        Map<TopicPartition, Map<Integer, Long>> sizes = new HashMap<>();
+        kafka.admin().describeLogDirs(brokers).descriptions().forEach((broker, directories) -> {
+            for (LogDirDescription directory : answer("read the sizes of logs", directories)
+                    .orElse(Map.of())
+                    .values()) {
+                directory.replicaInfos().forEach((partition, replica) -> {
+                    if (!replica.isFuture()) {
+                        sizes.computeIfAbsent(partition, unused -> new HashMap<>())
+                                .put(broker, replica.size());
                     }
                 });
+            }
+        });
         return sizes;
     }
 

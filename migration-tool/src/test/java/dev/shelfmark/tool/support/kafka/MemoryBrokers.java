@@ -108,6 +108,8 @@ public final class MemoryBrokers implements Brokers {
 
     public final Set<Integer> outOfSync = ConcurrentHashMap.newKeySet();
 
+    public final Map<TopicPartition, Map<Integer, Long>> replicaSizes = new HashMap<>();
+
     public int minInSync = 1;
     public boolean uncleanElection;
     public long retentionMs = -1;
@@ -272,6 +274,11 @@ public final class MemoryBrokers implements Brokers {
         Map<TopicIdPartition, PartitionLog> asked = new HashMap<>(logs);
         asked.keySet().removeIf(partition -> !names.contains(partition.topic()));
         return asked;
+    }
+
+    @Override
+    public Map<TopicPartition, Map<Integer, Long>> replicaSizes(String topic) {
+        return replicaSizes;
     }
 
     @Override
