@@ -88,15 +88,8 @@ public final class BoundedReads {
     /** Reads for a caller that may wait as long as the store takes. */
     PartitionHead readOnThisThread(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         PartitionHead head = trust.read(() -> store.read(key, selection, segments));
-        if (isLost(head)) {
-            throw new StoreException.Corrupt(
-                    "partition " + key + " has records, but no head; run 'shelfmark repair'", null);
-        }
+        head.requireNotLost(key);
         return head;
-    }
-
-    private static boolean isLost(PartitionHead head) {
-        return head.version() == 0 && !head.storedOffsets().isEmpty();
     }
 
     /** Same as {@link CatalogueStore#readSet}, but gives up and fails as the read of one partition does. */
@@ -113,7 +106,7 @@ public final class BoundedReads {
                 "a set of " + selections.size() + " partitions",
                 () -> trust.read(() -> store.readSet(selections, watched)),
                 idleTimeout.toNanos()));
-        heads.values().removeIf(BoundedReads::isLost);
+        heads.values().removeIf(PartitionHead::isLost);
         return heads;
     }
 

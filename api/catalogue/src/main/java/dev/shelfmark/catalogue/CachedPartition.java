@@ -160,13 +160,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
 
     private PartitionIndex publishLoad(IndexEditor all, PartitionHead head, long began) {
         PartitionIndex index = all.index(head);
-        if (index.size() != head.liveSegments()) {
-            throw new StoreException.Corrupt(
-                    "partition " + key + " has " + index.size() + " live segments, but its head counts "
-                            + head.liveSegments() + " at version " + head.version()
-                            + "; run 'shelfmark repair', and see docs/repair.md",
-                    null);
-        }
+        index.requireAllSegments(key);
         listener.loaded(index.size(), ticker.nanoTime() - began);
         editor = all;
         return publish(index, began);

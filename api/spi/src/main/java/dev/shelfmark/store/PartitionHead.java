@@ -64,6 +64,23 @@ public record PartitionHead(
         return new CommitId(version, stamp);
     }
 
+    /** Whether the partition's record is missing although its highest offsets are there, as after an incomplete restore. */
+    public boolean isLost() {
+        return version == 0 && !storedOffsets.isEmpty();
+    }
+
+    /**
+     * Fails if the head {@linkplain #isLost is lost}.
+     *
+     * @throws StoreException.Corrupt which names the partition
+     */
+    public void requireNotLost(PartitionKey key) {
+        if (isLost()) {
+            throw new StoreException.Corrupt(
+                    "partition " + key + " has records, but no head; run 'shelfmark repair'", null);
+        }
+    }
+
     /** Returns this head with another stamp. */
     public PartitionHead withStamp(long newStamp) {
         return new PartitionHead(version, topicName, liveSegments, maxOffsetSpan, deletion, storedOffsets, newStamp);

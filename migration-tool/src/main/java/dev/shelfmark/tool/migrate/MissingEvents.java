@@ -11,6 +11,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.metadata.storage.KafkaCache;
@@ -28,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  * if it already does, so a repeated export adds nothing.
  *
  * <ul>
+ *   <li>Segments that the catalogue has deleted are deleted.
  *   <li>Segments that the cache lacks are added and brought to their state. Segments that are behind are updated. All
  *       this happens in the order in which they were finished, because of two overlapping segments Kafka's cache keeps
  *       the later one.
- *   <li>Segments that the catalogue has deleted are deleted.
  *   <li>A highest offset may be missing because its segment was added and deleted in the catalogue only. A marker
  *       raises it: a segment of one offset, without objects, that is added, finished and deleted at once.
  * </ul>
@@ -60,7 +62,7 @@ final class MissingEvents {
     /**
      * Returns the missing events, in order. Call it once.
      *
-     * @param records all records that the catalogue has of the partition, including deleted segments
+     * @param records the live segments that the catalogue has of the partition
      * @throws CommandException if the topic has something that the catalogue lacks
      */
     List<RemoteLogMetadata> find(PartitionHead head, Collection<SegmentRecord> records) {
@@ -72,11 +74,15 @@ final class MissingEvents {
             return List.of();
         }
         Map<Uuid, RemoteLogSegmentMetadata> theirs = kafka.segments();
+        Set<Uuid> live = records.stream()
+                .map(ours -> KafkaMapping.uuid(ours.segmentId()))
+                .collect(Collectors.toSet());
+        theirs.values().stream()
+                .filter(inTopic -> !live.contains(inTopic.remoteLogSegmentId().id()))
+                .forEach(this::delete);
         records.stream()
                 .sorted(AS_FINISHED)
-                .forEach(ours -> addEventsFor(head, ours, theirs.remove(KafkaMapping.uuid(ours.segmentId()))));
-        // The rest was deleted and purged since an earlier pass wrote it.
-        theirs.values().forEach(this::delete);
+                .forEach(ours -> addEventsFor(head, ours, theirs.get(KafkaMapping.uuid(ours.segmentId()))));
         head.highestOffsets().forEach(this::raiseHighestOffset);
         if (over) {
             add(new RemotePartitionDeleteMetadata(
@@ -87,12 +93,6 @@ final class MissingEvents {
 
     /** Takes a segment from its state in the topic to that in the catalogue. */
     private void addEventsFor(PartitionHead head, SegmentRecord ours, @Nullable RemoteLogSegmentMetadata inTopic) {
-        if (ours.state() == SegmentState.DELETE_SEGMENT_FINISHED) {
-            if (inTopic != null) {
-                delete(inTopic);
-            }
-            return;
-        }
         RemoteLogSegmentMetadata wanted = KafkaMapping.segment(partition, ours);
         RemoteLogSegmentMetadata now = inTopic;
         if (now == null) {

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionDeletion;
@@ -39,26 +39,29 @@ final class PartitionComparison {
     long questions;
 
     private final KafkaCache kafka;
-    private final SegmentCatalogue catalogue;
+    private final PartitionIndex catalogue;
     private final TopicIdPartition partition;
     private final PartitionKey key;
 
-    PartitionComparison(KafkaCache kafka, SegmentCatalogue catalogue, TopicIdPartition partition, PartitionKey key) {
+    PartitionComparison(KafkaCache kafka, PartitionIndex catalogue, TopicIdPartition partition, PartitionKey key) {
         this.kafka = kafka;
         this.catalogue = catalogue;
         this.partition = partition;
         this.key = key;
     }
 
-    void compare(PartitionHead head) {
+    void compare() {
+        PartitionHead head = catalogue.head();
         boolean deleted = head.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;
         if (deleted || kafka.deleted()) {
             expectSame("deleted", kafka.deleted(), deleted);
             return;
         }
+        head.requireNotLost(key);
+        catalogue.requireAllSegments(key);
         Map<Uuid, RemoteLogSegmentMetadata> theirs = kafka.segments();
         Set<Integer> epochs = new TreeSet<>(head.highestOffsets().keySet());
-        catalogue.list(key, this::mapped).forEachRemaining(ours -> {
+        catalogue.list(this::mapped).forEachRemaining(ours -> {
             expectSame("a segment", theirs.remove(id(ours)), ours);
             epochs.addAll(ours.segmentLeaderEpochs().keySet());
             compareAtBoundaries(ours);
@@ -68,7 +71,7 @@ final class PartitionComparison {
             expectSame(
                     "highest offset of epoch " + epoch,
                     kafka.highestOffset(epoch).orElse(null),
-                    catalogue.highestOffset(key, epoch).orElse(null));
+                    catalogue.highestOffsets().get(epoch));
             compareLists(epoch);
         }
     }
@@ -79,7 +82,7 @@ final class PartitionComparison {
         String question = "list of epoch " + epoch;
         Set<Uuid> listed = new HashSet<>();
         long start = Long.MIN_VALUE;
-        for (RemoteLogSegmentMetadata ours : Utils.toList(catalogue.list(key, epoch, this::mapped))) {
+        for (RemoteLogSegmentMetadata ours : Utils.toList(catalogue.list(epoch, this::mapped))) {
             if (ours.startOffset() < start) {
                 recordDifference(question, "ascending", "not in order at " + id(ours));
             }
@@ -116,7 +119,7 @@ final class PartitionComparison {
         questions++;
         RemoteLogSegmentMetadata theirs = kafka.lookup(epoch, offset).orElse(null);
         RemoteLogSegmentMetadata ours =
-                catalogue.lookup(key, epoch, offset, this::mapped).orElse(null);
+                catalogue.lookup(epoch, offset, this::mapped).orElse(null);
         if (Objects.equals(theirs, ours)) {
             return;
         }

@@ -1,11 +1,10 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionHead;
-import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.PartitionSummary;
@@ -16,13 +15,13 @@ import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.log.remote.metadata.storage.KafkaCache;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
@@ -43,6 +42,7 @@ final class Rollback implements Switchover.Work {
     private final Migration run;
     private final Map<Integer, Long> afterFence;
     private Map<Integer, Long> compared = Map.of();
+    private Deadline permitted = Deadline.in(Duration.ZERO);
     private boolean complete;
     private boolean lifted;
 
@@ -138,11 +138,17 @@ final class Rollback implements Switchover.Work {
                     .add(partition);
         }
         complete = true;
+        permitted = Deadline.in(Duration.ZERO);
         run.kafka.write(writer -> verification.replay(topic, (caches, target) -> {
-            for (TopicIdPartition partition : partitions.getOrDefault(target, List.of())) {
-                boolean exists = topics.containsKey(partition.topicId());
-                write(writer, target, missing(partition, exists, caches.remove(partition), verification));
-            }
+            List<TopicIdPartition> changed =
+                    verification.readEach(partitions.getOrDefault(target, List.of()), (partition, catalogue) -> {
+                        boolean exists = topics.containsKey(partition.topicId());
+                        write(
+                                writer,
+                                target,
+                                missing(partition, catalogue, exists, caches.remove(partition), verification));
+                    });
+            complete &= changed.isEmpty();
             // Records that wait could be sent long after the state was last checked.
             writer.flush();
         }));
@@ -150,15 +156,17 @@ final class Rollback implements Switchover.Work {
     }
 
     /**
-     * Returns the events of a partition that the metadata topic lacks.
+     * Returns the events of a partition that the metadata topic lacks. If there are none, compares the two.
      *
      * @param cache null if the topic has no event of the partition
      */
     private List<RemoteLogMetadata> missing(
-            TopicIdPartition partition, boolean exists, @Nullable KafkaCache cache, Verification verification) {
-        Map<UUID, SegmentRecord> rows = new LinkedHashMap<>();
-        PartitionHead head = run.store.read(
-                run.key(partition), new Selection.ChangedSince(0), row -> rows.put(row.segmentId(), row));
+            TopicIdPartition partition,
+            PartitionIndex catalogue,
+            boolean exists,
+            @Nullable KafkaCache cache,
+            Verification verification) {
+        PartitionHead head = catalogue.head();
         if (DeletionMark.isOn(head)) {
             // The next pass lifts it.
             complete = false;
@@ -168,17 +176,21 @@ final class Rollback implements Switchover.Work {
             return List.of();
         }
         KafkaCache inTopic = cache == null ? new KafkaCache(partition) : cache;
-        List<RemoteLogMetadata> missing = new MissingEvents(partition, inTopic).find(head, rows.values());
-        complete &= missing.isEmpty()
-                && (cache == null ? head.liveSegments() == 0 : verification.compare(cache, partition, head));
+        List<RemoteLogMetadata> missing =
+                new MissingEvents(partition, inTopic).find(head, Utils.toList(catalogue.list(Function.identity())));
+        if (cache != null && missing.isEmpty()) {
+            verification.compare(cache, partition, catalogue);
+        } else if (!missing.isEmpty() || head.liveSegments() > 0) {
+            complete = false;
+        }
         return missing;
     }
 
     private void write(BiConsumer<Integer, byte[]> writer, int target, List<RemoteLogMetadata> events) {
-        Deadline permitted = null;
-        for (RemoteLogMetadata event : events) {
+        for (int i = 0; i < events.size(); i++) {
+            RemoteLogMetadata event = events.get(i);
             // Never between a segment's first event and the next: by itself, the first sets a finished segment back.
-            if (permitted == null || (permitted.passed() && event instanceof RemoteLogSegmentMetadata)) {
+            if (permitted.passed() && (i == 0 || event instanceof RemoteLogSegmentMetadata)) {
                 permitted = Deadline.in(PERMISSION);
                 run.checkCancelled();
                 run.requireUnchangedRecord();

@@ -1,29 +1,28 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.catalogue.CatalogueListener;
-import dev.shelfmark.catalogue.CatalogueSettings;
-import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataReader;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.MetadataTopic.Offsets;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.metadata.storage.KafkaCache;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Verification {
     private final Migration run;
-    private final SegmentCatalogue catalogue;
+    private final PartitionSets sets;
     private final EventDecoder decoder;
     private final Runnable checkCancelled;
 
@@ -57,13 +56,7 @@ final class Verification {
      */
     Verification(Migration run, EventDecoder decoder, Runnable checkCancelled) {
         this.run = run;
-        // The cache holds one partition, of any size: Kafka's cache of it, which is far larger, is in memory anyway.
-        // It must stay valid during its comparison. Background loads are not needed.
-        CatalogueSettings settings = new CatalogueSettings(
-                Integer.MAX_VALUE, Duration.ofHours(1), Duration.ofHours(1), Duration.ZERO, Duration.ofMinutes(5));
-        this.catalogue = new SegmentCatalogue(run.store, settings, CatalogueListener.NONE, task -> {
-            throw new RejectedExecutionException("nothing is read ahead of need");
-        });
+        this.sets = new PartitionSets(run.store, checkCancelled);
         this.decoder = decoder;
         this.checkCancelled = checkCancelled;
     }
@@ -72,35 +65,52 @@ final class Verification {
     void compareAll(MetadataTopic topic) {
         Set<PartitionKey> seen = new HashSet<>();
         replay(topic, (caches, source) -> {
-            caches.forEach((partition, cache) -> {
-                PartitionKey key = run.key(partition);
-                seen.add(key);
-                if (topic.partitionOf(partition) != source) {
-                    misplaced.add(key);
-                } else if (!compare(cache, partition, head(key))) {
-                    different.put(key, partition.topicPartition() + ", to which someone else writes");
+            List<TopicIdPartition> readByKafka = new ArrayList<>();
+            for (TopicIdPartition partition : caches.keySet()) {
+                seen.add(run.key(partition));
+                if (topic.partitionOf(partition) == source) {
+                    readByKafka.add(partition);
+                } else {
+                    misplaced.add(run.key(partition));
                 }
-            });
+            }
+            List<TopicIdPartition> changed = readEach(
+                    readByKafka,
+                    (partition, catalogue) ->
+                            compare(Objects.requireNonNull(caches.get(partition)), partition, catalogue));
+            changed.forEach(partition ->
+                    different.put(run.key(partition), partition.topicPartition() + ", to which someone else writes"));
         });
         different.keySet().removeAll(misplaced);
+        findPartitionsWithoutEvents(seen);
+    }
 
+    /** A partition without events differs if it has segments, or highest offsets that a broker may ask for. */
+    private void findPartitionsWithoutEvents(Set<PartitionKey> withEvents) {
         Set<Uuid> topics = run.kafka.topics().keySet();
+        List<PartitionKey> empty = new ArrayList<>();
         for (PartitionSummary partition :
                 run.store.listing().partitions(run.clusterId).beforeEachPage(checkCancelled)) {
             PartitionKey key = partition.key();
-            if (!seen.contains(key) && needsComparison(partition, topics)) {
-                String name = partition.topicName() + "-" + key.partition();
-                different.put(key, name + ", which has " + partition.liveSegments() + " segments but no events");
+            if (withEvents.contains(key)) {
+                continue;
+            }
+            if (partition.liveSegments() > 0) {
+                recordWithoutEvents(key, partition.topicName(), partition.liveSegments());
+            } else if (topics.contains(KafkaMapping.uuid(key.topicId()))
+                    && partition.deletion() != PartitionDeletion.DELETE_PARTITION_FINISHED) {
+                empty.add(key);
             }
         }
+        sets.heads(empty).forEach((key, head) -> {
+            if (!head.highestOffsets().isEmpty()) {
+                recordWithoutEvents(key, head.topicName(), 0);
+            }
+        });
     }
 
-    /** Whether a partition has segments, or highest offsets that a broker may ask for. */
-    private boolean needsComparison(PartitionSummary partition, Set<Uuid> topics) {
-        return partition.liveSegments() > 0
-                || (topics.contains(KafkaMapping.uuid(partition.key().topicId()))
-                        && partition.deletion() != PartitionDeletion.DELETE_PARTITION_FINISHED
-                        && !head(partition.key()).highestOffsets().isEmpty());
+    private void recordWithoutEvents(PartitionKey key, String topicName, long segments) {
+        different.put(key, topicName + "-" + key.partition() + ", which has " + segments + " segments but no events");
     }
 
     /** Reads the topic, and passes on Kafka's caches of each metadata partition with that partition's number. */
@@ -124,16 +134,30 @@ final class Verification {
         }
     }
 
-    /** Compares one partition. Returns false, and counts nothing, if it has changed since the head was read. */
-    boolean compare(KafkaCache cache, TopicIdPartition partition, PartitionHead head) {
+    /**
+     * Passes on what the catalogue has of each partition, in their order.
+     *
+     * @return the partitions that changed meanwhile
+     */
+    List<TopicIdPartition> readEach(List<TopicIdPartition> wanted, BiConsumer<TopicIdPartition, PartitionIndex> each) {
+        // Events may give a partition under two names of its topic.
+        Map<PartitionKey, List<TopicIdPartition>> byKey =
+                wanted.stream().collect(Collectors.groupingBy(run::key, LinkedHashMap::new, Collectors.toList()));
+        Set<PartitionKey> changed = sets.readEach(
+                List.copyOf(byKey.keySet()),
+                (key, catalogue) ->
+                        Objects.requireNonNull(byKey.get(key)).forEach(partition -> each.accept(partition, catalogue)));
+        return wanted.stream()
+                .filter(partition -> changed.contains(run.key(partition)))
+                .toList();
+    }
+
+    /** Compares one partition, and adds to the results. */
+    void compare(KafkaCache cache, TopicIdPartition partition, PartitionIndex catalogue) {
         checkCancelled.run();
         PartitionKey key = run.key(partition);
         PartitionComparison comparison = new PartitionComparison(cache, catalogue, partition, key);
-        comparison.compare(head);
-        catalogue.invalidateCache();
-        if (head(key).version() != head.version()) {
-            return false;
-        }
+        comparison.compare();
         partitions++;
         questions += comparison.questions;
         if (comparison.difference != null) {
@@ -141,11 +165,6 @@ final class Verification {
         }
         holes += comparison.readHoles.size();
         comparison.readHoles.forEach(hole -> lastHole = hole);
-        return true;
-    }
-
-    private PartitionHead head(PartitionKey key) {
-        return run.store.read(key, new Selection.HeadOnly(), segment -> {});
     }
 
     /**

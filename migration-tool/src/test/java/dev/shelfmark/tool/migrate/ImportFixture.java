@@ -13,7 +13,6 @@ import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
 import dev.shelfmark.tool.support.cli.ToolContext;
@@ -34,30 +33,40 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicIdPartition;
 
-/** Brings a history in memory into a catalogue in memory. */
+/** Imports a history in memory into a catalogue. */
 final class ImportFixture {
 
     static final String CLUSTER = "cluster";
     private static final EventDecoder STRICT = new EventDecoder(unreadable -> false);
     private static final Duration TERM = Duration.ofSeconds(60);
 
-    final Database database = new Database(Clock.systemUTC());
-    final CatalogueStore store = new InMemoryCatalogueStore(database, Retention.NONE, StoreListener.NONE);
+    final CatalogueStore store;
     private final MemoryBrokers brokers;
     private final Path directory;
 
+    /** Imports into a new store in memory. */
     ImportFixture(MemoryBrokers brokers, Path directory) {
+        this(brokers, directory, storeInMemory());
+    }
+
+    /** Imports into an empty store that has its schema. */
+    ImportFixture(MemoryBrokers brokers, Path directory, CatalogueStore store) {
         this.brokers = brokers;
         this.directory = directory;
-        database.putCluster(new ClusterRecord(CLUSTER, ClusterState.IMPORTING, 1, Instant.EPOCH, "test", ""));
+        this.store = store;
+        store.administration()
+                .putCluster(new ClusterRecord(CLUSTER, ClusterState.IMPORTING, 1, Instant.EPOCH, "test", ""));
+    }
+
+    static CatalogueStore storeInMemory() {
+        return new InMemoryCatalogueStore(new Database(Clock.systemUTC()), Retention.NONE, StoreListener.NONE);
     }
 
     /** All that is kept of a partition. */
     record Kept(PartitionHead head, List<SegmentRecord> segments) {}
 
     BulkLoader claim() {
-        return ((LoadClaim.Granted)
-                        new InMemoryAdministration(database).claimLoad(CLUSTER, ClusterState.IMPORTING, "test", TERM))
+        return ((LoadClaim.Granted) store.administration().claimLoad(CLUSTER, ClusterState.IMPORTING, "test", TERM))
                 .loader();
     }
 
@@ -80,7 +89,7 @@ final class ImportFixture {
         return new Migration(
                 kafka,
                 store,
-                new InMemoryAdministration(database),
+                store.administration(),
                 new MigrationOptions(),
                 new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime),
                 new ToolContext(

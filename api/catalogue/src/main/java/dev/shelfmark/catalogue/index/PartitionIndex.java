@@ -1,7 +1,9 @@
 package dev.shelfmark.catalogue.index;
 
 import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.StoreException;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
@@ -60,6 +62,21 @@ public final class PartitionIndex {
     /** Returns the number of segments. */
     public int size() {
         return size;
+    }
+
+    /**
+     * Fails unless the index has as many segments as its head counts.
+     *
+     * @throws StoreException.Corrupt which names the partition
+     */
+    public void requireAllSegments(PartitionKey key) {
+        if (size != head.liveSegments()) {
+            throw new StoreException.Corrupt(
+                    "partition " + key + " has " + size + " live segments, but its head counts "
+                            + head.liveSegments() + " at version " + head.version()
+                            + "; run 'shelfmark repair', and see docs/repair.md",
+                    null);
+        }
     }
 
     /**

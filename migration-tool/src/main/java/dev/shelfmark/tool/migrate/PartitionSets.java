@@ -1,0 +1,119 @@
+package dev.shelfmark.tool.migrate;
+
+import com.google.common.collect.Lists;
+import dev.shelfmark.catalogue.index.IndexEditor;
+import dev.shelfmark.catalogue.index.PartitionIndex;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.Selection;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/**
+ * Reads many partitions of the catalogue in sets, with the reads by which a broker loads its partitions. A damaged
+ * partition, which a store leaves out of a set, is read alone, so that its failure reaches the caller.
+ */
+final class PartitionSets {
+
+    /** How many segments a set has at most, by the counts of its heads. A larger partition is read alone. */
+    private static final int MAX_SEGMENTS = 10_000;
+
+    private final CatalogueStore store;
+    private final Runnable beforeEachRequest;
+
+    /** @param beforeEachRequest throws to stop */
+    PartitionSets(CatalogueStore store, Runnable beforeEachRequest) {
+        this.store = store;
+        this.beforeEachRequest = beforeEachRequest;
+    }
+
+    /**
+     * Passes on each partition, in the order of the keys, with its head and live segments as of one version.
+     *
+     * @return the partitions that had another version after they were passed on than before they were read
+     */
+    Set<PartitionKey> readEach(List<PartitionKey> keys, BiConsumer<PartitionKey, PartitionIndex> each) {
+        Set<PartitionKey> changed = new HashSet<>();
+        for (List<PartitionKey> batch : Lists.partition(keys, CatalogueStore.MAX_SET_SIZE)) {
+            Map<PartitionKey, PartitionHead> before = heads(batch);
+            setsBySize(before).forEach(set -> readSegments(set, each));
+            heads(batch).forEach((key, after) -> {
+                if (after.version() != Objects.requireNonNull(before.get(key)).version()) {
+                    changed.add(key);
+                }
+            });
+        }
+        return changed;
+    }
+
+    /** Returns the head of each partition, in the order of the keys. */
+    Map<PartitionKey, PartitionHead> heads(List<PartitionKey> keys) {
+        Map<PartitionKey, PartitionHead> heads = new LinkedHashMap<>();
+        for (List<PartitionKey> set : Lists.partition(keys, CatalogueStore.MAX_SET_SIZE)) {
+            beforeEachRequest.run();
+            Map<PartitionKey, PartitionHead> found =
+                    store.readSet(select(set, new Selection.HeadOnly()), (key, segment) -> {});
+            for (PartitionKey key : set) {
+                PartitionHead head = found.get(key);
+                heads.put(key, head != null ? head : store.read(key, new Selection.HeadOnly(), segment -> {}));
+            }
+        }
+        return heads;
+    }
+
+    private static List<List<PartitionKey>> setsBySize(Map<PartitionKey, PartitionHead> heads) {
+        List<List<PartitionKey>> sets = new ArrayList<>();
+        long segmentsOfLastSet = 0;
+        for (Map.Entry<PartitionKey, PartitionHead> partition : heads.entrySet()) {
+            long segments = partition.getValue().liveSegments();
+            if (sets.isEmpty() || segmentsOfLastSet + segments > MAX_SEGMENTS) {
+                sets.add(new ArrayList<>());
+                segmentsOfLastSet = 0;
+            }
+            sets.get(sets.size() - 1).add(partition.getKey());
+            segmentsOfLastSet += segments;
+        }
+        return sets;
+    }
+
+    private void readSegments(List<PartitionKey> set, BiConsumer<PartitionKey, PartitionIndex> each) {
+        if (set.size() == 1) {
+            // A store may hold a whole set in memory, but passes on the segments of one partition while it reads them.
+            each.accept(set.get(0), readAlone(set.get(0)));
+            return;
+        }
+        beforeEachRequest.run();
+        Map<PartitionKey, IndexEditor> segments = new HashMap<>();
+        Map<PartitionKey, PartitionHead> heads = store.readSet(
+                select(set, new Selection.All()),
+                (key, segment) -> segments.computeIfAbsent(key, unused -> new IndexEditor())
+                        .put(segment));
+        for (PartitionKey key : set) {
+            PartitionHead head = heads.get(key);
+            each.accept(
+                    key,
+                    head != null ? segments.getOrDefault(key, new IndexEditor()).index(head) : readAlone(key));
+        }
+    }
+
+    private PartitionIndex readAlone(PartitionKey key) {
+        beforeEachRequest.run();
+        IndexEditor segments = new IndexEditor();
+        PartitionHead head = store.read(key, new Selection.All(), segments::put);
+        return segments.index(head);
+    }
+
+    private static Map<PartitionKey, Selection.InSet> select(List<PartitionKey> keys, Selection.InSet selection) {
+        Map<PartitionKey, Selection.InSet> selections = new LinkedHashMap<>();
+        keys.forEach(key -> selections.put(key, selection));
+        return selections;
+    }
+}
