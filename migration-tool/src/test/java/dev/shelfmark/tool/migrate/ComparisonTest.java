@@ -1,5 +1,4 @@
 package dev.shelfmark.tool.migrate;
-import dev.shelfmark.tool.support.cluster.Coverage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +18,7 @@ import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -247,7 +247,9 @@ final class ComparisonTest {
                 }
                 requests.set(0);
                 assertThat(Coverage.gaps(topic, store)).isEmpty();
-                assertThat(requests).as("the search for missing offsets reads sets too").hasValueLessThan(100);
+                assertThat(requests)
+                        .as("the search for missing offsets reads sets too")
+                        .hasValueLessThan(100);
 
                 MemoryBrokers emptyTopic = new MemoryBrokers(ImportFixture.CLUSTER, 1);
                 emptyTopic.createMetadataTopic(1, (short) 1);

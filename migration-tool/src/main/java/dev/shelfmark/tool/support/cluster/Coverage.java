@@ -16,6 +16,7 @@ import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,12 +60,23 @@ public final class Coverage {
     public static List<Gap> gaps(Brokers brokers, CatalogueStore store, Predicate<TopicIdPartition> wanted) {
         SegmentCatalogue catalogue =
                 new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, unused -> {});
-        return find(brokers, wanted, key -> catalogue.list(key, Function.identity()));
+        Map<TopicIdPartition, TieredOffsets> tiered = brokers.tieredOffsets(wanted);
+        String clusterId = brokers.clusterId();
+        // The catalogue loads a leader's partitions in sets. Each is needed once, and then makes room for the next
+        // sets.
+        catalogue.onBecomeLeader(tiered.keySet().stream()
+                .map(partition -> KafkaMapping.key(clusterId, partition))
+                .collect(Collectors.toCollection(LinkedHashSet::new)));
+        return find(brokers, tiered, key -> {
+            Iterator<SegmentRecord> segments = catalogue.list(key, Function.identity());
+            catalogue.onStopPartitions(Set.of(key));
+            return segments;
+        });
     }
 
     /** Finds everything that brokers count as tiered. */
     public static List<Gap> allTiered(Brokers brokers) {
-        return find(brokers, all -> true, key -> Collections.emptyIterator());
+        return find(brokers, brokers.tieredOffsets(all -> true), key -> Collections.emptyIterator());
     }
 
     /** Describes gaps in a few words, such as "orders-0 (offsets 0 to 99) and 3 more". */
@@ -91,11 +103,11 @@ public final class Coverage {
      */
     private static List<Gap> find(
             Brokers brokers,
-            Predicate<TopicIdPartition> wanted,
+            Map<TopicIdPartition, TieredOffsets> tieredOffsets,
             Function<PartitionKey, Iterator<SegmentRecord>> segments) {
         String clusterId = brokers.clusterId();
         List<Gap> gaps = new ArrayList<>();
-        brokers.tieredOffsets(wanted).forEach((partition, tiered) -> {
+        tieredOffsets.forEach((partition, tiered) -> {
             try {
                 gaps.addAll(fromZero(partition, tiered, segments.apply(KafkaMapping.key(clusterId, partition))));
             } catch (StoreException.Corrupt e) {
