@@ -50,11 +50,6 @@ final class BrokerProcess {
         environment.runWriters();
     }
 
-    /** Whether it is open, and reaches the primary. */
-    boolean isWell(Partition partition) {
-        return plugin.isReady(partition.id) && store.reachesPrimary();
-    }
-
     /** Records a broken promise. A process that was killed during the call has answered nobody. */
     void violate(String what) {
         if (isRunning()) {

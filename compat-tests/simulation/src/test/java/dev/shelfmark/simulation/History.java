@@ -320,17 +320,15 @@ final class History {
         });
     }
 
-    /** As the pages say, the operator turns tiering on again only when all brokers are well, and no row is left that no deletion mark covers. */
+    /** Brokers may be down or cut off meanwhile. The operator first repairs rows that are left without a deletion mark. */
     private void turnTieringOnSoon(Partition partition) {
         after(loop.seconds(1, 15), () -> {
             database.causePendingFault();
-            boolean areAllWell = partition.replicas.keySet().stream()
-                    .allMatch(broker ->
-                            cluster.isUp(broker) && cluster.process(broker).isWell(partition));
+
             if (!cluster.partitions().contains(partition)) {
                 return;
             }
-            if (!areAllWell || partition.isBeingDeleted || cluster.leadershipOf(partition) == null) {
+            if (partition.isBeingDeleted || cluster.leadershipOf(partition) == null) {
                 turnTieringOnSoon(partition);
                 return;
             }

@@ -46,10 +46,6 @@ final class SimulatedStore implements CatalogueStore {
         this.process = process;
     }
 
-    boolean reachesPrimary() {
-        return !isCutOff && detour == null && database.isUp() && last == database.primary();
-    }
-
     private Server connect() {
         database.beforeRequest();
         Server server = detour != null ? detour : database.primary();
