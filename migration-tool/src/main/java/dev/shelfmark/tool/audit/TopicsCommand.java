@@ -153,7 +153,7 @@ public final class TopicsCommand extends InspectCommand {
                     - rows.stream().mapToLong(row -> row.knownStoredBytes).sum();
             if (uncounted > 0 && !segments.given()) {
                 printNote("these partitions have another " + Formats.bytes(uncounted)
-                        + " in objects of no finished segment; 'shelfmark check --bucket' tells what they are");
+                        + " in objects of no finished segment; 'shelfmark check' with the bucket tells what they are");
             }
         }
     }

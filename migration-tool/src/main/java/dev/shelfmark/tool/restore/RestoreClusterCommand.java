@@ -168,7 +168,7 @@ public final class RestoreClusterCommand extends ToolCommand {
         acceptedLoss().requireCovers(restore.proposal());
         if (lost.state() == ClusterState.READY) {
             err().println("warning: this plan trusts the database. If that is a backup, later segments are lost unless"
-                    + " you first run 'shelfmark repair --bucket' (docs/restore.md)");
+                    + " you first run 'shelfmark repair' with the bucket (docs/restore.md)");
         }
         if (yes) {
             restore.execute(context(), progress());

@@ -95,14 +95,14 @@ final class RowTransfer {
         if (lost.state() != ClusterState.READY && !reconciled) {
             throw CommandException.refused(
                     "cluster " + lost.clusterId() + " is " + StateMeaning.name(lost.state())
-                            + ", so its catalogue may lack segments; first run 'shelfmark repair --bucket' to its end (docs/restore.md)");
+                            + ", so its catalogue may lack segments; first run 'shelfmark repair' with the bucket to its end (docs/restore.md)");
         }
         List<String> refusals =
                 Refusals.read(administration, lost.clusterId(), context.now()).ofCatalogue();
         if (!refusals.isEmpty()) {
             throw CommandException.refused(
                     refusals.get(0)
-                            + "; if that broker is gone too, run 'shelfmark state forget-broker', then 'shelfmark repair --bucket'");
+                            + "; if that broker is gone too, run 'shelfmark state forget-broker', then 'shelfmark repair' with the bucket");
         }
         if (!reconciled) {
             requireNoQuarantine(lost.clusterId());
@@ -115,7 +115,7 @@ final class RowTransfer {
         if (why.isPresent()) {
             throw CommandException.refused(
                     why.get() + ". So the catalogue of cluster " + clusterId + " may lack segments;"
-                            + " first close it, and run 'shelfmark repair --bucket' to its end (docs/restore.md)");
+                            + " first close it, and run 'shelfmark repair' with the bucket to its end (docs/restore.md)");
         }
     }
 
@@ -241,9 +241,9 @@ final class RowTransfer {
         PartitionHead head = store.read(key, new Selection.All(), row -> rows.put(row.segmentId(), row));
         rows.values().removeIf(row -> !row.state().live());
         if (rows.size() != head.liveSegments()) {
-            throw CommandException.refused(
-                    "the catalogue has " + rows.size() + " of the " + head.liveSegments() + " segments of "
-                            + head.topicName() + "-" + key.partition() + "; run 'shelfmark repair --bucket' first");
+            throw CommandException.refused("the catalogue has " + rows.size() + " of the " + head.liveSegments()
+                    + " segments of " + head.topicName() + "-" + key.partition()
+                    + "; run 'shelfmark repair' with the bucket first");
         }
         return new TieredLog(head, new Lineage(rows.values(), planner.logStart(key)));
     }

@@ -58,12 +58,22 @@ final class RecoveryTest extends TieredCluster {
                 .filter(line -> line.startsWith("shelfmark "))
                 .toList();
         assertThat(commands).isNotEmpty();
+        Path file = Files.write(
+                directory.resolve("owner.properties"),
+                List.of(
+                        "store=memory",
+                        "memory.url=here",
+                        "kafka.bootstrap.servers=broker:9092",
+                        "bucket=" + bucket.resolve("prod")));
         for (String command : commands) {
-            shell.runConfigured(command.substring("shelfmark ".length())
-                            .replace(" --config owner.properties", "")
-                            .replace("CLUSTER", Shell.CLUSTER)
-                            .replace("plan.jsonl", directory.resolve("plan").toString())
-                            .replace("s3://tiered", bucket.resolve("prod").toString()))
+            shell.run(
+                            command.substring("shelfmark ".length())
+                                    .replace("CLUSTER", Shell.CLUSTER)
+                                    .replace(
+                                            "plan.jsonl",
+                                            directory.resolve("plan").toString()),
+                            "--config",
+                            file.toString())
                     .exits(0);
         }
     }

@@ -45,11 +45,11 @@ final class LostCluster {
                 cluster.directory().resolve("tool"), catalogue.ownerSettings(), cluster.bootstrapServers());
         Path work = packaged.directory();
         restored = work.resolve("restored");
-        for (String file : List.of("owner.properties", "backup.json", "restored")) {
+        for (String file : List.of("backup.json", "restored")) {
             placeholders.put(file, work.resolve(file).toString());
         }
         placeholders.put("CLUSTER", cluster.clusterId());
-        placeholders.put("broker:9092", cluster.bootstrapServers());
+
         placeholders.put("s3://tiered", cluster.remoteTier().toString());
         placeholders.put("/opt/kafka", KafkaDistribution.locate().directory().toString());
     }
@@ -132,6 +132,11 @@ final class LostCluster {
             } else {
                 arguments.add(placeholders.getOrDefault(word, word));
             }
+        }
+        // In the place of the page's one file, because tests vary the login and which brokers are asked.
+        arguments.add("--config=" + packaged.directory().resolve(ShelfmarkCommand.CONFIG));
+        if (List.of(Step.BACKUP, Step.FINISH, Step.RETENTION).contains(step)) {
+            arguments.add("--bootstrap-server=" + cluster.bootstrapServers());
         }
         arguments.addAll(List.of(more));
         Clock clock = Clock.offset(Clock.systemUTC(), Duration.ofMinutes(step == Step.BACKUP ? 0 : 10));

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,7 +55,7 @@ class RecoveryBrokerTest {
         SkippedBackEnds.abortIfNamed("postgres");
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = start(catalogue, 1);
-                Site site = new Site(catalogue, cluster, "--aiven-custom-metadata", "REMOTE_SIZE,OBJECT_KEY")) {
+                Site site = new Site(catalogue, cluster)) {
             site.recoverFrom(() -> lose(catalogue), DATABASE);
 
             copy(catalogue.server(), JdbcCatalogue.DATABASE, "backup");
@@ -83,7 +84,7 @@ class RecoveryBrokerTest {
         SkippedBackEnds.abortIfNamed("dynamodb");
         try (CatalogueServer catalogue = DynamoDbCatalogue.start();
                 TestCluster cluster = start(catalogue, 1);
-                Site site = new Site(catalogue, cluster, "--aiven-custom-metadata", "REMOTE_SIZE,OBJECT_KEY");
+                Site site = new Site(catalogue, cluster);
                 TableBackup backup = TableBackup.of(catalogue.ownerSettings())) {
             site.work();
             Runnable goBack = () -> {
@@ -112,7 +113,7 @@ class RecoveryBrokerTest {
         SkippedBackEnds.abortIfNamed("postgres");
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = start(catalogue, 2);
-                Site site = new Site(catalogue, cluster, "--aiven-custom-metadata", "REMOTE_SIZE,OBJECT_KEY")) {
+                Site site = new Site(catalogue, cluster)) {
             site.loseRegionAndTheLastLeader(() -> lose(catalogue));
             site.loseASegment();
         }
@@ -123,7 +124,7 @@ class RecoveryBrokerTest {
         SkippedBackEnds.abortIfNamed("postgres");
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = start(catalogue, 1);
-                Site site = new Site(catalogue, cluster, "--aiven-custom-metadata", "REMOTE_SIZE,OBJECT_KEY")) {
+                Site site = new Site(catalogue, cluster)) {
             TieredTopic deleted = site.killBrokerWhileItDeletesATopic();
             site.finishDeletionOf(deleted);
             site.work();
@@ -150,30 +151,30 @@ class RecoveryBrokerTest {
 
         private final CatalogueServer catalogue;
         private final TestCluster cluster;
-        private final List<String> bucketOptions;
+        private final Path config;
         private final Map<String, String> placeholders;
         private final TieredTopic kept;
         private final TieredTopic expiring;
         private final Ledger keptRecords;
         private final Ledger expiringRecords;
 
-        Site(CatalogueServer catalogue, TestCluster cluster, String... bucketOptions) {
+        Site(CatalogueServer catalogue, TestCluster cluster) {
             this.catalogue = catalogue;
             this.cluster = cluster;
-            this.bucketOptions = List.of(bucketOptions);
-            Path tool = ShelfmarkCommand.in(cluster.directory().resolve("tool"), catalogue.ownerSettings(), "")
+            Map<String, String> settings = new HashMap<>(catalogue.ownerSettings());
+            settings.put("kafka.bootstrap.servers", cluster.bootstrapServers());
+            settings.put("bucket", cluster.remoteTier().toAbsolutePath().toString());
+            settings.put("bucket.aiven.custom.metadata", "REMOTE_SIZE,OBJECT_KEY");
+            Path tool = ShelfmarkCommand.in(cluster.directory().resolve("tool"), settings, "")
                     .directory();
+            this.config = tool.resolve(ShelfmarkCommand.CONFIG);
             this.placeholders = Map.of(
-                    "owner.properties",
-                    tool.resolve(ShelfmarkCommand.CONFIG).toString(),
                     "plan.jsonl",
                     tool.resolve("plan.jsonl").toString(),
                     "broker:9092",
                     cluster.bootstrapServers(),
                     "BROKER",
                     cluster.bootstrapServers(),
-                    "s3://tiered",
-                    cluster.remoteTier().toAbsolutePath().toString(),
                     "CLUSTER",
                     cluster.clusterId());
             Integer[] replicas = cluster.brokers().stream().map(Broker::id).toArray(Integer[]::new);
@@ -342,8 +343,7 @@ class RecoveryBrokerTest {
                     .filter(key -> key.contains(TextualId.of(lost.segmentId())))
                     .forEach(new DirectoryStorage(cluster.remoteTier())::delete);
 
-            String output = shelfmark("shelfmark repair --config owner.properties --bootstrap-server broker:9092"
-                            + " --bucket s3://tiered --age 1m --retire kept --yes")
+            String output = shelfmark("shelfmark repair --age 1m --retire kept --yes")
                     .exits(1)
                     .output();
             Matcher printed =
@@ -392,7 +392,7 @@ class RecoveryBrokerTest {
 
         /** Runs the commands of docs/repair.md for a deletion that Kafka has given up. */
         void finishDeletionOf(TieredTopic topic) {
-            String options = " --config owner.properties --bootstrap-server broker:9092 --bucket s3://tiered --age 1m";
+            String options = " --age 1m";
             assertThat(shelfmark("shelfmark check" + options).exits(1).output()).contains("DELETED_TOPIC");
 
             run("shelfmark repair" + options + " --retire " + topic.name() + " --yes");
@@ -424,8 +424,7 @@ class RecoveryBrokerTest {
         void awaitRefusal() {
             TwoBrokers.eventually(
                     "the broker's refusal",
-                    () -> assertThat(shelfmark("shelfmark state --config owner.properties")
-                                    .output())
+                    () -> assertThat(shelfmark("shelfmark state").output())
                             .contains("but this broker has worked with"));
         }
 
@@ -472,7 +471,7 @@ class RecoveryBrokerTest {
         }
 
         private ShelfmarkCommand.Result shelfmark(String command) {
-            Stream<String> more = command.contains("--bucket") ? bucketOptions.stream() : Stream.empty();
+            Stream<String> more = Stream.of("--config", config.toString());
             ShelfmarkCommand.Result result = ShelfmarkCommand.inProcess(
                     CLOCK, Stream.concat(arguments(command), more).toArray(String[]::new));
             System.err.println("$ " + command + "\n" + result.output());

@@ -94,7 +94,7 @@ final class Installation implements AutoCloseable {
         String step = blocksAfter(PAGE, "**2. ")
                 .get(0)
                 .replaceAll("\\?sslmode=.*", "")
-                .replace("--bootstrap-server broker-1:9092", "--no-broker-check --cluster " + CLUSTER);
+                .replace("bin/shelfmark init", "bin/shelfmark init --no-broker-check --cluster " + CLUSTER);
         return shell(step, PASSWORD);
     }
 

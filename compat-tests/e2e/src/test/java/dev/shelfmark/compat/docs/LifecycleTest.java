@@ -245,7 +245,11 @@ final class LifecycleTest {
                 List.of(new JdbcStoreProvider()),
                 connection -> kafka(),
                 clock,
-                Map.of("SHELFMARK_PASSWORD", Installation.PASSWORD),
+                Map.of(
+                        "SHELFMARK_PASSWORD",
+                        Installation.PASSWORD,
+                        "SHELFMARK_CONFIG",
+                        directory.resolve("owner.properties").toString()),
                 "ada",
                 false,
                 () -> false);

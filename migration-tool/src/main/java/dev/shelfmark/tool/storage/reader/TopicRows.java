@@ -62,7 +62,7 @@ public final class TopicRows {
             throw CommandException.refused("the catalogue has " + live.size() + " of the " + head.liveSegments()
                     + " segments of " + partition.topicName() + "-"
                     + partition.key().partition()
-                    + "; run 'shelfmark repair --bucket' first");
+                    + "; run 'shelfmark repair' with the bucket first");
         }
         return live;
     }
