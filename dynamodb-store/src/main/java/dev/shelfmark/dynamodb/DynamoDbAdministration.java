@@ -15,6 +15,7 @@ import dev.shelfmark.dynamodb.partition.PartitionWriter;
 import dev.shelfmark.dynamodb.schema.AccessPolicy;
 import dev.shelfmark.dynamodb.schema.SchemaMigrator;
 import dev.shelfmark.dynamodb.schema.TableSchema;
+import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.LoadClaim;
@@ -40,21 +41,26 @@ record DynamoDbAdministration(
         DynamoDbTable table, ClusterTable clusterTable, CoordinationTable coordinationTable, PartitionWriter writer)
         implements StoreAdministration {
 
+    /** How long a new table may take to become active and take its settings. */
+    private static final Duration MIGRATE_TIMEOUT = Duration.ofMinutes(5);
+
     private static final int DELETED_AT_ONCE = 100;
 
     @Override
     public List<String> migrate() {
-        return new SchemaMigrator(table, DynamoDbStoreConfig.MIGRATE_TIMEOUT).migrate();
+        return new SchemaMigrator(
+                        table, Deadline.in(MIGRATE_TIMEOUT), "the limit of " + MIGRATE_TIMEOUT.toMinutes() + " minutes")
+                .migrate();
     }
 
     @Override
     public SchemaStatus schema() {
-        return new SchemaMigrator(table, DynamoDbStoreConfig.CALL_TIMEOUT).status();
+        return migratorForOneCall().status();
     }
 
     @Override
     public List<String> privileges() {
-        SchemaMigrator migrator = new SchemaMigrator(table, DynamoDbStoreConfig.CALL_TIMEOUT);
+        SchemaMigrator migrator = migratorForOneCall();
         return AccessPolicy.lines(migrator.awaitActive().tableArn());
     }
 
@@ -182,5 +188,10 @@ record DynamoDbAdministration(
     @Override
     public void close() {
         table.close();
+    }
+
+    private SchemaMigrator migratorForOneCall() {
+        return new SchemaMigrator(
+                table, table.deadline(DynamoDbStoreConfig.CALL_TIMEOUT), DynamoDbStoreConfig.CALL_TIMEOUT);
     }
 }

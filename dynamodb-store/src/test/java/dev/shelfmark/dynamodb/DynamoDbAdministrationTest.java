@@ -390,8 +390,7 @@ final class DynamoDbAdministrationTest {
 
         assertThatThrownBy(administration::privileges)
                 .isInstanceOf(StoreException.Unavailable.class)
-                .hasMessageContaining("dynamodb.call.timeout.ms")
-                .hasMessageNotContaining("dynamodb.migrate.timeout.ms");
+                .hasMessageContaining("dynamodb.call.timeout.ms");
     }
 
     private static String newTable() {

@@ -29,6 +29,8 @@ import java.util.TreeSet;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The settings of the plugin and of its store. The broker has already removed the prefix {@code rlmm.config.}. Unknown
@@ -44,7 +46,6 @@ public final class RlmmConfig {
     public static final String WRITE_THREADS = "write.threads";
     public static final String CACHE_MAX_SEGMENTS = "cache.max.segments";
     public static final String CACHE_LEADER_MAX_STALENESS_MS = "cache.leader.max.staleness.ms";
-    public static final String CACHE_FOLLOWER_MAX_STALENESS_MS = "cache.follower.max.staleness.ms";
     public static final String CACHE_OUTAGE_MAX_STALENESS_MS = "cache.outage.max.staleness.ms";
     public static final String CLUSTER_STATE_POLL_MS = "cluster.state.poll.ms";
     public static final String STATE_DIRECTORY = "state.directory";
@@ -53,6 +54,8 @@ public final class RlmmConfig {
     public static final String MIGRATION_WRITE_WAIT_MS = "migration.write.wait.ms";
     public static final String PURGE_INTERVAL_MS = "purge.interval.ms";
     public static final String CLOSE_TIMEOUT_MS = "close.timeout.ms";
+
+    private static final Logger LOG = LoggerFactory.getLogger(RlmmConfig.class);
 
     /** Settings that the broker adds by itself. */
     private static final Set<String> FROM_BROKER = Set.of("broker.id", "node.id", "log.dir", "cluster.id");
@@ -111,7 +114,8 @@ public final class RlmmConfig {
     }
 
     /** Reads and checks the settings for one of these stores. */
-    public RlmmConfig(Map<String, ?> given, Iterable<StoreProvider> stores) {
+    public RlmmConfig(Map<String, ?> settings, Iterable<StoreProvider> stores) {
+        Map<String, ?> given = RemovedSettings.leaveOut(settings, LOG::warn);
         values = new AbstractConfig(configDef(), given, false);
         provider = provider(values.getString(STORE), stores);
         rejectUnknownKeys(given.keySet());
@@ -168,15 +172,6 @@ public final class RlmmConfig {
                         "How long a partition that this broker leads is answered from memory without asking the store "
                                 + "whether something changed, in milliseconds. The broker sees its own changes at "
                                 + "once; this bounds how long a stale leader answers.")
-                .define(
-                        CACHE_FOLLOWER_MAX_STALENESS_MS,
-                        LONG,
-                        0L,
-                        atLeastMs(0),
-                        LOW,
-                        "The same for partitions that this broker does not lead. 0 asks the store for every answer, so "
-                                + "that what a leader has committed is seen at once. Only a follower's periodic poll "
-                                + "for the highest offset may be some polls late.")
                 .define(
                         CACHE_OUTAGE_MAX_STALENESS_MS,
                         LONG,
@@ -403,7 +398,7 @@ public final class RlmmConfig {
         return new CatalogueSettings(
                 values.getLong(CACHE_MAX_SEGMENTS),
                 duration(CACHE_LEADER_MAX_STALENESS_MS),
-                duration(CACHE_FOLLOWER_MAX_STALENESS_MS),
+                CatalogueSettings.defaults().followerMaxStaleness(),
                 duration(CACHE_OUTAGE_MAX_STALENESS_MS),
                 CatalogueSettings.defaults().readTimeout());
     }

@@ -40,8 +40,6 @@ public final class DynamoDbStoreConfig {
     static final String MAX_CONNECTIONS = "dynamodb.max.connections";
     public static final String MAX_ATTEMPTS = "dynamodb.max.attempts";
 
-    public static final String MIGRATE_TIMEOUT = "dynamodb.migrate.timeout.ms";
-
     private static final Pattern REGION_CODE = Pattern.compile("[a-z0-9]+(-[a-z0-9]+)*");
 
     public static final ConfigDef DEFINITION = new ConfigDef()
@@ -87,9 +85,7 @@ public final class DynamoDbStoreConfig {
                     How many connections to hold at most.""")
             .define(MAX_ATTEMPTS, ConfigDef.Type.INT, 8, between(1, 100), LOW, """
                     How often to try a request that was throttled, conflicted with another or got no answer, within the time limits above. \
-                    Eight attempts take about 2 s. The command continues with a throttled or conflicting request until its time limit.""")
-            .define(MIGRATE_TIMEOUT, ConfigDef.Type.INT, 300_000, between(1, 3_600_000), LOW, """
-                    For init: how long to wait for the table to become active and take its settings, in milliseconds.""");
+                    Eight attempts take about 2 s. The command continues with a throttled or conflicting request until its time limit.""");
 
     private final Map<String, Object> values;
 

@@ -48,14 +48,14 @@ public final class SchemaMigrator {
     private final String limit;
 
     /**
-     * Creates a migrator and starts its time limit.
+     * Creates a migrator.
      *
-     * @param limit the setting that limits the time from now on
+     * @param limit names the deadline in an error
      */
-    public SchemaMigrator(DynamoDbTable items, String limit) {
+    public SchemaMigrator(DynamoDbTable items, Deadline deadline, String limit) {
         this.items = items;
         this.table = items.name();
-        this.deadline = items.deadline(limit);
+        this.deadline = deadline;
         this.limit = limit;
     }
 

@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
  */
 final class ConnectionPool implements AutoCloseable {
 
+    /** A broker's polls keep at least one connection open. */
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
+
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionPool.class);
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofMillis(500));
 
@@ -60,7 +63,7 @@ final class ConnectionPool implements AutoCloseable {
         hikari.setValidationTimeout(Math.min(
                 wait.toMillis(),
                 config.duration(JdbcStoreConfig.CONNECT_TIMEOUT).plusMillis(250).toMillis()));
-        hikari.setIdleTimeout(config.duration(JdbcStoreConfig.POOL_IDLE).toMillis());
+        hikari.setIdleTimeout(IDLE_TIMEOUT.toMillis());
         hikari.setMaxLifetime(config.duration(JdbcStoreConfig.POOL_MAX_LIFETIME).toMillis());
         // Database decides which failures make connections unusable, and calls lost(). HikariCP would log a stack trace
         // as well.

@@ -32,7 +32,6 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
 
     public static final String POOL_MAX_SIZE = "jdbc.pool.max.size";
     public static final String POOL_WAIT = "jdbc.pool.wait.timeout.ms";
-    static final String POOL_IDLE = "jdbc.pool.idle.timeout.ms";
     static final String POOL_MAX_LIFETIME = "jdbc.pool.max.lifetime.ms";
 
     static final String CONNECT_TIMEOUT = "jdbc.connect.timeout.ms";
@@ -94,8 +93,6 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
                         brokers.""")
                 .define(POOL_WAIT, ConfigDef.Type.LONG, 5_000L, millis(250), Importance.MEDIUM, """
                         How long a request waits for a free connection, a new one included, before it fails as unavailable.""")
-                .define(POOL_IDLE, ConfigDef.Type.LONG, 300_000L, millis(10_000), Importance.LOW, """
-                        An idle connection is closed after this time. A broker's polls keep at least one open.""")
                 .define(POOL_MAX_LIFETIME, ConfigDef.Type.LONG, 1_800_000L, millis(30_000), Importance.LOW, """
                         A connection is replaced at this age, so that brokers notice changed addresses.""")
                 .define(CONNECT_TIMEOUT, ConfigDef.Type.LONG, 5_000L, millis(1), Importance.MEDIUM, """

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.ServiceLoader;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.types.Password;
 import org.junit.jupiter.api.Test;
 
@@ -40,8 +42,27 @@ class ConfigurationDocTest {
 
                 <!-- Made from the definitions in the code by ConfigurationDocTest; a change here is undone by the next build. -->
 
-                Settings of the plugin and of its stores. In a broker's properties each key has the prefix `rlmm.config.` (or the value
-                of `remote.log.metadata.manager.impl.prefix`). The `shelfmark` command reads the same file, or one without the prefix.
+                In a broker's properties each key has the prefix `rlmm.config.` (or the value of
+                `remote.log.metadata.manager.impl.prefix`). The `shelfmark` command reads the same file, or
+                [one of its own](command.md#the-configuration-file).
+
+                ## The settings that matter
+
+                Choose a store, and say where it is and how to log in. Most clusters need nothing else.
+
+                """);
+        List<StoreProvider> stores = ServiceLoader.load(StoreProvider.class).stream()
+                .map(ServiceLoader.Provider::get)
+                .filter(store -> List.of("jdbc", "dynamodb").contains(store.name()))
+                .sorted(Comparator.comparing(StoreProvider::name).reversed())
+                .toList();
+        table(
+                page,
+                Stream.concat(Stream.of(RlmmConfig.configDef()), stores.stream().map(StoreProvider::configDef))
+                        .flatMap(definitions -> definitions.configKeys().values().stream())
+                        .filter(key -> key.importance == Importance.HIGH)
+                        .toList());
+        page.append("""
 
                 A broker refuses to start with a key that is not listed here, and names the nearest valid one. Kafka's own
                 `remote.log.metadata.*` settings may stay: Kafka's default manager needs them if you go back to it.
@@ -49,25 +70,30 @@ class ConfigurationDocTest {
                 Values can come from Kafka's config providers, such as `${file:/run/secrets/db:password}`. They are read once at
                 start-up. A placeholder is refused if the file does not define its provider (`config.providers`).
 
-                ## The plugin
+                ## Other settings of the plugin
 
                 """);
-        table(page, RlmmConfig.configDef());
-        List<StoreProvider> stores = ServiceLoader.load(StoreProvider.class).stream()
-                .map(ServiceLoader.Provider::get)
-                .filter(store -> List.of("jdbc", "dynamodb").contains(store.name()))
-                .sorted(Comparator.comparing(StoreProvider::name).reversed())
-                .toList();
+        table(page, others(RlmmConfig.configDef()));
         for (StoreProvider store : stores) {
-            page.append("\n## The store `").append(store.name()).append("`\n\n");
-            table(page, store.configDef());
+            page.append("\n## Other settings of the store `")
+                    .append(store.name())
+                    .append("`\n\n");
+            table(page, others(store.configDef()));
         }
         return page.toString();
     }
 
-    private static void table(StringBuilder page, ConfigDef definitions) {
+    /** Returns all but the main settings, with those for tuning last. */
+    private static List<ConfigDef.ConfigKey> others(ConfigDef definitions) {
+        return definitions.configKeys().values().stream()
+                .filter(key -> key.importance != Importance.HIGH)
+                .sorted(Comparator.comparing(key -> key.importance))
+                .toList();
+    }
+
+    private static void table(StringBuilder page, List<ConfigDef.ConfigKey> keys) {
         page.append("| key | default | values | what it does |\n|---|---|---|---|\n");
-        for (ConfigDef.ConfigKey key : definitions.configKeys().values()) {
+        for (ConfigDef.ConfigKey key : keys) {
             page.append("| `")
                     .append(key.name)
                     .append("` | ")

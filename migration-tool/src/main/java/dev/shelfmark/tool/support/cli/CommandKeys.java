@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.cli;
 
+import dev.shelfmark.config.RemovedSettings;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -76,6 +77,7 @@ public final class CommandKeys {
             boolean known = OWN.contains(key)
                     || stores.stream().anyMatch(store -> key.startsWith(store + "."))
                     || ofThePlugin.contains(key)
+                    || RemovedSettings.contains(key)
                     || KAFKAS_PREFIXES.stream().anyMatch(key::startsWith)
                     || isClientSetting(key);
             if (!known) {

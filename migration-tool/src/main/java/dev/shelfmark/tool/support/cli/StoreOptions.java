@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.cli;
 
+import dev.shelfmark.config.RemovedSettings;
 import dev.shelfmark.kafka.NearestName;
 import dev.shelfmark.kafka.Placeholders;
 import dev.shelfmark.store.Retention;
@@ -50,7 +51,9 @@ final class StoreOptions {
                 .orElseThrow(() -> CommandException.usage("no configuration file is named: give --config FILE, or set "
                         + ConfigOption.VARIABLE + ". It names the store; a broker's server.properties serves"));
         StoreProvider provider = provider(file, context.providers());
-        Map<String, String> fromFile = storeSettings(file, provider);
+        Map<String, String> current =
+                RemovedSettings.leaveOut(file.pluginSettings(), warning -> err.println("warning: " + warning));
+        Map<String, String> fromFile = storeSettings(file, current, provider);
         Map<String, String> login = login(provider, context);
         // What is overridden is not resolved, because its config provider may exist only on the brokers.
         fromFile.keySet().removeAll(login.keySet());
@@ -110,8 +113,8 @@ final class StoreOptions {
     }
 
     /** Returns the settings with the store's prefix, and refuses those that it does not know. */
-    private Map<String, String> storeSettings(ConfigFile file, StoreProvider provider) {
-        Map<String, String> own = new TreeMap<>(file.pluginSettings());
+    private Map<String, String> storeSettings(ConfigFile file, Map<String, String> settings, StoreProvider provider) {
+        Map<String, String> own = new TreeMap<>(settings);
         own.keySet().removeIf(key -> !key.startsWith(provider.name() + "."));
         Set<String> known = provider.configDef().names();
         for (String key : own.keySet()) {
