@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,6 +63,7 @@ class DocumentedCommandsTest {
     void aWrongOptionIsFound() {
         assertThat(wrong("check --no-such-option", false)).isPresent();
         assertThat(wrong("chekc", true)).isPresent();
+        assertThat(wrong("migrate --check", true)).as("the last release's name").isPresent();
         assertThat(wrong("check --output yaml", true)).isPresent();
     }
 
@@ -106,8 +108,9 @@ class DocumentedCommandsTest {
                             : argument.group().replace("'", ""));
         }
         try {
-            command().parseArgs(arguments.toArray(String[]::new));
-            return Optional.empty();
+            StringWriter warnings = new StringWriter();
+            command().setErr(new PrintWriter(warnings)).parseArgs(arguments.toArray(String[]::new));
+            return Optional.of(warnings.toString()).filter(warning -> !warning.isEmpty());
         } catch (MissingParameterException e) {
             return part ? Optional.empty() : Optional.of(String.valueOf(e.getMessage()));
         } catch (ParameterException e) {

@@ -56,7 +56,7 @@ class OneFileTest extends TieredCluster {
     void checkAndRepairNeedNoArgument() {
         SegmentRecord lost = loseARow();
 
-        assertThat(shell.run("check").exits(1).out()).contains("MISSING_ROW");
+        assertThat(shell.run("check").exits(1).out()).contains("OUTDATED_ROWS");
         assertThat(lastConnection().bootstrapServers()).isEqualTo("broker:9092");
         assertThat(lastConnection().clientProperties()).isEqualTo(Map.of("security.protocol", "SASL_SSL"));
 
@@ -73,7 +73,7 @@ class OneFileTest extends TieredCluster {
 
         Result result = shell.run("check --bucket none --bootstrap-server other:1 --command-config " + client);
 
-        assertThat(result.exits(1).out()).doesNotContain("MISSING_ROW");
+        assertThat(result.exits(1).out()).doesNotContain("OUTDATED_ROWS");
         assertThat(lastConnection().bootstrapServers()).isEqualTo("other:1");
         assertThat(lastConnection().clientProperties()).isEqualTo(Map.of("client.id", "other"));
 
@@ -90,7 +90,7 @@ class OneFileTest extends TieredCluster {
         assertThat(shell.run("check --bucket " + bucket.resolve("prod"))
                         .exits(1)
                         .out())
-                .contains("MISSING_ROW");
+                .contains("OUTDATED_ROWS");
     }
 
     @Test
@@ -104,7 +104,7 @@ class OneFileTest extends TieredCluster {
                 """.formatted(bucket));
         add("bucket=" + broker, "bucket.prefix=");
 
-        assertThat(shell.run("check").exits(1).out()).contains("MISSING_ROW");
+        assertThat(shell.run("check").exits(1).out()).contains("OUTDATED_ROWS");
     }
 
     @ParameterizedTest

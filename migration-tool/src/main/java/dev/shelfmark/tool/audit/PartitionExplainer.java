@@ -59,7 +59,7 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
                         Situation.NOT_COVERED,
                         0,
                         "UNREADABLE: " + offsets + " are no longer on the leader's disk, and no segment holds them.",
-                        "Run 'shelfmark check' with --bootstrap-server and --bucket."));
+                        "Run 'shelfmark check' with the brokers and the bucket."));
     }
 
     private static Optional<String> offsets(List<Coverage.Gap> gaps) {

@@ -95,7 +95,7 @@ public enum FindingCause {
             FindingType.MISSING_OBJECT,
             Severity.LOSS,
             Remedy.BY_HAND,
-            "The storage plugin does not find the object. 'shelfmark check --bucket' tells whether the row"
+            "The storage plugin does not find the object. 'shelfmark check' with the bucket tells whether the row"
                     + " can be retired."),
     SEGMENT_NOT_DECRYPTED(FindingType.SEGMENT_NOT_DECRYPTED, Severity.LOSS, Remedy.BY_HAND),
     DAMAGED_INDEX(
@@ -165,9 +165,9 @@ public enum FindingCause {
         /** Rows are changed while brokers work. */
         REPAIR("shelfmark repair"),
         /** The catalogue has lost something. Rows are changed only while they are locked for repair. */
-        RECOVER("shelfmark repair --bootstrap-server ... --bucket ..."),
+        RECOVER("shelfmark repair"),
         /** If the operator asks for it, wrong rows are retired in a recovery, which then finds them missing. */
-        REWRITE("shelfmark repair --bootstrap-server ... --bucket ... --rewrite"),
+        REWRITE("shelfmark repair --rewrite"),
         /** Finished rows are given up, but only those of topics that the operator names. */
         RETIRE("shelfmark repair --retire TOPIC"),
         /** Objects are deleted, while every cluster is ready. */

@@ -60,7 +60,7 @@ public enum FindingType {
                     + " where they are. Then follow docs/repair.md#save-records-that-only-the-brokers-have."),
     GAP(
             "No readable segment holds some tiered offsets.",
-            "'shelfmark check --bootstrap-server ... --bucket ...' finds the objects if they exist; then"
+            "'shelfmark check' with the bucket finds the objects if they exist; then"
                     + " follow docs/restore.md. Otherwise it prints how to move consumers past the gap."),
     STALLED_UPLOAD(
             "A partition's uploads hang, fail or do not begin, so the brokers' disks fill up.",

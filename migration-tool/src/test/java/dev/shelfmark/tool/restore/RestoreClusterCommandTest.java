@@ -329,7 +329,7 @@ class RestoreClusterCommandTest {
         assertThat(result.out()).containsIgnoringWhitespaces("\"lostAtLeast\": " + exit * 500);
     }
 
-    /** As after {@code repair --bucket}: no row is left of what was deleted. Each segment has 1,000 bytes. */
+    /** As after a recovery from the bucket: no row is left of what was deleted. Each segment has 1,000 bytes. */
     @ParameterizedTest
     @CsvSource({
         "retention.ms, 36000000, 10 9 8 7, 0",

@@ -40,7 +40,7 @@ public record CoordinationState(
     public static StoreException.Corrupt unreadable(String part, RuntimeException cause) {
         return new StoreException.Corrupt(
                 part + " cannot be read (" + cause.getMessage() + "). Unless a newer build wrote it, run"
-                        + " 'shelfmark repair --bootstrap-server ... --bucket ...'",
+                        + " 'shelfmark repair'",
                 cause);
     }
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class QuarantineStatus {
 
     /** What ends a quarantine. */
-    public static final String REPAIR_COMMAND = "shelfmark repair --bootstrap-server ... --bucket ...";
+    public static final String REPAIR_COMMAND = "shelfmark repair";
 
     private static final int EXAMPLES = 5;
 
