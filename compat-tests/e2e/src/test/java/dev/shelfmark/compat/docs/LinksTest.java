@@ -66,7 +66,7 @@ final class LinksTest {
     private static Set<String> anchorsOf(Path page) {
         Set<String> anchors = new HashSet<>();
         Map<String, Integer> seen = new HashMap<>();
-        Matcher headings = HEADING.matcher(Pages.prose(page));
+        Matcher headings = HEADING.matcher(Pages.withoutCode(page));
         while (headings.find()) {
             String name = headings.group(1)
                     .toLowerCase(Locale.ROOT)

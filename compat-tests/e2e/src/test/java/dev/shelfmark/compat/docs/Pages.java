@@ -66,6 +66,11 @@ final class Pages {
         return blank(blank(read(page), GENERATED), CODE_BLOCK);
     }
 
+    /** A page without blocks of code. Its generated parts may have headings. */
+    static String withoutCode(Path page) {
+        return blank(read(page), CODE_BLOCK);
+    }
+
     private static String blank(String text, Pattern pattern) {
         return pattern.matcher(text)
                 .replaceAll(found -> "\n".repeat((int) found.group().lines().count() - 1));
