@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
             "Finds what is wrong with the catalogue. It compares the rows with the brokers' logs and with the"
                     + " bucket's objects, if these are named. For each finding it prints the severity and the remedy."
                     + " Run a remedy with the same brokers and bucket."
-                    + " docs/repair.md explains each kind.",
+                    + " docs/findings.md explains each kind.",
             "Changes nothing. Needs an auditor's privileges, and Describe on every topic. The exit code is 1 if"
                     + " it finds something, or cannot examine something."
         },

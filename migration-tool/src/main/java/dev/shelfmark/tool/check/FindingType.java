@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /**
  * The kinds of findings: one for each thing that an operator must do. A kind has one or more {@link FindingCause}s. The
- * commands, the report and docs/repair.md take their texts from here, and show findings in this order.
+ * commands, the report and docs/findings.md take their texts from here, and show findings in this order.
  */
 public enum FindingType {
     CLOSED(

@@ -9,13 +9,13 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/repair.md} has the table of kinds; {@code -Dshelfmark.docs=write} brings it up to date. */
+/** {@code docs/findings.md} has the table of kinds; {@code -Dshelfmark.docs=write} brings it up to date. */
 final class FindingTypeTest {
 
-    private static final Path PAGE = Path.of("..", "docs", "repair.md");
+    private static final Path PAGE = Path.of("..", "docs", "findings.md");
     private static final String CAUSES = """
 
-            ### Causes
+            ## Causes
             The field `cause` says what exactly was found, and decides the severity. A *loss* means that records cannot be read.
             An *error* means that brokers do not work as they should. A *warning* can wait.
 

@@ -171,7 +171,7 @@ class ReleasedNamesTest {
         Set<String> names = new TreeSet<>();
         found(page("configuration.md"), "(?m)^\\| `([^`]+)`").forEach(key -> names.add("setting " + key));
         found(page("monitoring.md"), "`(shelfmark_\\w+)`").forEach(metric -> names.add("metric " + metric));
-        found(page("repair.md"), "(?m)^\\| `([A-Z_]+)`").forEach(kind -> names.add("kind " + kind));
+        found(page("findings.md"), "(?m)^\\| `([A-Z_]+)`").forEach(kind -> names.add("kind " + kind));
         for (String section : found(page("command.md"), "(?ms)^#+ `(shelfmark .*?)(?=^#+ `|\\z)")) {
             String command = section.substring(0, section.indexOf('`'));
             names.add(command);

@@ -109,7 +109,7 @@ final class AssessmentPrinter {
         if (lines.isEmpty()) {
             lines.add("none");
         } else if (!assessment.findings().isEmpty()) {
-            lines.add("--report FILE and docs/repair.md explain them");
+            lines.add("--report FILE and docs/findings.md explain them");
         }
         if (!assessment.bucketCompared()) {
             lines.add("the bucket was not compared; --bucket finds orphaned and missing objects");
