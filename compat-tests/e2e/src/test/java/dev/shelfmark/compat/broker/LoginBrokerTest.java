@@ -14,6 +14,11 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -119,7 +124,7 @@ class LoginBrokerTest {
                     4,
                     "lacks Describe",
                     "kafka-acls.sh");
-            assertPrinted(assess(cluster, login), 4, "lacks Describe");
+            assertPrinted(withoutStore(cluster, login, "assess"), 4, "lacks Describe");
             grant(cluster, "__remote_log_metadata", AclOperation.DESCRIBE);
             assertThat(tool.run("migrate", "--dry-run", "--command-config", login)
                             .exits(1)
@@ -138,8 +143,15 @@ class LoginBrokerTest {
             grant(cluster, "__remote_log_metadata", AclOperation.CREATE);
             grant(cluster, "*", AclOperation.DESCRIBE);
             grant(cluster, "*", AclOperation.DESCRIBE_CONFIGS);
-            assertPrinted(assess(cluster, login), 0, "secured: ", "nothing in Kafka stands in the way");
+            assertPrinted(withoutStore(cluster, login, "assess"), 0, "secured: ", "nothing in Kafka stands in the way");
+            assertPrinted(
+                    withoutStore(cluster, login, "explain", "secured"),
+                    0,
+                    "Read from __remote_log_metadata",
+                    "The last upload finished");
             assertThat(mayCreateMetadataTopic(cluster, login)).isTrue();
+
+            runningSettingsNeedAnAclOnTheCluster(cluster, login);
 
             cluster.broker(1).useCatalogue(MigrationBrokerTest.bridge(catalogue, TestCluster.KAFKAS_CATALOGUE));
             cluster.restart(cluster.broker(1));
@@ -162,14 +174,36 @@ class LoginBrokerTest {
         }
     }
 
-    private static Result assess(TestCluster cluster, String login) {
+    private static Result withoutStore(TestCluster cluster, String login, String... command) {
+        Stream<String> options =
+                Stream.of("--bootstrap-server", cluster.securedBootstrapServers(), "--command-config", login);
         return ShelfmarkCommand.inProcess(
-                Clock.systemUTC(),
-                "assess",
-                "--bootstrap-server",
-                cluster.securedBootstrapServers(),
-                "--command-config",
-                login);
+                Clock.systemUTC(), Stream.concat(Stream.of(command), options).toArray(String[]::new));
+    }
+
+    /** What {@code migrate} reads to tell an untouched broker, and to compare a new file with the running settings. */
+    private static void runningSettingsNeedAnAclOnTheCluster(TestCluster cluster, String login) throws Exception {
+        KafkaConnection connection = new KafkaConnection(cluster.securedBootstrapServers(), Utils.loadProps(login));
+        try (KafkaBrokers brokers = new KafkaBrokers(connection, notice -> {})) {
+            assertThat(brokers.brokersOutOfSync()).isEmpty();
+            assertThat(brokers.brokerSettings(Set.of(1))).isEmpty();
+            ResourcePattern wholeCluster =
+                    new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL);
+            grant(cluster, wholeCluster, AclOperation.DESCRIBE_CONFIGS);
+            grant(cluster, wholeCluster, AclOperation.DESCRIBE);
+
+            // Broker 7 does not exist, as one that has just stopped.
+            Config running =
+                    Objects.requireNonNull(brokers.brokerSettings(Set.of(1, 7)).get(1));
+            assertThat(running.get("remote.log.metadata.manager.class.name").value())
+                    .endsWith("TopicBasedRemoteLogMetadataManager");
+            assertThat(running.get("remote.log.metadata.manager.listener.name").value())
+                    .isNotEmpty();
+            assertThat(running.entries())
+                    .anyMatch(entry -> entry.name().startsWith("rlmm.config.remote.log.metadata."));
+            assertThat(brokers.replicaSizes("secured").get(new TopicPartition("secured", 0)))
+                    .containsOnlyKeys(1);
+        }
     }
 
     /** Creates a topic with tiered records. */
@@ -182,10 +216,13 @@ class LoginBrokerTest {
     }
 
     private static void grant(TestCluster cluster, String topic, AclOperation operation) throws Exception {
+        grant(cluster, new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL), operation);
+    }
+
+    private static void grant(TestCluster cluster, ResourcePattern resource, AclOperation operation) throws Exception {
         cluster.admin()
                 .createAcls(List.of(new AclBinding(
-                        new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
-                        new AccessControlEntry("User:ada", "*", operation, AclPermissionType.ALLOW))))
+                        resource, new AccessControlEntry("User:ada", "*", operation, AclPermissionType.ALLOW))))
                 .all()
                 .get();
     }
