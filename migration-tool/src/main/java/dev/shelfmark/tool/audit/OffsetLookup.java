@@ -45,13 +45,11 @@ final class OffsetLookup {
                 .map(SegmentRecord::segmentId)
                 .equals(Optional.of(segment.segmentId()))) {
             return new Candidate(
-                    segment,
-                    true,
-                    "the answer: finished last of those that hold offset " + offset + " in epoch " + epoch);
+                    segment, true, "the answer: the latest upload that holds offset " + offset + " in epoch " + epoch);
         }
         LeaderEpochs epochs = segment.leaderEpochs();
         int position = epochs.position(epoch);
-        String why = "another that holds the offset in epoch " + epoch + " was finished later";
+        String why = "another segment that holds the offset in epoch " + epoch + " was finished later";
         if (segment.state() != SegmentState.COPY_SEGMENT_FINISHED) {
             why = "not readable: it is " + segment.state();
         } else if (position < 0) {

@@ -149,7 +149,7 @@ record TopicExplainer(
             statements.add(Statement.of(
                     Situation.DELETED,
                     "DELETED: the brokers no longer have it, and delete nothing more.",
-                    "If segments remain, see UNKNOWN_TOPIC in docs/repair.md."));
+                    "If segments remain, see LEFTOVER_SEGMENT in docs/repair.md."));
         } else {
             statements.addAll(TopicSettings.explain(topic.settings().orElseThrow()));
             statements.add(sizes.local(catalogue));

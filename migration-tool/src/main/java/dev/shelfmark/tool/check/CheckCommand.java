@@ -119,7 +119,7 @@ public final class CheckCommand extends ToolCommand {
 
     private void printVerdict(FindingsTable table, List<CheckSummary> summaries) {
         if (options.bucket.given() && options.brokers.connection().isEmpty()) {
-            err().println("only with --bootstrap-server can it tell whether objects before the first row have expired");
+            err().println("note: without --bootstrap-server, objects before a partition's first row count as expired");
         }
         long partitions = summaries.stream().mapToLong(CheckSummary::partitions).sum();
         long segments = summaries.stream().mapToLong(CheckSummary::segments).sum();

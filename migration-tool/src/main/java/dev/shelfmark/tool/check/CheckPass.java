@@ -33,7 +33,7 @@ public final class CheckPass {
 
     /** Why a partition without a leader cannot be proved complete, and the next step. */
     public static final String NO_LEADER =
-            "it has no leader, so nobody knows what was tiered. Start one of its replicas, or"
+            "it has no leader, so its tiered offsets are unknown. Start one of its replicas, or"
                     + " delete the topic, and run this again";
 
     private static final Set<FindingCause> OF_MISSING_OBJECTS =
@@ -118,7 +118,7 @@ public final class CheckPass {
             brokers.tieredOffsets(id -> isExamined(id) && !leaderless.contains(id))
                     .forEach((id, tiered) -> offsets.put(keyOf(id), tiered));
         } catch (CommandException e) {
-            whyOffsetsAreUnknown = "it is not known what brokers count as tiered: " + e.getMessage();
+            whyOffsetsAreUnknown = "the brokers' tiered offsets are unknown: " + e.getMessage();
             omit(Unexamined.COVERAGE, whyOffsetsAreUnknown);
         }
         return offsets;

@@ -24,8 +24,8 @@ public record CheckScope(CatalogueMode mode, Predicate<PartitionKey> partitions,
         return new CheckScope(CatalogueMode.CLOSED, key -> !keys.contains(key), Set.of());
     }
 
-    /** Returns the scope of some partitions that brokers keep away from. */
-    public static CheckScope fenced(Collection<PartitionKey> keys) {
+    /** Returns the scope of partitions that are locked for repair. */
+    public static CheckScope locked(Collection<PartitionKey> keys) {
         Set<PartitionKey> copy = Set.copyOf(keys);
         return new CheckScope(CatalogueMode.CLOSED, copy::contains, copy);
     }

@@ -146,7 +146,7 @@ public final class ConsistencyChecker {
         return topicIsSource && !refusals().isCatalogueRefused();
     }
 
-    /** Reads what brokers hold against the whole catalogue. */
+    /** Reads which brokers refuse the whole catalogue, and why. */
     public Refusals refusals() {
         return Refusals.read(sources.administration(), sources.clusterId(), context.now(), sources.brokers());
     }
@@ -187,9 +187,10 @@ public final class ConsistencyChecker {
             found.accept(ofCluster.stream()
                     .filter(finding -> finding.cause() != FindingCause.CLOSED)
                     .toList());
-            String reason =
-                    "the rows of cluster " + sources.clusterId() + " prove nothing while Kafka's metadata topic is"
-                            + " its source of truth; 'shelfmark migrate' compares them with it. If its catalogue was lost, follow docs/restore.md";
+            String reason = "the rows of cluster " + sources.clusterId()
+                    + " were not examined, because Kafka's metadata topic is"
+                    + " its source of truth; 'shelfmark migrate' compares the rows with that topic."
+                    + " If the catalogue was lost, follow docs/restore.md";
             return new CheckSummary(0, 0, Set.of(new CheckSummary.Omission(CheckSummary.Unexamined.COVERAGE, reason)));
         }
         found.accept(ofCluster);

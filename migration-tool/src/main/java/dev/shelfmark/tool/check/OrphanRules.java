@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which objects may be deleted. Everything that follows in {@code clean} can only spare some of them.
  *
  * <p>Objects are an {@link FindingCause#ORPHAN} only if it is proved that nothing can read them again. Those that may be
- * the last copy of their records get another kind, which the operator must name.
+ * the last copy of their records get another cause, whose kind the operator must name.
  */
 public final class OrphanRules {
 

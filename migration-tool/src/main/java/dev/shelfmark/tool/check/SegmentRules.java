@@ -23,7 +23,7 @@ final class SegmentRules {
             return evaluateDeletedTopic(snapshot);
         }
         if (snapshot.topic().existence() == TopicExistence.RECENTLY_DELETED) {
-            // Nobody misses its segments, and it is too early to give them up.
+            // No consumer needs the topic's segments, but Kafka may still be deleting them.
             return List.of();
         }
         if (snapshot.isTieringOff()) {

@@ -25,7 +25,7 @@ import java.util.stream.LongStream;
 /** The file that names the segments whose objects are to be deleted, with a line of JSON for each. */
 record CleanPlan(OutputStream out) {
 
-    /** A line. It names the reason, so that an object is deleted only for the one that the operator has seen. */
+    /** A line. It has the kind of finding, so that objects are deleted only for the reason that the operator has seen. */
     record Item(FindingType kind, String cluster, String topic, List<StoredObject> objects) {
 
         static Item of(Finding finding) {
@@ -62,7 +62,7 @@ record CleanPlan(OutputStream out) {
     }
 
     /**
-     * Reads a saved plan, and returns which findings it names. So an edited plan can only make fewer objects go. Needs
+     * Reads a saved plan, and returns which findings it names. So editing a plan can spare objects, but never add any. Needs
      * eight bytes for each line.
      */
     static Predicate<Finding> approvedBy(Path saved) {

@@ -28,16 +28,17 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * One run of {@code clean}: plans or deletes the objects that {@link OrphanRules} gives up. It stops at any sign that
- * the catalogue may not know every object that is needed.
+ * One run of {@code clean}: plans or deletes the objects that {@link OrphanRules} finds unneeded. It stops at
+ * any sign that the catalogue lacks rows, because the objects of a lost row look like orphans.
  */
 final class Cleanup {
 
     private static final Set<Remedy> DELETING_REMEDIES = Set.of(Remedy.CLEAN, Remedy.CLEAN_IF_NAMED);
+    /** Besides the findings that need a recovery, these show that the catalogue may lack rows. */
     private static final Set<FindingCause> UNTRUSTED =
             Set.of(FindingCause.FOREIGN_BROKER, FindingCause.CLOSED_BROKER, FindingCause.UNREADABLE_ROW);
 
-    /** Plans or deletes the objects of some findings, and passes on each finding for which it has done so. */
+    /** Plans or deletes the objects of some findings, and passes each handled finding to {@code handled}. */
     private interface Handler {
         void handle(List<Finding> findings, Consumer<Finding> handled);
     }
@@ -57,7 +58,7 @@ final class Cleanup {
     }
 
     /**
-     * Writes the plan, and prints how much it names.
+     * Writes the plan, and prints the number and size of its objects.
      *
      * @param included the kinds that are planned besides orphans
      */
@@ -68,18 +69,18 @@ final class Cleanup {
         AtomicBoolean complete = new AtomicBoolean();
         file.write(out -> {
             CheckSummary summary = forEachPartition(wanted, Outcome.PLANNED, new CleanPlan(out)::add);
-            requireKnownCopies(summary);
+            requireCompleteCheck(summary);
             complete.set(summary.isComplete() && quarantinedPartitions == 0);
         });
         session.print("would delete " + total() + " in " + bucket);
         return complete.get() ? ExitCode.OK : ExitCode.REFUSED;
     }
 
-    /** Deletes the objects that a plan approves and that the rules still give up. */
+    /** Deletes the objects that a plan approves and that the rules still find unneeded. */
     ExitCode delete(Predicate<Finding> approved, int parallelRequests) {
         requireTrustedCatalogue();
         // Everything is checked before anything is deleted: any partition may show that the catalogue is old.
-        requireKnownCopies(checker.checkPartitions(Cleanup::requireTrust));
+        requireCompleteCheck(checker.checkPartitions(Cleanup::requireNoSignOfLostRows));
         CheckSummary summary;
         try (Workers requests = new Workers(
                 parallelRequests, parallelRequests, session.context().stopped())) {
@@ -91,7 +92,8 @@ final class Cleanup {
             throw e;
         }
         String left = changedSegments > 0
-                ? "; " + Formats.count(changedSegments, "segment") + " had changed: plan again"
+                ? "; " + Formats.count(changedSegments, "segment")
+                        + " had changed since the plan was made, so plan again"
                 : "";
         session.print("deleted " + total() + left);
         return summary.isComplete() && changedSegments == 0 && quarantinedPartitions == 0
@@ -106,7 +108,7 @@ final class Cleanup {
                     quarantinedPartitions++;
                     return;
                 }
-                requireTrust(findings);
+                requireNoSignOfLostRows(findings);
                 List<Finding> ofObjects = findings.stream()
                         .filter(finding ->
                                 DELETING_REMEDIES.contains(finding.cause().remedy()))
@@ -142,10 +144,10 @@ final class Cleanup {
     }
 
     private void requireTrustedCatalogue() {
-        requireTrust(checker.clusterFindings());
+        requireNoSignOfLostRows(checker.clusterFindings());
         ObjectDeleter.requireReadyClusters(checker);
-        // Also the unreadable heads of other clusters: it must be known which topics they have.
-        requireTrust(checker.topics().unreadable());
+        // This includes other clusters: an unreadable head may hide that a topic belongs to another cluster.
+        requireNoSignOfLostRows(checker.topics().unreadable());
         session.requireRightBucket(checker, CatalogueMode.IN_USE);
     }
 
@@ -153,21 +155,21 @@ final class Cleanup {
         return ofPartition.stream().anyMatch(Finding::isQuarantine);
     }
 
-    private static void requireTrust(List<Finding> findings) {
+    private static void requireNoSignOfLostRows(List<Finding> findings) {
         if (isQuarantined(findings)) {
-            // Brokers have noticed what this partition lacks, so it says nothing about the others.
+            // A quarantined partition is skipped. Its loss is known, and is no sign that other partitions lack rows.
             return;
         }
         for (Finding finding : findings) {
             if (finding.needsRecovery() || UNTRUSTED.contains(finding.cause())) {
                 throw finding.toRefusal(
-                        "This catalogue may not know every object that is needed, so no object may be deleted"
-                                + " until that is resolved. Is it the one that the brokers use? 'shelfmark check' names the next step");
+                        "The catalogue may lack rows of objects that are needed, so no object may be deleted."
+                                + " Make sure that the brokers use this catalogue; 'shelfmark check' names the next step");
             }
         }
     }
 
-    private static void requireKnownCopies(CheckSummary summary) {
+    private static void requireCompleteCheck(CheckSummary summary) {
         if (summary.omitted(Unexamined.COVERAGE)) {
             throw CommandException.refused(
                     String.join("; ", summary.warnings()) + ". Objects may be the last copy of records that"

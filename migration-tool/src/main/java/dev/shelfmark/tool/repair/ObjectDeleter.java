@@ -26,10 +26,13 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** Deletes the objects of a plan. Just before it deletes a segment, it checks the clusters, its rows and its objects again. */
+/**
+ * Deletes the objects of a plan. Just before a segment is deleted, three things are checked again: every cluster is
+ * ready, no cluster has a live row or a quarantine for the segment, and its objects have not changed.
+ */
 record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests) {
 
-    /** After so many segments it looks at the clusters again. */
+    /** The number of segments between two checks that all clusters are ready. */
     private static final int BATCH = 200;
 
     /** Returns the status of each cluster of the catalogue, by id. Fails unless all are ready, and used by their brokers. */
@@ -51,8 +54,8 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
 
     private static CommandException untrusted(String cluster, String why) {
         return CommandException.refused(
-                "cluster " + cluster + " " + why + ", so the catalogue may not know every object that it"
-                        + " needs, and nothing more is deleted; 'shelfmark check' names the next step");
+                "cluster " + cluster + " " + why
+                        + ", so the catalogue may lack rows of objects that are needed, and nothing more is deleted; 'shelfmark check' names the next step");
     }
 
     /**
@@ -74,7 +77,7 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
         }
     }
 
-    /** Whether a cluster has a live row of a segment, or may have lost one. */
+    /** Whether a cluster has a live row of a segment, or may have lost that row because the partition is quarantined. */
     private boolean mayNeed(String cluster, QuarantineStatus quarantineStatus, SegmentName name) {
         CatalogueListing listing = checker.sources().listing();
         PartitionKey key = new PartitionKey(cluster, name.topicId(), name.partition());
@@ -87,15 +90,15 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
                 || !quarantineStatus.quarantinesAt(key, head.version()).isEmpty();
     }
 
-    /** A new or rewritten object means that somebody is uploading or restoring the segment. */
+    /** Deletes a segment's objects, unless one is new or rewritten: then somebody is uploading or restoring the segment. */
     private Optional<Finding> deleteUnchanged(Finding finding) {
         List<StoredObject> planned = CleanPlan.entries(finding.objects());
-        List<StoredObject> now =
+        List<StoredObject> current =
                 CleanPlan.entries(bucket.segmentOf(planned.get(0).key()));
-        if (!planned.containsAll(now)) {
+        if (!planned.containsAll(current)) {
             return Optional.empty();
         }
-        now.forEach(object -> bucket.delete(object.key()));
+        current.forEach(object -> bucket.delete(object.key()));
         return Optional.of(finding);
     }
 }

@@ -30,11 +30,11 @@ import org.apache.kafka.common.TopicIdPartition;
 
 /**
  * Recovers a catalogue that has lost something: closes it, repairs it, proves that it covers the logs, and opens it. A
- * partition without a leader cannot be proved, so it stays in the fence until a {@link PartitionRepair} opens it.
+ * partition without a leader cannot be proved, so it stays locked for repair until a {@link PartitionRepair} opens it.
  *
  * @param brokerWait waits for the brokers to see that the catalogue is closed
  * @param reason why a recovery is needed
- * @param modeBefore whether brokers used the catalogue when that was found
+ * @param modeBefore whether brokers were using the catalogue when the reason was found
  */
 record OfflineRepair(
         CheckSession session,
@@ -69,7 +69,7 @@ record OfflineRepair(
 
     private ExitCode recoverAndOpen(Brokers brokers) {
         if (checker.state() == ClusterState.READY) {
-            requireThatItWouldOpen(brokers);
+            requireCatalogueWouldReopen(brokers);
         }
         List<QuarantinedPartition> unproved;
         try (Recovery recovery = closeCatalogue()) {
@@ -100,10 +100,10 @@ record OfflineRepair(
     }
 
     /**
-     * Refuses to close a ready catalogue that would not open again. Some brokers may be using it, and those that refuse
-     * it may accept it again once the cause is gone. Only a repair that succeeds ends {@code restoring}.
+     * Refuses to close a ready catalogue that could not be opened again. Only a successful repair ends {@code restoring},
+     * whereas in a ready catalogue some brokers may still work, and the others may recover once the cause is gone.
      */
-    private void requireThatItWouldOpen(Brokers brokers) {
+    private void requireCatalogueWouldReopen(Brokers brokers) {
         Set<PartitionKey> leaderless = leaderlessPartitions();
         CheckScope scope = CheckScope.closedExcept(leaderless);
         RepairPlan.Builder builder = new RepairPlan.Builder(policy);
@@ -115,8 +115,8 @@ record OfflineRepair(
             try (RepairPass pass = RepairPass.previewing(session, checker, policy)) {
                 pass.showUnrepaired(scope);
             }
-            throw reason.toRefusal("To repair it the catalogue must be closed, and it would stay closed: " + why.get()
-                    + ". Nothing was changed; to close it all the same, follow docs/restore.md");
+            throw reason.toRefusal("The repair would have to close the catalogue, and it would stay closed: "
+                    + why.get() + ". Nothing was changed; to close the catalogue anyway, follow docs/restore.md");
         }
     }
 
@@ -128,7 +128,7 @@ record OfflineRepair(
                         .anyMatch(other -> !filter.selects(keyOf(other), other.topic()));
     }
 
-    /** Returns the tiered partitions without a leader, whatever the operator has selected: the new id concerns all. */
+    /** Returns the tiered partitions without a leader, selected or not: the catalogue's new id affects all partitions. */
     private Set<PartitionKey> leaderlessPartitions() {
         Brokers brokers = checker.sources().brokers();
         if (brokers == null) {
@@ -141,7 +141,7 @@ record OfflineRepair(
         List<QuarantinedPartition> entries = new ArrayList<>();
         if (!leaderless.isEmpty()) {
             checker.checkEach(
-                    CheckScope.fenced(leaderless), partition -> entries.add(PartitionLocker.entryOf(partition)));
+                    CheckScope.locked(leaderless), partition -> entries.add(PartitionLocker.entryOf(partition)));
         }
         return entries;
     }
@@ -176,7 +176,7 @@ record OfflineRepair(
                     + " topic. Restart them with the plugin. If the cluster was never migrated, set it to importing"
                     + " and run 'shelfmark migrate'");
         }
-        session.print("warning: not every broker has shown that it uses this database. If one refuses the"
+        session.print("warning: not every broker has confirmed that it uses this database. If a broker refuses the"
                 + " catalogue later, run this again");
     }
 
@@ -204,7 +204,7 @@ record OfflineRepair(
         return plan.reasonToStayClosed(clusterId());
     }
 
-    /** Reads the store as a broker would. The findings have only said what should be there now. */
+    /** Verifies the repaired rows by reading the store as a broker would, instead of trusting the findings. */
     private void requireCoverage(Brokers brokers, Set<PartitionKey> leaderless) {
         if (policy.permits(Permission.LOSE_HISTORY)) {
             return;

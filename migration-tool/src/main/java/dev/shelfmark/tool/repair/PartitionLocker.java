@@ -43,12 +43,12 @@ record PartitionLocker(StoreAdministration administration, Brokers brokers, Brok
         return coordination().repairLock().partitions();
     }
 
-    /** Adds partitions, each in the place of its earlier entry, and returns the fence's revision. */
+    /** Locks partitions, replacing their earlier entries, and returns the lock's new revision. */
     long add(List<QuarantinedPartition> added) {
         return replace(added.stream().map(QuarantinedPartition::key).collect(Collectors.toSet()), added);
     }
 
-    /** Takes partitions out. Brokers still refuse each until its version ends the quarantine. */
+    /** Unlocks partitions. Brokers still refuse a partition until its version ends the quarantine. */
     void remove(Set<PartitionKey> removed) {
         if (!removed.isEmpty()) {
             replace(removed, List.of());
@@ -66,7 +66,8 @@ record PartitionLocker(StoreAdministration administration, Brokers brokers, Brok
                 RepairLock next = new RepairLock(current.revision() + 1, partitions);
                 if (!administration.putRepairLock(brokers.clusterId(), next)) {
                     throw new StoreException.Unavailable(
-                            "the list of partitions under repair keeps changing; run the same command again", null);
+                            "the list of partitions that are locked for repair keeps changing; run the same command again",
+                            null);
                 }
                 return next.revision();
             } catch (StoreException.OutcomeUnknown | StoreException.Unavailable e) {
@@ -77,25 +78,25 @@ record PartitionLocker(StoreAdministration administration, Brokers brokers, Brok
         }
     }
 
-    /** Waits until the running brokers have acknowledged a revision, and returns those that have not in time. */
+    /** Waits until the running brokers have acknowledged a revision, and returns the brokers that have not done so in time. */
     Set<Integer> awaitBrokers(long revision) {
-        return brokerWait.until(() -> lacking(revision).isEmpty()) ? Set.of() : lacking(revision);
+        return brokerWait.until(() -> brokersBehind(revision).isEmpty()) ? Set.of() : brokersBehind(revision);
     }
 
-    /** Kafka is asked each time: it fences a broker only some seconds after that has died. */
-    private Set<Integer> lacking(long revision) {
+    /** Asks Kafka each time, because Kafka takes some seconds to notice that a broker has died. */
+    private Set<Integer> brokersBehind(long revision) {
         Map<Integer, Boolean> registered = brokers.registeredBrokers();
         CoordinationState coordination = coordination();
-        Set<Integer> lacking = new TreeSet<>();
+        Set<Integer> unacknowledged = new TreeSet<>();
         for (BrokerRecord broker : coordination.brokers()) {
             int id = broker.brokerId();
             if (registered.getOrDefault(id, false)
                     && broker.registration().state() != BrokerRegistration.State.NONE
                     && coordination.statusOf(id).quarantine().acknowledgedLock() < revision) {
-                lacking.add(id);
+                unacknowledged.add(id);
             }
         }
-        return lacking;
+        return unacknowledged;
     }
 
     private CoordinationState coordination() {

@@ -35,8 +35,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Recovers single partitions while brokers use all others: fences them, repairs their rows, proves that these cover the
- * logs, and opens each by a new generation. A partition that cannot be proved costs no other one.
+ * Recovers single partitions while brokers keep using all others. For each batch of partitions it
+ *
+ * <ol>
+ *   <li>locks the partitions for repair, and waits for the brokers to acknowledge the lock;
+ *   <li>repairs their rows;
+ *   <li>checks again, to prove that the rows cover the leaders' logs;
+ *   <li>opens each proved partition by beginning a new generation of its version, and unlocks it.
+ * </ol>
+ *
+ * <p>A partition that cannot be proved complete does not hold up the others.
  */
 final class PartitionRepair implements Repair {
 
@@ -44,7 +52,7 @@ final class PartitionRepair implements Repair {
     private final ConsistencyChecker checker;
     private final RepairPolicy policy;
     private final BrokerWait brokerWait;
-    private final PartitionLocker fence;
+    private final PartitionLocker locker;
     private final QuarantineStatus atStart;
     private final Set<PartitionKey> damaged;
 
@@ -69,7 +77,7 @@ final class PartitionRepair implements Repair {
         this.brokerWait = brokerWait;
         this.damaged = damaged;
         this.atStart = checker.topics().quarantineStatus();
-        this.fence = new PartitionLocker(
+        this.locker = new PartitionLocker(
                 checker.sources().administration(),
                 Objects.requireNonNull(checker.sources().brokers()),
                 brokerWait);
@@ -77,37 +85,37 @@ final class PartitionRepair implements Repair {
 
     @Override
     public ExitCode preview() {
-        RepairPlan ofOthers;
+        RepairPlan planOfOthers;
         try (RepairPass pass = RepairPass.previewing(session, checker, policy)) {
             for (List<PartitionKey> batch : Lists.partition(List.copyOf(damaged), QuarantineNotice.MAX_NAMED)) {
                 List<CheckedPartition> provable = selectProvable(batch, pass);
-                pass.run(CheckScope.fenced(keysOf(provable)));
+                pass.run(CheckScope.locked(keysOf(provable)));
                 provable.forEach(partition -> showQuarantine(partition, Outcome.WOULD_REPAIR, pass));
                 opened += provable.size();
             }
-            ofOthers = pass.run(CheckScope.inUseExcept(damaged));
+            planOfOthers = pass.run(CheckScope.inUseExcept(damaged));
             pass.complete();
         }
         if (opened > 0) {
-            session.print("with --yes brokers keep away from " + Formats.count(opened, "partition")
-                    + " meanwhile, and continue with all others");
+            session.print("--yes locks " + Formats.count(opened, "partition")
+                    + " for the repair; other partitions are not affected");
         }
-        return finish(ofOthers);
+        return finish(planOfOthers);
     }
 
     @Override
     public ExitCode apply() {
-        RepairPlan ofOthers;
+        RepairPlan planOfOthers;
         try (RenewedClaim claim = claim()) {
             RepairExecutor executor = new RepairExecutor(session.store().store(), claim::check);
             try (RepairPass pass = RepairPass.applying(session, checker, policy, executor)) {
-                removeOpenPartitionsFromFence();
+                unlockOpenPartitions();
                 for (List<PartitionKey> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
                     attempted.addAll(batch);
                     repair(batch, pass, executor);
                 }
                 checker.reloadTopics();
-                ofOthers = pass.run(CheckScope.inUseExcept(attempted));
+                planOfOthers = pass.run(CheckScope.inUseExcept(attempted));
                 pass.complete();
             }
         }
@@ -115,7 +123,7 @@ final class PartitionRepair implements Repair {
             session.print(
                     "proved " + Formats.count(opened, "partition") + " complete: brokers open them within seconds");
         }
-        return finish(ofOthers);
+        return finish(planOfOthers);
     }
 
     private RenewedClaim claim() {
@@ -128,37 +136,37 @@ final class PartitionRepair implements Repair {
                 RenewedClaim.RENEWAL);
     }
 
-    /** A run may have been killed between opening a partition and taking it out. */
-    private void removeOpenPartitionsFromFence() {
+    /** An earlier run may have been killed after it had opened a partition, and before it had unlocked it. */
+    private void unlockOpenPartitions() {
         QuarantineStatus status = readStatus();
-        fence.remove(fence.partitions().stream()
+        locker.remove(locker.partitions().stream()
                 .map(QuarantinedPartition::key)
                 .filter(key ->
                         status.readQuarantines(checker.sources().listing(), key).isEmpty())
                 .collect(Collectors.toSet()));
     }
 
-    /** Returns as many partitions as the fence has room for. Brokers name more of them as the first ones open. */
+    /** Returns as many partitions as the lock has room for. Brokers list further quarantines as the first ones end. */
     private List<PartitionKey> nextBatch() {
         boolean areAllNamed = brokerWait.until(() -> {
             QuarantineStatus status = readStatus();
             return status.omitted() == 0 || !pending(status).isEmpty();
         });
         if (!areAllNamed && !checker.sources().filter().isPartial()) {
-            failures.add("brokers have quarantined more partitions than they have named; run this again");
+            failures.add("brokers have quarantined more partitions than they have listed so far; run this again");
         }
-        Set<PartitionKey> fenced =
-                fence.partitions().stream().map(QuarantinedPartition::key).collect(Collectors.toSet());
+        Set<PartitionKey> locked =
+                locker.partitions().stream().map(QuarantinedPartition::key).collect(Collectors.toSet());
         List<PartitionKey> pending = pending(readStatus());
         List<PartitionKey> batch = Stream.concat(
-                        pending.stream().filter(fenced::contains),
+                        pending.stream().filter(locked::contains),
                         pending.stream()
-                                .filter(key -> !fenced.contains(key))
-                                .limit(Math.max(0, QuarantineNotice.MAX_NAMED - fenced.size())))
+                                .filter(key -> !locked.contains(key))
+                                .limit(Math.max(0, QuarantineNotice.MAX_NAMED - locked.size())))
                 .toList();
         if (batch.isEmpty() && !pending.isEmpty()) {
             failures.add(Formats.count(pending.size(), "partition") + " must wait until the unfinished repairs of "
-                    + Formats.count(fenced.size()) + " others have ended");
+                    + Formats.count(locked.size()) + " others have ended");
         }
         return batch;
     }
@@ -180,12 +188,12 @@ final class PartitionRepair implements Repair {
             return;
         }
         Topics before = checker.topics();
-        putIntoFence(provable);
+        lock(provable);
         checker.reloadTopics();
-        pass.run(CheckScope.fenced(keysOf(provable)));
+        pass.run(CheckScope.locked(keysOf(provable)));
 
         Set<PartitionKey> proved = proveAndOpen(keysOf(provable), executor);
-        fence.remove(proved);
+        locker.remove(proved);
         opened += proved.size();
         for (CheckedPartition partition : provable) {
             PartitionKey key = partition.place().key();
@@ -194,10 +202,10 @@ final class PartitionRepair implements Repair {
         }
     }
 
-    /** Leaves out the partitions that would not open again. Brokers may still be serving those. */
+    /** Leaves out the partitions that could not be opened again: brokers may still be serving them, and a lock would end that. */
     private List<CheckedPartition> selectProvable(List<PartitionKey> batch, RepairPass pass) {
         List<CheckedPartition> provable = new ArrayList<>();
-        checker.checkEach(CheckScope.fenced(batch), partition -> {
+        checker.checkEach(CheckScope.locked(batch), partition -> {
             Optional<String> obstacle = obstacleAfterRepair(partition);
             if (obstacle.isEmpty()) {
                 provable.add(new CheckedPartition(partition.place(), List.of(), Set.of(), partition.newestVersion()));
@@ -214,22 +222,23 @@ final class PartitionRepair implements Repair {
         return provable;
     }
 
-    private void putIntoFence(List<CheckedPartition> partitions) {
+    private void lock(List<CheckedPartition> partitions) {
         List<QuarantinedPartition> entries =
                 partitions.stream().map(PartitionLocker::entryOf).toList();
-        long revision = fence.add(entries);
-        session.print("brokers keep away from " + Formats.count(entries.size(), "partition")
-                + " until they are repaired, and continue with all others");
-        Set<Integer> silent = fence.awaitBrokers(revision);
+        long revision = locker.add(entries);
+        session.print("locked " + Formats.count(entries.size(), "partition")
+                + " for repair; other partitions are not affected");
+        Set<Integer> silent = locker.awaitBrokers(revision);
         if (!silent.isEmpty()) {
-            // Whatever they commit changes the version, and no proof counts for another version.
-            session.print("warning: the brokers " + silent + " have not shown that they keep away from them");
+            // It is safe to continue: their commits change the version, and a proof holds for one version only.
+            session.print("warning: the brokers " + silent
+                    + " have not acknowledged the repair lock; a partition that they write to will not open");
         }
     }
 
-    /** Returns the partitions that it has opened. */
+    /** Opens the partitions that are proved complete, and returns them. */
     private Set<PartitionKey> proveAndOpen(List<PartitionKey> keys, RepairExecutor executor) {
-        // Brokers keep relying on what they learn after this moment, because the proof may not cover it.
+        // The new generation carries this time. Brokers keep relying on later changes, which the proof may not cover.
         Instant proofBegan = checker.now();
         // The heads are read first, so a commit during the proof is a conflict afterwards.
         Map<PartitionKey, PartitionHead> heads = new HashMap<>();
@@ -237,7 +246,7 @@ final class PartitionRepair implements Repair {
         checker.reloadTopics();
         List<Finding.Place> complete = new ArrayList<>();
         checker.checkEach(
-                CheckScope.fenced(keys),
+                CheckScope.locked(keys),
                 partition -> obstacleNow(partition)
                         .ifPresentOrElse(
                                 why -> addFailure(partition.place(), "stays quarantined", why),
@@ -291,7 +300,7 @@ final class PartitionRepair implements Repair {
         }
     }
 
-    /** Returns the version that ends all quarantines of a partition, also those that brokers have not named. */
+    /** Returns the version that ends all quarantines of a partition, also those that brokers have not listed. */
     private static long openingVersion(
             QuarantineStatus status, PartitionKey key, PartitionHead head, Instant proofBegan) {
         long version = Generations.begin(head.version(), proofBegan);
@@ -301,7 +310,7 @@ final class PartitionRepair implements Repair {
         return version;
     }
 
-    /** Fails after a failover: it may have lost repaired rows, and the listing of the bucket is older than it. */
+    /** Reads the quarantines. Fails after a failover, which may have lost rows that are newer than the bucket's listing. */
     private QuarantineStatus readStatus() {
         QuarantineStatus status = checker.readQuarantineStatus();
         if (!status.hasSameHistoryAs(atStart)) {
@@ -322,9 +331,9 @@ final class PartitionRepair implements Repair {
         failures.add(place.topic() + "-" + place.partition() + " " + what + ": " + why);
     }
 
-    private ExitCode finish(RepairPlan ofOthers) {
+    private ExitCode finish(RepairPlan planOfOthers) {
         failures.forEach(session::print);
-        return failures.isEmpty() && ofOthers.isResolved() ? ExitCode.OK : ExitCode.REFUSED;
+        return failures.isEmpty() && planOfOthers.isResolved() ? ExitCode.OK : ExitCode.REFUSED;
     }
 
     private static List<PartitionKey> keysOf(List<CheckedPartition> partitions) {

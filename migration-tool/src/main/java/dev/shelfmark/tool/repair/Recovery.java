@@ -25,8 +25,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Keeps a catalogue closed to brokers and to other recoveries, and opens it in the end. A recovery that ends any other
- * way leaves it closed, with a record that says so.
+ * Keeps a catalogue closed to brokers and to other recoveries, until {@link #open} is called. If the recovery fails or
+ * is killed, the catalogue stays closed, and the cluster's record says that the repair has not finished.
  */
 final class Recovery implements AutoCloseable {
 
@@ -57,7 +57,8 @@ final class Recovery implements AutoCloseable {
         try {
             cluster = records.move(
                     cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
-            // Not before: only this recovery's proof can stand in for the closures and quarantines that go.
+            // Only after closing: the discarded state may have held quarantines, and this recovery's proof replaces
+            // them.
             administration.discardUnreadableCoordination(clusterId);
             server = readServer();
         } catch (RuntimeException e) {
@@ -67,8 +68,8 @@ final class Recovery implements AutoCloseable {
     }
 
     /**
-     * Waits until all running brokers have stopped, or one has said which catalogue it misses, which stops them all.
-     * Brokers accept this catalogue only in the place of one that they have named.
+     * Waits until all running brokers have acknowledged the closure, or one broker has refused the catalogue, which stops
+     * all of them. A refusal names the catalogue id that the broker expects, and {@link #open} must replace that id.
      *
      * @return false if the time ran out
      */
@@ -86,9 +87,10 @@ final class Recovery implements AutoCloseable {
     }
 
     /**
-     * Makes sure that no failover loses this recovery's writes unnoticed. It fails after one, and if anybody has touched the
-     * cluster's record. A later failover that loses an earlier write also loses the revision that this writes, and then the
-     * next change of the record fails.
+     * Makes sure that no failover loses this recovery's writes unnoticed, by writing a new revision of the cluster's record.
+     *
+     * <p>It fails if the database has failed over, or if somebody else has changed the record. If a later failover loses an
+     * earlier write, it also loses this revision, and the next change of the record fails.
      */
     void writeBarrier() {
         cluster = records.move(cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
@@ -109,20 +111,20 @@ final class Recovery implements AutoCloseable {
     }
 
     /**
-     * Gives the catalogue a new id, and lets brokers use it. By the id they forget what they have seen of the old one. It
-     * also ends the fence, and all that they have said about quarantines.
+     * Gives the catalogue a new id, and opens it to brokers. The new id makes brokers forget what they have seen of the old
+     * catalogue. It also clears the repair lock and all quarantines that brokers have reported.
      *
-     * @param unproved the partitions that stay quarantined. From here on only the fence keeps brokers away from them
+     * @param unproved the partitions that stay quarantined. They are locked for repair under the new id
      */
-    void open(Refusals refusals, List<QuarantinedPartition> unproved, PartitionLocker fence) {
+    void open(Refusals refusals, List<QuarantinedPartition> unproved, PartitionLocker locker) {
         writeBarrier();
         Optional<CoordinationState> coordination = administration.coordination(cluster.clusterId());
-        // A catalogue that no broker has used needs an id only for a fence.
+        // A catalogue that no broker has used needs an id only for a repair lock.
         if (coordination.isPresent() || !unproved.isEmpty()) {
             replaceId(coordination, refusals);
         }
         if (!unproved.isEmpty()) {
-            fence.add(unproved);
+            locker.add(unproved);
             writeBarrier();
         }
         cluster = records.move(cluster, ClusterState.READY, CatalogueCondition.RECONCILED, RECONCILED_NOTE);

@@ -42,9 +42,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes rows as brokers do: it reads, decides, and commits on the version that it read. After a conflict or a lost
- * answer it reads again, so a broker's change is never overwritten. All steps of a segment are in one commit, so a run
- * that is killed leaves no segment half repaired.
+ * Changes rows as brokers do: it reads, decides, and commits on the version that it has read. After a conflict or an
+ * unknown outcome it reads again, so a broker's change is never overwritten. All steps of a segment are in one commit,
+ * so a run that is killed leaves no segment half repaired.
  */
 final class RepairExecutor {
 
@@ -70,7 +70,7 @@ final class RepairExecutor {
         return changes.get();
     }
 
-    /** Carries out the actions of one partition's findings, heads first. Returns those that did not apply. */
+    /** Carries out the actions of one partition's findings, heads first. Returns the findings whose action was not applied. */
     Set<Finding> apply(List<Finding> findings) {
         Set<Finding> failed = new HashSet<>();
         List<Finding> rows = new ArrayList<>();
@@ -81,7 +81,7 @@ final class RepairExecutor {
                     return Set.copyOf(findings);
                 }
             } else if (finding.action() instanceof Finding.RaiseHighestOffset raise) {
-                retry(() -> raise(key, raise));
+                retry(() -> raiseHighestOffset(key, raise));
             } else if (finding.action() instanceof Finding.DiscardUnreadable) {
                 retry(() -> store.administration().discardUnreadable(key));
             } else {
@@ -95,29 +95,39 @@ final class RepairExecutor {
     }
 
     /**
-     * Replaces a head, and returns whether that applied.
-     *
-     * <p>It commits twice. A store may compare its last commit with all rows that are newer than the version before it, and
-     * rows that have outlived their head are. A conflict may be that of a repeated attempt, so the last read decides.
+     * Replaces a head with a recounted one, and returns whether the change was applied.
      */
     private boolean putHead(PartitionKey key, Finding.PutHead put) {
         PartitionHead head = put.head();
         retry(() -> {
             send(key, new PartitionCommit(put.expectedVersion(), head, List.of(), List.of()));
-            send(key, advance(head, Map.of()));
+            commitNothingAfter(key, head);
         });
+        // A conflict may come from an earlier attempt whose answer was lost, so only a read shows the outcome.
         try {
             return store.listing().head(key).version() > head.version();
         } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
-            // The partition is still damaged, and is reported. The others continue.
+            // The partition is still damaged, and is reported. Other partitions are repaired all the same.
             return false;
         }
     }
 
     /**
-     * Makes a partition's version jump, which tells brokers that it is complete.
+     * Adds an empty commit after a recounted head, so that the partition can be read again.
      *
-     * @param proved the head at which that was proved
+     * <p>DynamoDB detects a half-visible commit by counting: the rows with a version above that of the previous head must
+     * be exactly those that the last commit has written. A recount writes no rows, but rows that have outlived their head
+     * have such versions, so the count would never match. No row is newer than the recounted head, so for the empty
+     * commit the count does match.
+     */
+    private void commitNothingAfter(PartitionKey key, PartitionHead recounted) {
+        send(key, advance(recounted, Map.of()));
+    }
+
+    /**
+     * Makes a partition's version jump, which tells brokers that the partition is complete.
+     *
+     * @param proved the head at which the partition was proved complete
      * @return false if the partition has changed since
      */
     boolean beginGeneration(Finding.Place place, PartitionHead proved, long version) {
@@ -128,12 +138,12 @@ final class RepairExecutor {
                 proved.maxOffsetSpan(),
                 proved.deletion(),
                 Collections.emptyNavigableMap());
-        // A conflict may be that of a repeated attempt, so the read decides.
+        // A conflict may come from an earlier attempt whose answer was lost, so only a read shows the outcome.
         retry(() -> send(place.key(), new PartitionCommit(proved.lastCommit(), next, List.of(), List.of())));
         return store.listing().head(place.key()).version() >= version;
     }
 
-    private void raise(PartitionKey key, Finding.RaiseHighestOffset raise) {
+    private void raiseHighestOffset(PartitionKey key, Finding.RaiseHighestOffset raise) {
         PartitionHead head = store.listing().head(key);
         if (head.highestOffsets().getOrDefault(raise.epoch(), -1L) < raise.offset()) {
             commit(key, advance(head, Map.of(raise.epoch(), raise.offset())));
@@ -151,7 +161,7 @@ final class RepairExecutor {
             changes.addAndGet(
                     batch.stream().filter(finding -> !failed.contains(finding)).count());
         } catch (StoreException.Unsupported e) {
-            // A segment that exceeds the store's limits must not cost the others.
+            // A segment that exceeds the store's limits must not fail the rest of its batch.
             if (batch.size() == 1) {
                 failed.addAll(batch);
             } else {
@@ -173,7 +183,7 @@ final class RepairExecutor {
             return;
         }
         rows.replaceAll((id, row) -> DeletionMark.applyTo(row, head));
-        // Kafka's rules let no deleted segment come back, so they see a retired one as new.
+        // Kafka's rules do not let a deleted segment come back, so a retired row is hidden from them.
         PartitionUpdate update = new PartitionUpdate(head, id -> live(rows.get(id)) ? rows.get(id) : null);
         for (Finding finding : batch) {
             SegmentRecord after = put(finding).after();
@@ -203,7 +213,7 @@ final class RepairExecutor {
         return row != null && row.state().live();
     }
 
-    /** The reports by which a broker would bring a row, or none, to the state that it should have. */
+    /** Returns the events with which a broker would bring a row to its repaired state. A missing row is null. */
     private static List<MetadataEvent> events(@Nullable SegmentRecord row, SegmentRecord after) {
         Function<SegmentState, MetadataEvent> to = state -> new MetadataEvent.UpdateSegment(
                 after.segmentId(), state, after.customMetadata(), after.brokerId(), after.eventTimestampMs());
@@ -239,7 +249,7 @@ final class RepairExecutor {
         return new PartitionCommit(commit.expected(), commit.head(), commit.segments(), changes);
     }
 
-    /** Makes {@link #retry} try again after a conflict. */
+    /** Commits, and throws after a conflict so that {@link #retry} tries again. */
     private void commit(PartitionKey key, PartitionCommit commit) {
         if (!(send(key, commit) instanceof CommitResult.Committed)) {
             throw new StoreException.Unavailable(

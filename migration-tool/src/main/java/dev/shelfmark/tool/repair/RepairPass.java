@@ -132,7 +132,7 @@ final class RepairPass implements AutoCloseable {
         try (Workers writers = new Workers(WRITERS, WRITERS, session.context().stopped())) {
             summary = checker.checkPartitions(scope, findings -> {
                 builder.add(findings);
-                // Brokers have quarantined such a partition since the repair was planned.
+                // A quarantine here is newer than the plan. Its partition is not locked, so its rows are left alone.
                 boolean isQuarantined = findings.stream().anyMatch(Finding::isQuarantine);
                 List<Finding> selected = isQuarantined ? List.of() : permitted.select(findings, scope.mode());
                 writers.start(() -> writer.apply(selected), failed -> {
@@ -211,7 +211,8 @@ final class RepairPass implements AutoCloseable {
             index.bucket().customMetadataWarning().ifPresent(warning -> session.print("warning: " + warning));
         }
         if (!topicsToRetire.isEmpty()) {
-            session.print("to give up the rows that need it, add --retire " + String.join(",", topicsToRetire));
+            session.print("to give up the rows that are marked 'needs --retire', add --retire "
+                    + String.join(",", topicsToRetire));
         }
     }
 

@@ -52,7 +52,7 @@ record RepairPlan(
             return Optional.of(omissions);
         }
 
-        // The operator can accept everything below, and nothing above.
+        // --yes-lose-history-of overrides the reasons below, but not those above.
         if (policy.permits(Permission.LOSE_HISTORY)) {
             return Optional.empty();
         }
@@ -66,7 +66,7 @@ record RepairPlan(
                     + ". Make sure that --bucket names the brokers' own bucket, and no copy of it" + howToAccept);
         }
         if (notApplied > 0) {
-            return Optional.of("not all changes applied; run this again" + howToAccept);
+            return Optional.of("not all changes were applied; run this again" + howToAccept);
         }
         return Optional.empty();
     }

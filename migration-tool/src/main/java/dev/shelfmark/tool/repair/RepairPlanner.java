@@ -20,7 +20,7 @@ import java.util.Set;
 /**
  * Chooses how a catalogue is repaired, and refuses if it cannot be. Changes nothing.
  *
- * @param brokerWait waits for the brokers to keep away from what is repaired
+ * @param brokerWait waits for the brokers to acknowledge a repair lock, or that the catalogue is closed
  */
 record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPolicy policy, BrokerWait brokerWait) {
 
@@ -49,7 +49,7 @@ record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPol
             session.requireRightBucket(checker, CatalogueMode.IN_USE);
             return new OnlineRepair(session, checker, policy);
         }
-        // Whoever vouches for all topics has no brokers, and expects a closed catalogue.
+        // A repair lock needs a catalogue id and brokers. With --unknown-topics there are no brokers.
         if (checker.topics().quarantineStatus().hasCatalogueId()
                 && checker.sources().bucketOwnership() == BucketOwnership.KNOWN_TOPICS) {
             requireRecoverable(plan.reasonToRecover(), CatalogueMode.IN_USE);
@@ -75,7 +75,7 @@ record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPol
         session.requireRightBucket(checker, ofCatalogue);
         ConsistencyChecker.Sources sources = checker.sources();
         Brokers brokers = sources.brokers();
-        // Without brokers it cannot open the catalogue, so the operator must expect it to stay closed.
+        // Without brokers a recovery cannot open the catalogue, so the operator must expect it to stay closed.
         boolean mayStayClosed =
                 sources.bucketOwnership() == BucketOwnership.ALL_TOPICS || checker.state() == ClusterState.RESTORING;
         boolean lacksBrokers = brokers == null && !mayStayClosed;

@@ -62,7 +62,7 @@ record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
         };
     }
 
-    /** Whether a finding is repaired only while brokers keep away from its partition. */
+    /** Whether a finding is repaired only while its partition is locked for repair, or the catalogue is closed. */
     boolean needsRecovery(Finding finding) {
         return finding.needsRecovery() || rewrites(finding);
     }

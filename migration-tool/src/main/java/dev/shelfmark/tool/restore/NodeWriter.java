@@ -295,7 +295,7 @@ final class NodeWriter {
         return CommandException.storage(
                 "cannot read the last segment of " + segment.topicIdPartition().topicPartition()
                         + " with the settings in " + broker + " after " + READ_ATTEMPTS + " attempts: "
-                        + cause.getMessage() + "; check the way to the bucket, its permissions and the plugin's"
+                        + cause.getMessage() + "; check the connection to the bucket, its permissions and the plugin's"
                         + " encryption keys, or run 'shelfmark check --verify-keys'",
                 cause);
     }

@@ -126,9 +126,10 @@ final class RestoredCluster {
         partitions.forEach(partition -> absent.addAll(partition.replicas()));
         absent.removeAll(runningBrokers());
         if (absent.isEmpty()) {
-            return CommandException.refused(noLeader + ", although all their brokers run. So the one that started last"
-                    + " was formatted, had incomplete directories, or could not register at its first start"
-                    + START_AGAIN);
+            return CommandException.refused(
+                    noLeader + ", although all their brokers run. So the broker that started last"
+                            + " was formatted, had incomplete directories, or could not register at its first start"
+                            + START_AGAIN);
         }
         return CommandException.refused(noLeader + ", because these brokers do not run: " + Planner.listSome(absent)
                 + ". Start them from their restored directories. If you cannot, elect other replicas with"

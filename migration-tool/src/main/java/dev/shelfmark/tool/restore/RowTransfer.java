@@ -166,7 +166,7 @@ final class RowTransfer {
                 if (topics.contains(partition.key().topicId())) {
                     throw CommandException.refused(
                             "cluster " + other.clusterId() + " uses the segments of topic " + partition.topicName()
-                                    + ", and two clusters would delete each other's; if that cluster is lost, restore it instead");
+                                    + ", and two clusters would delete each other's segments; if that cluster is lost, restore it instead");
                 }
             }
         }

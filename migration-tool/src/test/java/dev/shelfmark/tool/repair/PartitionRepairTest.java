@@ -126,7 +126,7 @@ final class PartitionRepairTest extends TieredCluster {
             assertThat(shell.runConfigured(command).terminal())
                     .contains("its leader cannot replay", "shelfmark repair");
         }
-        assertThat(repair("").exits(0).err()).contains("would repair 3", "keep away from 1 partition");
+        assertThat(repair("").exits(0).err()).contains("would repair 3", "--yes locks 1 partition");
         assertThat(coordination().repairLock()).isEqualTo(RepairLock.NONE);
 
         assertThat(repair(" --yes --output json").exits(0).out()).containsOnlyOnce("\"kind\" : \"QUARANTINED\"");

@@ -546,11 +546,17 @@ final class RecoveryTest extends TieredCluster {
     @Test
     void aClusterWhoseBrokersWaitForARecoveryIsNotDeleted() {
         shell.registered(ClusterState.RESTORING);
+        whole(segment(0, 99));
         brokerRefuses();
         String delete = "state delete --yes " + Shell.CLUSTER;
 
         assertThat(shell.runConfigured(delete).exits(1).err()).contains("may still run");
+        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(rows()).hasSize(1);
+
         shell.runConfigured(delete + " --brokers-are-gone").exits(0);
+        assertThat(state()).isNull();
+        assertThat(rows()).isEmpty();
     }
 
     private Recovery begin(Duration renewal) {

@@ -67,9 +67,9 @@ public final class DeleteClusterCommand extends ToolCommand {
         StoreAdministration administration = target().administration();
         if (!brokersAreGone
                 && Refusals.read(administration, clusterId, context().now()).isCatalogueRefused()) {
-            throw CommandException.refused(
-                    "brokers of cluster " + clusterId + " may still run: they refuse the catalogue, and then"
-                            + " write no heartbeat. Follow docs/restore.md, or add --brokers-are-gone");
+            throw CommandException.refused("brokers of cluster " + clusterId
+                    + " may still run: they have refused the catalogue, and such brokers"
+                    + " write no heartbeats. Follow docs/restore.md, or add --brokers-are-gone");
         }
         // A day outlasts maintenance and outages.
         Duration silence = cluster.state() == ClusterState.RESTORING ? Heartbeats.SILENT : Duration.ofDays(1);
@@ -83,7 +83,7 @@ public final class DeleteClusterCommand extends ToolCommand {
     }
 
     private void delete(ClusterRecord cluster) {
-        // Closed first: a broker that does come back must not be answered from half a catalogue.
+        // The cluster is closed first, so that a broker that comes back does not read half a catalogue.
         target().clusters()
                 .move(cluster, ClusterState.RESTORING, "deleted in part; 'shelfmark state delete' finishes it");
         target().administration().deleteCluster(clusterId, partitions -> {
@@ -94,7 +94,7 @@ public final class DeleteClusterCommand extends ToolCommand {
             }
         });
         progress().end();
-        out().println("deleted; its objects are still in the remote storage");
+        out().println("deleted the cluster's catalogue; its objects are still in the remote storage");
     }
 
     private void showContents() {
@@ -105,7 +105,7 @@ public final class DeleteClusterCommand extends ToolCommand {
             topics.add(partition.topicName());
             segments += partition.liveSegments();
         }
-        out().println("it has " + segments + " segments of " + topics.size() + " topics");
+        out().println("it has " + Formats.count(segments, "segment") + " of " + Formats.count(topics.size(), "topic"));
         topics.stream().limit(TOPICS_SHOWN).forEach(topic -> out().println("  " + topic));
         if (topics.size() > TOPICS_SHOWN) {
             out().println("  and " + (topics.size() - TOPICS_SHOWN) + " more");

@@ -268,7 +268,7 @@ public final class RestoreTopicCommand extends InspectCommand {
                     .forEach((producer, offsets) -> progress()
                             .line("warning: a transaction of producer " + producer + " within offsets " + offsets
                                     + " of partition " + log.number() + " does not end in the remote storage, so it"
-                                    + " counts as aborted; the records of others there are copied"));
+                                    + " counts as aborted; other producers' records in that range are copied"));
         }
     }
 

@@ -88,7 +88,7 @@ public final class SegmentFault extends Exception {
             case NOT_DECRYPTED -> " cannot be decrypted: %s; check the plugin's encryption keys";
             case ARCHIVED -> " is archived: %s; restore its objects first";
             case NOT_READ ->
-                " could not be read: %s; check the way to the storage, the permissions and the plugin's keys";
+                " could not be read: %s; check the connection to the storage, the permissions and the plugin's keys";
         };
         return CommandException.storage(what + failure.formatted(getMessage()), this);
     }

@@ -121,7 +121,7 @@ public final class BrokerProblems {
     }
 
     private Optional<Problem> waiting(@Nullable BrokerHeartbeat beat) {
-        // A broker that acts on the present revision waits only for its quarantined partitions.
+        // A broker that has acknowledged the current revision waits only for its quarantined partitions.
         if (beat == null
                 || !isRecent(beat)
                 || beat.acknowledgedRevision() == cluster.revision()

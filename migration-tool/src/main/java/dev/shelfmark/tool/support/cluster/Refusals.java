@@ -23,13 +23,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What brokers hold against a whole catalogue, which it cannot know itself: its cluster's record may say "ready". Each
- * sentence is without a full stop.
+ * The reasons for which brokers refuse a whole catalogue. The cluster's record does not show them: it may still say
+ * "ready". The sentences have no full stop.
  */
 public final class Refusals {
 
-    /** A working broker finds the notice of a stranger with its id at its next poll. This allows for slow polls. */
-    private static final Duration UNMASKING = Duration.ofSeconds(15);
+    /** How long a working broker may take to mark a refusal under its id as coming from an unregistered process. */
+    private static final Duration TIME_TO_IDENTIFY = Duration.ofSeconds(15);
 
     private final List<String> ofCatalogue = new ArrayList<>();
     private final Map<Integer, String> ofProcesses = new TreeMap<>();
@@ -57,13 +57,13 @@ public final class Refusals {
                     .ifPresent(coordination ->
                             refusals.addAll(coordination, Heartbeats.storeTime(administration, now), brokers));
         } catch (StoreException.Corrupt e) {
-            // Brokers close for it, and it may have held a closure or a quarantine.
+            // Brokers close if they cannot parse the coordination state, which may have held a closure or a quarantine.
             refusals.ofCatalogue.add("no broker uses the catalogue, because " + e.getMessage());
         }
         return refusals;
     }
 
-    /** Reads a cluster's progress; empty also if it cannot be understood, which {@link #read} takes for a refusal. */
+    /** Reads a cluster's coordination state; empty also if that cannot be parsed, which {@link #read} takes for a refusal. */
     static Optional<CoordinationState> readableCoordination(StoreAdministration administration, String clusterId) {
         try {
             return administration.coordination(clusterId);
@@ -102,14 +102,15 @@ public final class Refusals {
         int id = broker.brokerId();
         boolean blamesCatalogue = refusal.kind().blamesCatalogue();
         if (blamesCatalogue && !refusal.catalogueId().equals(coordination.catalogueId())) {
-            // A recovery has answered it.
+            // The refusal is about an earlier catalogue id, which a recovery has replaced.
             return;
         }
         if (refusal.kind() == Refusal.Kind.STRANGER || (blamesCatalogue && !isActive(id, brokers))) {
             ofProcesses.put(
                     id,
                     "the process " + notice.process() + " is not this cluster's broker " + id
-                            + ", and stays closed alone. Give it its own database. It reports: " + refusal.reason());
+                            + ", so only that process stays closed. Give it its own database. It reports: "
+                            + refusal.reason());
         } else if (blamesCatalogue) {
             ofCatalogue.add("broker " + id + " (" + notice.process() + ") refuses the catalogue: " + refusal.reason());
             seenIds.addAll(refusal.seenIds());
@@ -127,7 +128,7 @@ public final class Refusals {
     private static boolean awaitsOtherProcess(BrokerRegistration registration, ProcessRefusal notice, Instant now) {
         return registration.isRunning()
                 && !registration.process().equals(notice.process())
-                && notice.at().plus(UNMASKING).isAfter(now);
+                && notice.at().plus(TIME_TO_IDENTIFY).isAfter(now);
     }
 
     /** Returns a sentence for each broker that refuses the catalogue. Only a recovery ends that. */
@@ -150,7 +151,7 @@ public final class Refusals {
         return Set.copyOf(seenIds);
     }
 
-    /** Whether a refusal is so new that the registered process of that broker may not have disowned it yet. */
+    /** Whether a refusal is so new that it may still turn out to come from an unregistered process. */
     public boolean mayBeFromUnregisteredProcess() {
         return mayBeFromUnregisteredProcess;
     }
