@@ -1,4 +1,5 @@
 package dev.shelfmark.tool.check;
+import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 
 import com.google.common.collect.Maps;
 import dev.shelfmark.store.PartitionKey;
@@ -50,6 +51,7 @@ final class ClusterRules {
             BrokerProblems.read(store, cluster, refusals, running(brokers), now)
                     .forEach(problem -> found.accept(findingOf(problem), problem.text()));
         }
+        topics.quarantineStatus().describeUnlisted().ifPresent(why -> found.accept(FindingCause.NOT_EXAMINED, why + "; run '" + QuarantineStatus.REPAIR_COMMAND + "' for all topics"));
         if (brokers != null) {
             for (int broker : Heartbeats.foreignBrokers(store, brokers, now)) {
                 found.accept(

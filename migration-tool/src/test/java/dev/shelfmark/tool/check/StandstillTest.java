@@ -182,7 +182,7 @@ final class StandstillTest extends TieredCluster {
 
         if (!way.words().contains("shut down")) {
             // Only Kafka knows that such a broker runs again.
-            assertThat(shell.runConfigured("state").err()).contains(way.words());
+            assertThat(shell.runConfigured("state").exits(0).err()).contains(way.words());
             shell.runConfigured("check").exits(1);
         }
     }
@@ -201,6 +201,8 @@ final class StandstillTest extends TieredCluster {
         report(1, BrokerStatus.of(ID).withQuarantine(new QuarantineNotice(List.of(), 1, 0)));
 
         assertThat(explain().findValuesAsText("situation")).startsWith("QUARANTINED");
+        assertThat(check(" --topic " + TOPIC).exits(1).out()).contains("NOT_EXAMINED", "any partition may be affected");
+        assertThat(shell.runConfigured("state").err()).contains("brokers have quarantined at least 1 partition");
     }
 
     @Test

@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
         subcommands = {StateSetCommand.class, ForgetBrokerCommand.class, DeleteClusterCommand.class},
         description = {
             "Shows the registered clusters, their states, and the next step.",
+            "It warns of silent or closed brokers and of quarantines, but the exit code stays 0: for monitoring, use 'shelfmark check'.",
             "'shelfmark state set' changes a cluster's state."
         },
         footer = {"", "Example: the clusters, then their brokers", "  shelfmark state", "  shelfmark state --brokers"})

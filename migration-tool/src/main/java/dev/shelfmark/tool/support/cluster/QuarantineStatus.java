@@ -48,7 +48,7 @@ public final class QuarantineStatus {
         }
     }
 
-    /** Reads the status of a cluster. It says nothing while brokers refuse the catalogue: ask {@link Refusals} too. */
+    /** Reads the status of a cluster. The status is empty while brokers refuse the catalogue: ask {@link Refusals} too. */
     public static QuarantineStatus read(StoreAdministration administration, String clusterId) {
         return new QuarantineStatus(
                 Refusals.readableCoordination(administration, clusterId).orElse(null));
@@ -56,7 +56,7 @@ public final class QuarantineStatus {
 
     private void add(QuarantineNotice notice, BrokerRegistration registration) {
         for (QuarantinedPartition partition : notice.partitions()) {
-            // No version ends it, and a broker that has stopped cannot withdraw it.
+            // No version ends a quarantine for damage, and a broker that has stopped cannot withdraw it.
             if (partition.quarantine().cause() != Quarantine.Cause.DAMAGED || registration.isRunning()) {
                 add(partition);
             }
@@ -73,7 +73,7 @@ public final class QuarantineStatus {
         }
     }
 
-    /** Whether the catalogue has an id, which a fence needs. It gets one when the first broker uses it. */
+    /** Whether the catalogue has an id, which a repair lock needs. It gets one when the first broker uses it. */
     public boolean hasCatalogueId() {
         return coordination != null;
     }
@@ -86,12 +86,12 @@ public final class QuarantineStatus {
                 && !coordination.server().differsFrom(other.coordination.server());
     }
 
-    /** Returns the partitions that brokers or the fence name, those of the fence first. Some may be open again. */
+    /** Returns the partitions that brokers or the repair lock list, the locked ones first. Some may be open again. */
     public Set<PartitionKey> namedPartitions() {
         return Collections.unmodifiableSet(named.keySet());
     }
 
-    /** Returns how many more quarantines a running broker has than it can name, at least. */
+    /** Returns how many more quarantines a running broker has than it has room to list, at least. */
     public int omitted() {
         return omitted;
     }
@@ -139,12 +139,20 @@ public final class QuarantineStatus {
             }
         }
         if (partitions.isEmpty()) {
-            return Optional.empty();
-        }
+return describeUnlisted();
+}
         int more = Math.max(0, partitions.size() - EXAMPLES) + omitted;
         return Optional.of("brokers have quarantined "
                 + partitions.stream().sorted().limit(EXAMPLES).collect(Collectors.joining(", "))
                 + (more == 0 ? "" : " and " + Formats.count(more) + " more"));
+    }
+
+    /** Says that any partition may be quarantined, if a broker has more quarantines than it can list; otherwise empty. */
+    public Optional<String> describeUnlisted() {
+        return omitted == 0
+                ? Optional.empty()
+                : Optional.of("brokers have quarantined at least " + Formats.count(omitted, "partition")
+                        + " that they have no room to list, so any partition may be affected");
     }
 
     /** Describes the causes of a partition's quarantines, without a full stop. */
