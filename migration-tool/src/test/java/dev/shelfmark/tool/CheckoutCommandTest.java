@@ -106,7 +106,7 @@ final class CheckoutCommandTest {
     }
 
     @Test
-    void aBuildThatFailsIsShown() throws Exception {
+    void failedBuildPrintsItsOutput() throws Exception {
         command("mvn", "echo cannot compile; exit 1");
         assertThat(run("state"))
                 .satisfies(
@@ -127,7 +127,7 @@ final class CheckoutCommandTest {
     }
 
     @Test
-    void withoutMavenItSaysWhatToInstall() throws Exception {
+    void missingMavenIsReportedWithWhatToInstall() throws Exception {
         for (String command : List.of("bash", "dirname", "basename", "sed", "head", "find")) {
             command(command, "exec '%s' \"$@\"".formatted(onPath(command)));
         }

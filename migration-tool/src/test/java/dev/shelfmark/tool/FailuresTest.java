@@ -53,7 +53,7 @@ class FailuresTest {
     }
 
     @Test
-    void theStoreFails() {
+    void storeFailureIsReported() {
         for (StoreException failure : List.of(
                 new StoreException.Unavailable("no answer from here", null),
                 new StoreException.AccessDenied("no right to here", null),
@@ -110,7 +110,7 @@ class FailuresTest {
     }
 
     @Test
-    void resultsThatDoNotArriveAreAFailure() {
+    void outputThatCannotBeWrittenFailsTheCommand() {
         shell.provider.schemaVersion = 2;
         shell.registered();
         for (String command : List.of("state", "topics", "segments", "history")) {
@@ -125,7 +125,7 @@ class FailuresTest {
     }
 
     @Test
-    void aTableEndsWhenNobodyReadsItAnyMore() {
+    void tableEndsWhenItsPipeIsClosed() {
         for (String format : List.of("TABLE", "JSON", "CSV")) {
             Table<Integer> rows = CommandLine.populateCommand(new OutputOption(), "--output", format)
                     .table(List.of(Column.of("number", number -> number)), new PrintWriter(new FullDisk()));
@@ -137,7 +137,7 @@ class FailuresTest {
     }
 
     @Test
-    void whatJavaThrowsAsAnErrorIsToldInALine() {
+    void javaErrorIsReportedInOneLine() {
         shell.provider.error = new OutOfMemoryError("Java heap space");
         assertOneLine(shell.runConfigured("state"), 5, "-Xmx");
         shell.provider.error = new NoClassDefFoundError("some/Class");
@@ -145,7 +145,7 @@ class FailuresTest {
     }
 
     @Test
-    void aFileThatCantBeUsedIsNamedWithTheReason() throws IOException {
+    void unusableFileIsNamedWithTheReason() throws IOException {
         String none = directory.resolve("none").toString();
         String inNone = directory.resolve("none").resolve("file").toString();
         Path text = Files.write(directory.resolve("latin1"), new byte[] {'a', '=', (byte) 0xe9});
@@ -163,7 +163,7 @@ class FailuresTest {
     }
 
     @Test
-    void reasonsAreNotJustTheFilesName() {
+    void fileErrorsGiveAReasonBesidesTheName() {
         assertThat(FileErrors.reason(new AccessDeniedException("/f"))).isEqualTo("access to /f is denied");
         assertThat(FileErrors.reason(new FileSystemException("/f"))).contains("FileSystemException");
         assertThat(FileErrors.reason(new FileSystemException("/f", null, "Too many links")))
@@ -172,7 +172,7 @@ class FailuresTest {
     }
 
     @Test
-    void aReportDoesNotTakeADirectorysPlace() throws IOException {
+    void reportDoesNotReplaceADirectory() throws IOException {
         shell.provider.schemaVersion = 2;
         Path empty = Files.createDirectory(directory.resolve("empty"));
         assertOneLine(shell.runConfigured("report", "--file", empty.toString()), 2, "is a directory");
@@ -180,7 +180,7 @@ class FailuresTest {
     }
 
     @Test
-    void whatOnlyHelpsWithBrokersIsNotPassedOverWithoutThem() throws IOException {
+    void brokerOptionsWithoutBootstrapServerAreRefused() throws IOException {
         shell.provider.schemaVersion = 2;
         String client = file("security.protocol=SSL").toString();
         for (String command : List.of("check", "report", "migrate --yes", "init")) {
@@ -189,7 +189,7 @@ class FailuresTest {
     }
 
     @Test
-    void momentsAndAgesBeyondAllMeaningAreRefused() {
+    void timesAndDurationsOutOfRangeAreRefused() {
         shell.provider.schemaVersion = 2;
         for (String age : List.of("99999999999999d", "36501d", "PT-1H")) {
             assertOneLine(shell.runConfigured("explain", "orders", "--retention", age), 2, "--retention", age);
@@ -211,7 +211,7 @@ class FailuresTest {
     }
 
     @Test
-    void numbersThatNothingHasAreRefused() {
+    void numbersOutOfRangeAreRefused() {
         shell.provider.schemaVersion = 2;
         for (String command : List.of("topics", "segments", "history", "check", "report")) {
             assertOneLine(shell.runConfigured(command, "--partition", "3,-1"), 2, "--partition must be 0 or more");

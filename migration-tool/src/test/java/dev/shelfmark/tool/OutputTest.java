@@ -31,7 +31,7 @@ final class OutputTest {
     private Path directory = Path.of("");
 
     @Test
-    void namesControlNeitherTerminalNorSpreadsheet() throws IOException {
+    void namesAreEscapedForTerminalsAndSpreadsheets() throws IOException {
         Shell shell = new Shell(directory);
         shell.registered();
         shell.cluster(new ClusterRecord("-_id", ClusterState.READY, 1, Shell.NOW, "-1+cmd|x", HOSTILE));
@@ -74,7 +74,7 @@ final class OutputTest {
     }
 
     @Test
-    void aReaderThatHasSeenEnoughGetsNoError() throws Exception {
+    void closedPipeIsNotReportedAsAnError() throws Exception {
         Process process = java("read go", Shelfmark.class, "--help");
         process.getInputStream().close();
         process.getOutputStream().close();

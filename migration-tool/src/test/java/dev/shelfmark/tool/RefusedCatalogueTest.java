@@ -70,7 +70,7 @@ final class RefusedCatalogueTest {
 
     @ParameterizedTest
     @MethodSource("commands")
-    void everyCommandSaysSoOnce(String command) {
+    void everyCommandReportsTheRefusalOnce(String command) {
         assertThat(shell.runConfigured(command.replace("DIRECTORY", directory.toString()))
                         .err())
                 .containsOnlyOnce(WARNING)
@@ -78,7 +78,7 @@ final class RefusedCatalogueTest {
     }
 
     @Test
-    void openingItByHandDoesNotClaimThatBrokersUseIt() {
+    void stateSetDoesNotClaimThatBrokersUseARefusedCatalogue() {
         shell.registered(ClusterState.RESTORING);
 
         Shell.Result result =

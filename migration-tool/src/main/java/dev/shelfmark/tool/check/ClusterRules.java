@@ -1,5 +1,4 @@
 package dev.shelfmark.tool.check;
-import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 
 import com.google.common.collect.Maps;
 import dev.shelfmark.store.PartitionKey;
@@ -9,6 +8,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cluster.BrokerProblems;
 import dev.shelfmark.tool.support.cluster.Heartbeats;
+import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.cluster.Refusals;
 import dev.shelfmark.tool.support.cluster.StateMeaning;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -51,7 +51,11 @@ final class ClusterRules {
             BrokerProblems.read(store, cluster, refusals, running(brokers), now)
                     .forEach(problem -> found.accept(findingOf(problem), problem.text()));
         }
-        topics.quarantineStatus().describeUnlisted().ifPresent(why -> found.accept(FindingCause.NOT_EXAMINED, why + "; run '" + QuarantineStatus.REPAIR_COMMAND + "' for all topics"));
+        topics.quarantineStatus()
+                .describeUnlisted()
+                .ifPresent(why -> found.accept(
+                        FindingCause.NOT_EXAMINED,
+                        why + "; run '" + QuarantineStatus.REPAIR_COMMAND + "' for all topics"));
         if (brokers != null) {
             for (int broker : Heartbeats.foreignBrokers(store, brokers, now)) {
                 found.accept(

@@ -99,7 +99,7 @@ final class ExplainCommandTest {
     }
 
     @Test
-    void withoutBrokersItSaysWhatItCouldNotAsk() {
+    void explainWithoutBrokersSaysWhatIsUnknown() {
         partition(0, 20);
         assertThat(shell.runConfigured("explain orders --output json").exits(0).out())
                 .contains("192.0 MiB in 3 segments", "The brokers were not asked");
@@ -108,7 +108,7 @@ final class ExplainCommandTest {
     }
 
     @Test
-    void aCopyOfTheMetadataTopicIsAnnouncedFirstAndProvesNothing() {
+    void importedCopyIsAnnouncedFirstAndNotDiagnosed() {
         partition(0, 40);
         shell.registered(ClusterState.BRIDGED);
         assertThat(explain(""))

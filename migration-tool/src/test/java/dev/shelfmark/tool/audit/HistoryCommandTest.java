@@ -87,7 +87,7 @@ final class HistoryCommandTest {
     }
 
     @Test
-    void eachChangeWithWhoAndWhenAndFromWhatToWhat() {
+    void eachChangeShowsBrokerTimeAndStates() {
         fill();
         assertThat(history("--topic", "orders")
                         .exits(0)
@@ -114,7 +114,7 @@ final class HistoryCommandTest {
     }
 
     @Test
-    void deletionsTellWhy() {
+    void deletionsShowTheirReason() {
         fill();
         report(
                 orders,
@@ -153,7 +153,7 @@ final class HistoryCommandTest {
     }
 
     @Test
-    void ofOneSegment() {
+    void historyIsFilteredBySegment() {
         fill();
         assertThat(history("--segment", id(second)).out().lines().skip(1))
                 .singleElement()
@@ -164,7 +164,7 @@ final class HistoryCommandTest {
     }
 
     @Test
-    void ofATime() {
+    void historyIsFilteredByTime() {
         report(orders, "orders", new AddSegment(first));
         Instant between = Instant.now().plusSeconds(60);
         shell.provider.ahead = Duration.ofMinutes(2);
@@ -180,7 +180,7 @@ final class HistoryCommandTest {
     }
 
     @Test
-    void nothingKeptIsSaidInWords() {
+    void emptyHistoryPrintsAMessage() {
         assertThat(history().exits(0).err())
                 .contains("no matching change is recorded", "rlmm.config.history.retention.ms");
         fill();
@@ -204,7 +204,7 @@ final class HistoryCommandTest {
     }
 
     @Test
-    void aLongHistoryIsWhole() {
+    void longHistoryIsPrintedCompletely() {
         for (int batch = 0; batch < 13; batch++) {
             report(
                     orders,

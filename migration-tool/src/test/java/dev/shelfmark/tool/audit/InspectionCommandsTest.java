@@ -56,7 +56,7 @@ final class InspectionCommandsTest {
     }
 
     @Test
-    void aListThatBreaksOffNeverLooksComplete() {
+    void interruptedListingNeverLooksComplete() {
         Map<String, Integer> pages = Map.of("topics", 9, "segments", 6, "history", 5, "check", 9);
         pages.forEach((command, enough) -> {
             String json = "";
@@ -79,7 +79,7 @@ final class InspectionCommandsTest {
     }
 
     @Test
-    void topicsSumUp() {
+    void topicsShowTheirTotals() {
         Result result = shell.runConfigured("topics", "--output", "csv").exits(0);
 
         long mib64 = 64L * 1024 * 1024;
@@ -200,21 +200,21 @@ final class InspectionCommandsTest {
     }
 
     @Test
-    void lookupOfATime() {
+    void lookupFindsASegmentByTimestamp() {
         assertThat(lookup("--timestamp", "2h").exits(0).out())
                 .contains("true," + TextualId.of(twoEpochs.segmentId()), "the first of epoch 3");
         assertThat(lookup("--timestamp", "2026-05-03T10:00:00Z").exits(1).err()).contains("no segment answers");
     }
 
     @Test
-    void anEmptyTableSaysSo() {
+    void emptyTablePrintsAMessage() {
         assertThat(shell.runConfigured("segments --topic orders --state DELETE_SEGMENT_STARTED")
                         .out())
                 .endsWith("(0 rows)\n");
     }
 
     @Test
-    void whatIsWrongIsSaidInOneLineWithWhatToDo() {
+    void errorsAreOneLineWithTheNextStep() {
         assertThat(shell.runConfigured("topics", "--topic", "ordres").err())
                 .contains("no partition", "did you mean 'orders'?")
                 .hasLineCount(1);
@@ -227,7 +227,7 @@ final class InspectionCommandsTest {
     }
 
     @Test
-    void segmentsThatHoldNothingNewer() {
+    void olderThanSelectsSegmentsWithoutNewerRecords() {
         Result week = shell.runConfigured("segments --older-than 7d --output csv");
         assertThat(week.out().lines().skip(1))
                 .hasSize(2)

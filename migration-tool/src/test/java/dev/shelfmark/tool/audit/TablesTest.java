@@ -114,7 +114,7 @@ final class TablesTest {
     }
 
     @Test
-    void whatAllRowsShareStandsOnceAboveThem() {
+    void valuesSharedByAllRowsArePrintedOnce() {
         String out = shell.runConfigured("topics").out();
 
         assertThat(out.lines().findFirst())
@@ -151,7 +151,7 @@ final class TablesTest {
     }
 
     @Test
-    void aColumnThatIsNoneIsNamedWithWhatWasMeant() {
+    void unknownColumnGetsASuggestion() {
         assertThat(shell.runConfigured("topics", "--columns", "topics").exits(2).err())
                 .contains("there is no column 'topics'; did you mean 'topic'? The columns are cluster, topic, topicId")
                 .hasLineCount(1);
@@ -159,7 +159,7 @@ final class TablesTest {
     }
 
     @Test
-    void theStoredSizeComesFromTheMetadataOrTheBucketAndCosts() throws IOException {
+    void storedSizeAndCostComeFromTheMetadataOrTheBucket() throws IOException {
         // What Aiven's plugin keeps: one tagged field, number 0, a zigzag varlong.
         byte[] oneGib = {1, 0, 5, (byte) 0x80, (byte) 0x80, (byte) 0x80, (byte) 0x80, 8};
         SegmentRecord segment = withMetadata(AuditFixture.finished(1, 0, 9), oneGib);

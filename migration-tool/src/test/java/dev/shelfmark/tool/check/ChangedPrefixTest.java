@@ -50,7 +50,7 @@ final class ChangedPrefixTest extends TieredCluster {
     }
 
     @Test
-    void soAreObjectsThatWereMovedInsteadOfCopied() throws IOException {
+    void objectsMovedToTheNewPrefixAreALossThatIsNotRetired() throws IOException {
         for (String file : FILES) {
             Files.delete(former(file));
         }

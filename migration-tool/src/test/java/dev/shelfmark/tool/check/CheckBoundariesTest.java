@@ -85,7 +85,7 @@ final class CheckBoundariesTest {
     }
 
     @Test
-    void workInFlightExplainsTheGapThatItTouches() {
+    void workInProgressExplainsAGapThatItOverlaps() {
         orders.put(
                 AuditFixture.finished(1, 0, 9),
                 AuditFixture.finished(1, 20, 29),
@@ -97,13 +97,13 @@ final class CheckBoundariesTest {
     }
 
     @Test
-    void workInFlightThatEndsWhereTheGapBegins() {
+    void workInProgressExplainsAGapThatBeginsAtItsLastOffset() {
         orders.put(AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 20, 29), deleted(5, 10, MINUTE));
         assertThat(causes()).isEmpty();
     }
 
     @Test
-    void aDeletionUnderWayIsNoReadableSegment() {
+    void segmentInDeletionDoesNotFillAGap() {
         orders.put(
                 AuditFixture.finished(1, 0, 9),
                 AuditFixture.segment(DELETE_SEGMENT_STARTED, 10, 19, Map.of(1, 10L), MONTH),
@@ -118,7 +118,7 @@ final class CheckBoundariesTest {
     }
 
     @Test
-    void topicsOfOtherClustersAreNobodysBusiness() {
+    void topicsOfOtherClustersAreIgnored() {
         shell.topic(orders.key().topicId(), "orders", -1);
         orders.put(AuditFixture.finished(1, 0, 9));
         shell.cluster(new ClusterRecord("other", ClusterState.READY, 1, Shell.NOW, "bob", ""));
@@ -144,7 +144,7 @@ final class CheckBoundariesTest {
     }
 
     @Test
-    void epochsThatGoBack() {
+    void epochsOutOfOrderAreFound() {
         orders.put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 0, 9, Map.of(1, 0L, 2, 6L, 3, 4L), MONTH));
         assertThat(causes()).contains("EPOCHS_OUTSIDE_SEGMENT");
     }
@@ -168,7 +168,7 @@ final class CheckBoundariesTest {
     }
 
     @Test
-    void aHeadThatCountsTooFew() {
+    void headWithTooLowASegmentCountIsFound() {
         commit(2, 1, Map.of(1, 19L), at(1, AuditFixture.finished(1, 0, 9)), at(2, AuditFixture.finished(1, 10, 19)));
         assertThat(check()).singleElement().asString().endsWith(",HEAD_MISMATCH");
     }

@@ -101,7 +101,7 @@ final class CheckCommandTest {
     }
 
     @Test
-    void aGapThatWorkInFlightExplains() {
+    void gapExplainedByWorkInProgressIsNotReported() {
         healthy()
                 .put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 800, 899))
                 .put(AuditFixture.segment(COPY_SEGMENT_STARTED, 700, 799, Map.of(4, 700L), MINUTE));
@@ -153,7 +153,7 @@ final class CheckCommandTest {
     }
 
     @Test
-    void aHeadThatCountsWrong() {
+    void headWithAWrongSegmentCountIsFound() {
         AuditFixture isOurs = healthy();
         PartitionHead head = isOurs.head();
         isOurs.headOf(head.liveSegments() + 1, head.maxOffsetSpan(), Map.of());
@@ -161,7 +161,7 @@ final class CheckCommandTest {
     }
 
     @Test
-    void aHeadThatKnowsANarrowerSpan() {
+    void headWithTooSmallAnOffsetSpanIsFound() {
         AuditFixture isOurs = healthy();
         PartitionHead head = isOurs.head();
         isOurs.headOf(head.liveSegments(), 42, Map.of());
@@ -218,7 +218,7 @@ final class CheckCommandTest {
     }
 
     @Test
-    void recordsThatOnlyTheRemoteStorageHasAndTheCatalogueDoesNotKnow() {
+    void tieredOffsetsWithoutRowsAreAGap() {
         AuditFixture topic = AuditFixture.of(shell.store(), "orders", 0).put(AuditFixture.finished(1, 100, 199));
         shell.topic(topic.key().topicId(), "orders", -1);
         shell.logStart("orders", 0, 100, 1);
@@ -278,7 +278,7 @@ final class CheckCommandTest {
     @ParameterizedTest
     @NullSource
     @EnumSource(names = {"IMPORTING", "DRAINING_TO_READY", "BRIDGED"})
-    void aCopyOfTheMetadataTopicIsAnnouncedFirstAndProvesNoLoss(@Nullable ClusterState state) {
+    void importedCopyIsAnnouncedFirstAndShowsNoLoss(@Nullable ClusterState state) {
         UUID topicId = healthy().key().topicId();
         shell.topic(topicId, "topic-0", -1);
         shell.topic(UUID.randomUUID(), MetadataTopic.NAME, -1);
@@ -300,7 +300,7 @@ final class CheckCommandTest {
     }
 
     @Test
-    void aBrokerThatStaysClosedAsATwin() {
+    void duplicateBrokerProcessIsReported() {
         shell.store().initCatalogueId(Shell.CLUSTER, "catalogue");
         shell.store().putRegistration(Shell.CLUSTER, 3, Shell.refusing(Shell.NOW, "another process works"));
         shell.store().putRegistration(Shell.CLUSTER, 4, Shell.refusing(Shell.NOW.minusSeconds(600), "long ago"));

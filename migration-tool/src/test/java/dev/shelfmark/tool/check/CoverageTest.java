@@ -47,7 +47,7 @@ final class CoverageTest extends TieredCluster {
     }
 
     @Test
-    void norDoesAnOperatorOpenIt() {
+    void stateSetDoesNotOpenWithoutUploadsThatAreStillLocal() {
         whole(segment(0, 99));
         localStart(0);
         latestTiered(100);
@@ -60,7 +60,7 @@ final class CoverageTest extends TieredCluster {
     }
 
     @Test
-    void whatTieringHasDeletedIsAtRiskBeforeAndAfterTheNextUpload() {
+    void offsetsDeletedByDisablingTieringAreOnlyLocalAlsoAfterTheNextUpload() {
         row(at(Shell.NOW, in(DELETE_SEGMENT_FINISHED, segment(0, 69))));
         orders.headOf(0, 69, Map.of(2, 69L));
         shell.logStart(TOPIC, 7, 30, 2);
@@ -89,7 +89,7 @@ final class CoverageTest extends TieredCluster {
     }
 
     @Test
-    void whatAnUncleanElectionHasCutOffIsNotExpected() {
+    void offsetsTruncatedByAnUncleanElectionAreNoGap() {
         whole(segment(0, 99));
         orders.headOf(1, 99, Map.of(2, 199L));
         localStart(100);

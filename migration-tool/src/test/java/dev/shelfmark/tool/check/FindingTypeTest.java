@@ -36,7 +36,7 @@ final class FindingTypeTest {
     }
 
     @Test
-    void thePageSaysWhatTheCommandsSay() throws IOException {
+    void documentedKindsMatchTheCode() throws IOException {
         StringBuilder table = new StringBuilder("| kind | what it is | what to do | command |\n|---|---|---|---|\n");
         for (FindingType kind : FindingType.values()) {
             String commands = kind.causes().stream()

@@ -55,7 +55,7 @@ final class ForeignBucketTest extends TieredCluster {
     }
 
     @Test
-    void eachHostileManifestCostsOnlyItsSegment() throws IOException {
+    void hostileManifestAffectsOnlyItsSegment() throws IOException {
         List<UnaryOperator<String>> attacks = List.of(
                 manifest -> manifest.replace("\"1\"", '"' + "9".repeat(70_000) + '"'),
                 manifest -> "{\"version\":[" + "{},".repeat(1_000_000) + "{}]}",

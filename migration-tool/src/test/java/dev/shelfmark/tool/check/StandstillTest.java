@@ -196,7 +196,7 @@ final class StandstillTest extends TieredCluster {
     }
 
     @Test
-    void aPartitionThatABrokerHasNoRoomToNameIsNotCalledHealthy() throws IOException {
+    void unlistedQuarantinesAreNotReportedAsHealthy() throws IOException {
         heartbeat(1, 1);
         report(1, BrokerStatus.of(ID).withQuarantine(new QuarantineNotice(List.of(), 1, 0)));
 
@@ -206,7 +206,7 @@ final class StandstillTest extends TieredCluster {
     }
 
     @Test
-    void brokersThatAreDownOrHaveJustBeenLetInAreNoFinding() throws IOException {
+    void stoppedBrokersAndAJustOpenedClusterAreNoFinding() throws IOException {
         heartbeat(1, 1, SEVEN_MINUTES_AGO);
         heartbeat(2, 1, SEVEN_MINUTES_AGO);
         shell.store().putRegistration(Shell.CLUSTER, 2, BrokerRegistration.stopped(""));

@@ -51,7 +51,7 @@ final class CleanCommandTest extends TieredCluster {
     }
 
     @Test
-    void itDeletesWhatNothingCanReadAndChangesNoRow() {
+    void cleanDeletesOrphansAndChangesNoRow() {
         SegmentRecord deleted = whole(in(DELETE_SEGMENT_FINISHED, segment(300, 399)));
         SegmentRecord duplicate = upload(segment(150, 249));
         SegmentRecord partial = upload(segment(300, 399), "log");
@@ -153,7 +153,7 @@ final class CleanCommandTest extends TieredCluster {
     }
 
     @Test
-    void onlyWhatThePlanNamesAndTheRulesAllowIsDeleted() throws IOException {
+    void onlyPlannedObjectsThatTheRulesAllowAreDeleted() throws IOException {
         clean("").exits(0);
         Path plan = directory.resolve("plan");
         Files.writeString(
@@ -169,7 +169,7 @@ final class CleanCommandTest extends TieredCluster {
     }
 
     @Test
-    void whatChangesAfterTheListingIsLeft() {
+    void objectsChangedAfterTheListingStay() {
         SegmentRecord completed = upload(segment(300, 399), "log");
         SegmentRecord needed = upload(segment(0, 50));
         shell.registered("other");
@@ -235,7 +235,7 @@ final class CleanCommandTest extends TieredCluster {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void norOfADamagedOneThatTheListingHasMissed(boolean isRecent) {
+    void theOnlyGoodCopyIsNoDuplicateOfAnUnlistedDamagedOne(boolean isRecent) {
         upload(segment(300, 399));
         whole(segment(400, 499));
         SegmentRecord damaged = row(at(isRecent ? Shell.NOW : MONTH_AGO, segment(300, 399)));
@@ -267,7 +267,7 @@ final class CleanCommandTest extends TieredCluster {
     }
 
     @Test
-    void itSaysWhatItHasDeleted() {
+    void cleanReportsTheDeletedObjects() {
         assertThat(clean(" --output csv").out()).contains(",planned,");
 
         assertThat(clean(" --output csv --yes").exits(0).terminal())
@@ -367,7 +367,7 @@ final class CleanCommandTest extends TieredCluster {
     }
 
     @Test
-    void aRefusalAfterTheFirstDeletionsSaysSo() {
+    void refusalAfterTheFirstDeletionsReportsThem() {
         AuditFixture later = AuditFixture.of(shell.store(), TOPIC, 8);
         later.put(upload(later, segment(0, 99)));
         clean("").exits(0);

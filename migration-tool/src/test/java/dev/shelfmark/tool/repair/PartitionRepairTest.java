@@ -143,7 +143,7 @@ final class PartitionRepairTest extends TieredCluster {
     }
 
     @Test
-    void whatCannotBeProvedCostsNoOtherPartition() {
+    void unprovablePartitionDoesNotHoldUpOthers() {
         AuditFixture scratch = topic("scratch");
         shell.brokers.leaderless.add("scratch");
         AuditFixture gapped = topic("gapped");
@@ -162,7 +162,7 @@ final class PartitionRepairTest extends TieredCluster {
     }
 
     @Test
-    void aPartitionThatBrokersServeIsFencedOnlyIfItWillOpen() {
+    void servedPartitionIsLockedOnlyIfItWillOpen() {
         SegmentRecord lost = upload(segment(100, 199));
         localStart(300);
 
@@ -176,7 +176,7 @@ final class PartitionRepairTest extends TieredCluster {
     }
 
     @Test
-    void aRunThatWasStoppedLeavesThePartitionToTheNext() {
+    void stoppedRepairIsFinishedByTheNextRun() {
         upload(segment(100, 199));
         shell.brokers.onRegistered =
                 () -> shell.stopped = !coordination().repairLock().partitions().isEmpty();
@@ -190,7 +190,7 @@ final class PartitionRepairTest extends TieredCluster {
     }
 
     @Test
-    void whatChangesBehindTheFenceIsProvedAgain() {
+    void changesToALockedPartitionAreProvedAgain() {
         quarantine(orders, BEHIND);
         shell.brokers.onRegistered = () -> {
             poll();
@@ -241,7 +241,7 @@ final class PartitionRepairTest extends TieredCluster {
     }
 
     @Test
-    void morePartitionsThanOneNoticeHoldsTakeOneRunAlsoWithoutHeads() {
+    void oneRunRepairsMoreQuarantinesThanABrokerCanList() {
         UUID deleted = UUID.randomUUID();
         IntStream.range(0, QuarantineNotice.MAX_NAMED + 5)
                 .forEach(number -> refused.add(
@@ -257,7 +257,7 @@ final class PartitionRepairTest extends TieredCluster {
     }
 
     @Test
-    void aTopicThatWasDeletedInTheLostSecondNeedsNoDecision() {
+    void topicWhoseDeletionAFailoverHasLostNeedsNoDecision() {
         AuditFixture deleted = AuditFixture.of(shell.store(), "deleted", 0);
         deleted.put(segment(0, 99), at(Shell.NOW, segment(200, 299)));
         quarantine(deleted, BEHIND);
@@ -307,7 +307,7 @@ final class PartitionRepairTest extends TieredCluster {
     }
 
     @Test
-    void aStrangerIsNamedButNeitherClosesTheCatalogueNorGetsAccepted() {
+    void unregisteredProcessIsReportedButNeitherClosesTheCatalogueNorIsAccepted() {
         refuseAlone(1, Refusal.Kind.STRANGER, "staging");
         refuseAlone(9, Refusal.Kind.OTHER_CATALOGUE, "laptop");
 
@@ -323,7 +323,7 @@ final class PartitionRepairTest extends TieredCluster {
     }
 
     @Test
-    void aStrangerWithTheIdOfABrokerGivesThatBrokerTimeToDisownIt() {
+    void repairWaitsForABrokerToIdentifyAnUnregisteredProcessWithItsId() {
         refuseAlone(1, Refusal.Kind.OTHER_CATALOGUE, "staging");
         AtomicInteger questions = new AtomicInteger();
         shell.brokers.onRegistered = () -> {
@@ -364,7 +364,7 @@ final class PartitionRepairTest extends TieredCluster {
     }
 
     @Test
-    void aRunThatEndsHalfWaySaysWhatItHasChanged() {
+    void interruptedRepairReportsItsChanges() {
         SegmentRecord lost = upload(segment(100, 199));
         shell.brokers.onLogRanges = () -> {
             if (state(lost) != null) {

@@ -155,7 +155,7 @@ final class RandomHistoryTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void anEmptyCatalogueIsWhatItWas(long seed) {
+    void lostCatalogueIsRebuiltToItsOriginalRows(long seed) {
         CatalogueStore original = store();
         RandomHistory history = new RandomHistory(seed, original).play(STEPS);
         CatalogueStore rebuilt = store();
@@ -220,7 +220,7 @@ final class RandomHistoryTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void anOlderCatalogueGetsWhatItLacks(long seed) {
+    void olderCatalogueGetsItsMissingRows(long seed) {
         CatalogueStore older = store();
         new RandomHistory(seed, older).play(STEPS / 2);
         CatalogueStore original = store();

@@ -79,7 +79,7 @@ final class RecoveryTest extends TieredCluster {
     }
 
     @Test
-    void thePageRecoversAnOlderCatalogueThatEveryCommandCallsRefused() throws IOException {
+    void documentedStepsRecoverAnOlderCatalogueThatBrokersRefuse() throws IOException {
         shell.registered();
         shell.logStart(TOPIC, 7, 200, 2);
         localStart(500);
@@ -128,7 +128,7 @@ final class RecoveryTest extends TieredCluster {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void norDoesAnEarlierFailover(boolean asksBrokers) {
+    void failoverBeforeTheProofOpensNothing(boolean asksBrokers) {
         shell.registered(ClusterState.RESTORING);
         shell.store().initCatalogueId(Shell.CLUSTER, "id");
         whole(segment(0, 99));
@@ -146,7 +146,7 @@ final class RecoveryTest extends TieredCluster {
     }
 
     @Test
-    void thePageRecoversALostRegion() throws IOException {
+    void documentedStepsRecoverALostRegion() throws IOException {
         SegmentRecord known = upload(segment(0, 99));
         SegmentRecord later = upload(segment(100, 199));
         shell.logEnd(TOPIC, 7, 199);
@@ -258,7 +258,7 @@ final class RecoveryTest extends TieredCluster {
     }
 
     @Test
-    void aBrokenObjectCostsItsOwnSegmentAndTheOperatorDecides() {
+    void damagedObjectAffectsOnlyItsSegmentAndNeedsADecision() {
         upload(segment(0, 99));
         write(object(orders, upload(segment(100, 199)), "rsm-manifest"), new byte[] {'{'}, MONTH_AGO);
         upload(segment(200, 299), "indexes", "rsm-manifest");
@@ -277,7 +277,7 @@ final class RecoveryTest extends TieredCluster {
     }
 
     @Test
-    void whatCannotBeProvenKeepsTheCatalogueClosed() {
+    void unprovedCoverageKeepsTheCatalogueClosed() {
         upload(segment(0, 99));
         localStart(150);
         assertThat(repair(" --yes").exits(1).err())
@@ -341,7 +341,7 @@ final class RecoveryTest extends TieredCluster {
     }
 
     @Test
-    void whatEndsBelowTheLogStartIsLeftOutAndAnEpochMayBeginInsideASegment() {
+    void expiredSegmentsGetNoRowAndAnEpochMayBeginInsideASegment() {
         upload(segment(0, 99));
         SegmentRecord across = upload(SegmentRecord.builder(UUID.randomUUID(), 100, 199, LeaderEpochs.of(2, 150))
                 .build());
@@ -370,7 +370,7 @@ final class RecoveryTest extends TieredCluster {
     }
 
     @Test
-    void withoutBrokersTheOperatorVouchesForTheTopicsAndTheCatalogueStaysClosed() {
+    void withoutBrokersTopicsMustBeConfirmedAndTheCatalogueStaysClosed() {
         upload(segment(0, 99));
         shell.registered("other");
         AuditFixture theirs =
@@ -390,7 +390,7 @@ final class RecoveryTest extends TieredCluster {
     }
 
     @Test
-    void withoutABucketTheOperatorVouchesForItAndTheLogsStillCount() {
+    void noBucketCheckStillComparesTheLogs() {
         shell.registered();
         brokerRefuses();
         localStart(100);
@@ -488,7 +488,7 @@ final class RecoveryTest extends TieredCluster {
     }
 
     @Test
-    void givingUpWhatIsLostDoesNotGiveUpWhatWasNotLookedAt() {
+    void acceptingALossDoesNotOpenUnexaminedPartitions() {
         upload(segment(0, 99));
         AuditFixture scratch = leaderless("scratch");
 
@@ -523,7 +523,7 @@ final class RecoveryTest extends TieredCluster {
     }
 
     @Test
-    void morePartitionsWithoutALeaderThanTheFenceHoldsKeepTheCatalogueClosed() {
+    void moreLeaderlessPartitionsThanTheRepairLockHoldsKeepTheCatalogueClosed() {
         upload(segment(0, 99));
         AuditFixture scratch = leaderless("scratch");
         for (int partition = 0; partition <= QuarantineNotice.MAX_NAMED; partition++) {

@@ -126,7 +126,7 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
-    void onlyWhatItsBrokerHasGivenUpIsRetired() {
+    void onlyAbandonedUploadsAndDeletionsAreRetired() {
         SegmentRecord takenOver = row(upload(in(COPY_SEGMENT_STARTED, segment(100, 199)), "log"));
         whole(segment(100, 199));
         SegmentRecord deletion = row(in(DELETE_SEGMENT_STARTED, segment(100, 150)));
@@ -175,7 +175,7 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
-    void aClosedCatalogueIsSaidToBeClosedAndNotStalled() {
+    void closedCatalogueIsReportedAsClosedAndNotAsStalled() {
         row(in(COPY_SEGMENT_STARTED, segment(100, 199)));
         assertThat(causes()).containsExactly("STALLED_UPLOAD");
 
@@ -195,7 +195,7 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
-    void aTopicThatAnyBrokerWroteLatelyIsNotDeleted() {
+    void recentlyWrittenTopicDoesNotCountAsDeleted() {
         AuditFixture quiet = AuditFixture.of(shell.store(), "twin", 0);
         quiet.put(upload(quiet, segment(0, 99)));
         assertThat(causes()).containsExactly("DELETED_TOPIC");
@@ -236,7 +236,7 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
-    void aYoungSegmentWithoutObjectsIsAFindingButNothingIsGivenUpForIt() {
+    void youngSegmentWithoutObjectsIsReportedButNotRetired() {
         row(at(Shell.NOW.minusSeconds(60), segment(100, 199)));
         whole(at(Shell.NOW, segment(200, 299)));
         localStart(300);
@@ -247,7 +247,7 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
-    void whatTurningTieringOffHasLeftIsFoundRetiredAndDeleted() {
+    void leftoversOfDisabledTieringAreFoundRetiredAndDeleted() {
         SegmentRecord stillLocal = whole(segment(100, 199));
         whole(in(DELETE_SEGMENT_STARTED, segment(200, 299)));
         SegmentRecord ofACopy = upload(segment(300, 399));
@@ -306,7 +306,7 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
-    void wrongRowsAreWrittenAnewFromTheirObjectsOnlyIfAsked() {
+    void damagedRowsAreRewrittenOnlyWithTheOption() {
         row(upload(segment(100, 199)).toBuilder().sizeInBytes(1).build());
         row(SegmentRecord.builder(upload(segment(200, 299)).segmentId(), 200, 299, LeaderEpochs.of(2, 150))
                 .state(COPY_SEGMENT_FINISHED)
@@ -380,7 +380,7 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
-    void whatRetiringLeavesUncoveredIsNoSuccessAndAloneGetsAdvice() {
+    void gapLeftByRetiringFailsTheRepairAndGetsTheOnlyAdvice() {
         row(segment(100, 199));
         localStart(200);
 
@@ -394,7 +394,7 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
-    void withoutBrokersWhatRetentionHasPassedIsNoMissingRow() {
+    void withoutBrokersExpiredObjectsAreNoMissingRows() {
         AuditFixture other = AuditFixture.of(shell.store(), "other", 0);
         upload(other, segment(0, 99));
         other.put(upload(other, segment(100, 199)));

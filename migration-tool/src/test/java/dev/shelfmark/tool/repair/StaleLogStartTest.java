@@ -73,7 +73,7 @@ final class StaleLogStartTest extends TieredCluster {
     }
 
     @Test
-    void whatABrokerHasDeletedIsNoLoss() {
+    void segmentsDeletedByABrokerAreNoLoss() {
         SegmentRecord second = finish(segment(10, 19));
         whole(segment(20, 29));
         // The record of the first segment's deletion is purged already.
@@ -83,7 +83,7 @@ final class StaleLogStartTest extends TieredCluster {
     }
 
     @Test
-    void aLossRightAfterItIsOne() {
+    void lossRightAfterADeletedSegmentIsReported() {
         SegmentRecord first = finish(segment(0, 9));
         whole(segment(20, 29));
         delete(first);
@@ -92,7 +92,7 @@ final class StaleLogStartTest extends TieredCluster {
     }
 
     @Test
-    void aFailedUploadAndARetiredRowProveNothing() {
+    void failedUploadAndRetiredRowProveNoExpiry() {
         SegmentRecord failed = row(in(COPY_SEGMENT_STARTED, segment(0, 9)));
         SegmentRecord retired = finish(segment(10, 19));
         whole(segment(20, 29));
@@ -103,7 +103,7 @@ final class StaleLogStartTest extends TieredCluster {
     }
 
     @Test
-    void norDoesASegmentThatAnUncleanElectionHasCutOff() {
+    void segmentTruncatedByAnUncleanElectionProvesNoExpiry() {
         SegmentRecord cutOff = finish(segment(0, 24));
         whole(SegmentRecord.builder(UUID.randomUUID(), 20, 29, LeaderEpochs.of(3, 20))
                 .state(COPY_SEGMENT_FINISHED)
@@ -115,7 +115,7 @@ final class StaleLogStartTest extends TieredCluster {
     }
 
     @Test
-    void norDoesWhatWasDeletedWhenTieringWasTurnedOff() {
+    void segmentDeletedByDisablingTieringProvesNoExpiry() {
         delete(finish(segment(0, 19)));
         whole(segment(20, 29));
 
@@ -144,7 +144,7 @@ final class StaleLogStartTest extends TieredCluster {
     }
 
     @Test
-    void retentionBySizeExplainsWhatTheRestOfTheLogHasNoRoomFor() {
+    void retentionBySizeExplainsOffsetsBeyondTheLimit() {
         row(segment(0, 9));
         row(segment(10, 19));
         whole(segment(20, 29));
@@ -154,7 +154,7 @@ final class StaleLogStartTest extends TieredCluster {
     }
 
     @Test
-    void itNeedsNoRowForThat() {
+    void retentionBySizeExplainsOffsetsWithoutRows() {
         upload(segment(20, 29));
         retain("retention.bytes=" + (SEGMENT_BYTES + LOCAL_BYTES));
 
@@ -162,7 +162,7 @@ final class StaleLogStartTest extends TieredCluster {
     }
 
     @Test
-    void recordsThatAreThereTwiceCountOnce() {
+    void overlappingSegmentsCountOnce() {
         whole(segment(20, 29));
         whole(segment(20, 29));
         whole(segment(30, 39));

@@ -25,7 +25,7 @@ final class UnreadableCoordinationTest extends TieredCluster {
     }
 
     @Test
-    void commandsNameItAndOneRepairCuresIt() {
+    void unreadableCoordinationStateIsReportedAndRepaired() {
         SegmentRecord lost = upload(segment(100, 199));
         assertThat(shell.runConfigured("state").exits(0).err()).contains("the row of broker 2");
         assertThat(check("").exits(1).out()).contains("REFUSED_BY_BROKER", "the row of broker 2");

@@ -22,7 +22,7 @@ class CompactedRecordsTest {
     }
 
     @Test
-    void anEarlyClientsRecordsAreToldFromSavedOnesAndTombstones() {
+    void earlyClientRecordsAreDistinguishedFromSavedOnesAndTombstones() {
         add(0, "a", "saved");
 
         assertThat(CompactedRecords.unsaved(records.toList()))
@@ -45,7 +45,7 @@ class CompactedRecordsTest {
     }
 
     @Test
-    void onlyWhatStaysCountsTowardsTheLimit() {
+    void onlyRetainedRecordsCountTowardsTheLimit() {
         String large = "x".repeat(10_000_000);
         add(0, "a", large);
         add(0, "a", large);

@@ -38,7 +38,7 @@ class PlannerTest {
     }
 
     @Test
-    void theLogIsThatOfTheNewestLeaderEvenIfAStaleOneGotFurther() {
+    void logFollowsTheNewestLeaderEvenIfAStaleLeaderUploadedMore() {
         SegmentRecord first = segment(0, 99, Map.of(3, 0L));
         SegmentRecord stale = segment(100, 400, Map.of(3, 100L, 4, 110L));
         SegmentRecord staleOnly = segment(401, 500, Map.of(4, 401L));
@@ -62,7 +62,7 @@ class PlannerTest {
     }
 
     @Test
-    void whatAStaleLeaderUploadedAfterItsEpochEndedIsNoGap() {
+    void uploadsOfAStaleLeaderAfterItsEpochAreNoGap() {
         SegmentRecord valid = segment(0, 199, Map.of(3, 0L, 5, 100L));
         TieredLog log = tiered(0, valid, segment(150, 300, Map.of(3, 150L)));
 
@@ -95,7 +95,7 @@ class PlannerTest {
     }
 
     @Test
-    void offsetsAndEpochsGoOnAboveTheHistory() {
+    void offsetsAndEpochsContinueAboveTheRestoredLog() {
         var expired = new PartitionHead(9, "orders", 0, 0, PartitionDeletion.NONE, new TreeMap<>(Map.of(5_000, 99L)));
         Plan.Log log = new TieredLog(expired, new Lineage(List.of(), 0)).plan();
 
@@ -219,7 +219,7 @@ class PlannerTest {
     }
 
     @Test
-    void aGroupBeyondTheEndGoesOnWithTheFirstNewRecord() {
+    void groupBeyondTheLogEndContinuesWithTheFirstNewRecord() {
         assertThat(plan(planner(Map.of()), ORDERS, 0).groups().get("readers"))
                 .containsExactly(new Backup.Position("orders", 0, 100, -1, ""));
     }

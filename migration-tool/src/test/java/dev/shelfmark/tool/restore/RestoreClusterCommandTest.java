@@ -117,7 +117,7 @@ class RestoreClusterCommandTest {
     }
 
     @Test
-    void thePlanSaysWhatItAssumes() {
+    void planListsItsAssumptions() {
         Shell.Result result = run("--output=json").exits(0);
 
         assertThat(result.out()).containsIgnoringWhitespaces("\"nextOffset\": 100");
@@ -125,14 +125,14 @@ class RestoreClusterCommandTest {
     }
 
     @Test
-    void anotherKafkaOrABrokenOne() throws IOException {
+    void unsupportedOrBrokenKafkaIsRefused() throws IOException {
         assertThat(run("--yes").exits(2).err()).contains("check that installation");
         Files.move(jar, jar.resolveSibling("kafka-metadata-4.3.1.jar"));
         assertThat(run("--yes").exits(2).err()).hasLineCount(1).contains("has Kafka 4.3.1", "must begin on Kafka 4.4");
     }
 
     @Test
-    void aDirectoryThatIsNotEmpty() throws IOException {
+    void nonEmptyDirectoryIsRefused() throws IOException {
         Files.createDirectory(to.resolve("node-1"));
 
         assertThat(run("--yes").exits(2).err()).hasLineCount(1).contains("is not an empty directory");
@@ -227,7 +227,7 @@ class RestoreClusterCommandTest {
     }
 
     @Test
-    void aBackupThatIsDamagedOrNewerOrOfAnotherCluster() throws IOException {
+    void damagedNewerOrForeignBackupIsRefused() throws IOException {
         Path file = directory.resolve("backup.json");
         for (String content : List.of("", "{\"version\":1", "{\"version\":1}", "{\"version\":2}", "{\"version\":99}")) {
             Files.writeString(file, content);
@@ -247,12 +247,12 @@ class RestoreClusterCommandTest {
     }
 
     @Test
-    void aClusterThatAnswersAtItsOldAddress() {
+    void clusterThatAnswersAtItsOldAddressIsRefused() {
         assertThat(run("--yes", backup(Shell.CLUSTER)).exits(1).err()).contains("is still running at old:9092");
     }
 
     @Test
-    void aClusterThatWasRestoredAlready() {
+    void alreadyRestoredClusterIsRefused() {
         shell.registered("successor");
         tier("successor", "orders", 0);
 
@@ -260,14 +260,14 @@ class RestoreClusterCommandTest {
     }
 
     @Test
-    void aCatalogueWhoseRepairDidNotEnd() {
+    void catalogueWithAnUnfinishedRepairIsRefused() {
         shell.registered(ClusterState.RESTORING);
 
         assertThat(run("--yes").exits(1).err()).contains("may lack segments");
     }
 
     @Test
-    void aCatalogueThatABrokerRefuses() {
+    void catalogueThatABrokerRefusesIsNotRestored() {
         shell.store().initCatalogueId(Shell.CLUSTER, "older");
         shell.store()
                 .putBrokerRecord(
@@ -286,7 +286,7 @@ class RestoreClusterCommandTest {
     }
 
     @Test
-    void aGapUnlessItIsAccepted() {
+    void gapIsRefusedUnlessAccepted() {
         tier(Shell.CLUSTER, "orders", 200);
 
         assertThat(run("--yes").exits(1).err()).contains("orders-0 (offsets 100 to 199)");
@@ -294,7 +294,7 @@ class RestoreClusterCommandTest {
     }
 
     @Test
-    void aLogThatStartsLaterThanInTheBackupUnlessThatIsAccepted() {
+    void laterLogStartIsRefusedUnlessAccepted() {
         tier(Shell.CLUSTER, "payments", 500);
         String backup = backupOfPayments(new Backup.Log(0, 600));
 
@@ -390,7 +390,7 @@ class RestoreClusterCommandTest {
     }
 
     @Test
-    void aTopicNameThatLeavesTheDirectory() {
+    void topicNameThatEscapesTheDirectoryIsRefused() {
         tier(Shell.CLUSTER, "../evil", 0);
 
         assertThat(run("--yes").exits(1).err()).contains("../evil", "--exclude");
@@ -450,7 +450,7 @@ class RestoreClusterCommandTest {
 
     /** A run that is killed while it copies the rows leaves its plan and complete directories behind. */
     @Test
-    void halfACopyOfTheRowsIsNotFinished() {
+    void finishRefusesAPartialCopyOfTheRows() {
         shell.cluster(new ClusterRecord(
                 "successor", ClusterState.RESTORING, 1, Shell.NOW, "ada", "", CatalogueCondition.RESTORE_UNFINISHED));
         tier("successor", "orders", 0);

@@ -139,8 +139,8 @@ public final class QuarantineStatus {
             }
         }
         if (partitions.isEmpty()) {
-return describeUnlisted();
-}
+            return describeUnlisted();
+        }
         int more = Math.max(0, partitions.size() - EXAMPLES) + omitted;
         return Optional.of("brokers have quarantined "
                 + partitions.stream().sorted().limit(EXAMPLES).collect(Collectors.joining(", "))

@@ -94,7 +94,7 @@ final class ReportCommandTest {
     }
 
     @Test
-    void oneFileWithEverythingInIt() throws IOException {
+    void reportIsOneSelfContainedFile() throws IOException {
         fill();
         assertThat(write().exits(0).err()).contains("1,001 partitions, 2 findings");
         String html = Files.readString(report);
@@ -146,7 +146,7 @@ final class ReportCommandTest {
     }
 
     @Test
-    void aPlaceThatIsNotThere() {
+    void missingOutputDirectoryIsRefused() {
         Result result = shell.runConfigured(
                         "report", "--file", directory.resolve("no/report.html").toString())
                 .exits(2);
@@ -163,7 +163,7 @@ final class ReportCommandTest {
 
     @Test
     @EnabledIf("chromiumIsThere")
-    void inABrowser() throws Exception {
+    void reportRendersInABrowser() throws Exception {
         fill();
         write();
         ChromeDriver browser = Browser.start();

@@ -111,7 +111,7 @@ final class BucketOptionsTest {
     }
 
     @Test
-    void whatTheFileLeavesOpenIsRefused() {
+    void incompleteBucketSettingsAreRefused() {
         assertThatThrownBy(() -> location("directory=/mnt")).hasMessageContaining("give the bucket's address instead");
         assertThatThrownBy(() -> location(BACK_END + "s3.S3Storage")).hasMessageContaining("storage.s3.bucket.name");
         assertThatThrownBy(() -> new AivenSettings(brokerFile("key.prefix=${strimzienv:PREFIX}")).prefix())

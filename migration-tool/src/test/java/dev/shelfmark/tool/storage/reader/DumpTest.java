@@ -128,7 +128,7 @@ final class DumpTest {
     }
 
     @Test
-    void readsOnlyWhatItNeeds() throws IOException {
+    void dumpReadsOnlyTheNeededBytes() throws IOException {
         orders.write(10).upload();
         SegmentRecord middle = orders.write(10).upload();
         orders.write(10).upload();
@@ -181,7 +181,7 @@ final class DumpTest {
     }
 
     @Test
-    void beginsAtTheLogStartIfBrokersTellIt() throws IOException {
+    void beginsAtTheLogStartThatBrokersReport() throws IOException {
         orders.write(3).upload();
         assertThat(dump("").err()).contains("records that delete-records has removed may be printed");
 

@@ -122,7 +122,7 @@ final class ReadDataTest {
     }
 
     @Test
-    void aDamagedLengthGetsNoMemory() throws IOException {
+    void damagedLengthAllocatesNoMemory() throws IOException {
         SegmentRecord large = orders.write(1)
                 .write(new SimpleRecord(40_000, new byte[9 << 20]))
                 .upload();
@@ -146,7 +146,7 @@ final class ReadDataTest {
     }
 
     @Test
-    void damagedRecordsGoBeforeADamagedIndex() throws IOException {
+    void damagedRecordsAreReportedBeforeADamagedIndex() throws IOException {
         orders.damage(second, "OFFSET", index -> index.limit(7));
         assertDamageFound("log", flip(70), "is invalid");
     }
@@ -196,7 +196,7 @@ final class ReadDataTest {
     }
 
     @Test
-    void aPluginThatHangsIsGivenUp() throws IOException {
+    void hangingPluginTimesOut() throws IOException {
         orders.plugin.fault = (fetch, content) -> {
             Thread.sleep(Long.MAX_VALUE);
             return content;
@@ -273,7 +273,7 @@ final class ReadDataTest {
     }
 
     @Test
-    void readsSideBySideAndShowsItsProgressInBytes() {
+    void readsInParallelAndShowsProgressInBytes() {
         orders.shell.onTerminal = true;
         CountDownLatch bothOpen = new CountDownLatch(2);
         String progress = " of " + Formats.bytes(first.sizeInBytes() + second.sizeInBytes()) + ", ";
@@ -299,7 +299,7 @@ final class ReadDataTest {
 
     /** A slow machine only makes the pause longer. The limit allows a burst of one second. */
     @Test
-    void keepsToItsRate() throws IOException {
+    void respectsTheRateLimit() throws IOException {
         orders.write(new SimpleRecord(40_000, new byte[3 << 19])).upload();
         orders.write(1).upload();
         Map<String, Long> fetchedAt = new ConcurrentHashMap<>();

@@ -47,7 +47,7 @@ final class RestoreTopicPlanTest {
     }
 
     @Test
-    void ofAnExistingTopicItTakesWhatRetentionHasDeleted() throws IOException {
+    void existingTopicYieldsTheSegmentsThatRetentionHasDeleted() throws IOException {
         deleted(Duration.ofDays(3));
         SegmentRecord byMistake = deleted(Duration.ofHours(1));
         orders.write(1).upload();
@@ -63,7 +63,7 @@ final class RestoreTopicPlanTest {
     }
 
     @Test
-    void itUndeletesTheMissingObjectsOnS3AndNoOthers() throws IOException {
+    void onlyTheMissingObjectsAreUndeletedOnS3() throws IOException {
         deleted(Duration.ofHours(1));
         assertThat(plan("").exits(0).err()).contains("next: undelete the 3 objects");
         assertThat(plan(" --undelete").exits(2).err()).contains("on S3");
@@ -92,7 +92,7 @@ final class RestoreTopicPlanTest {
     }
 
     @Test
-    void aNewTopicOfTheSameNameIsNotInTheWay() throws IOException {
+    void recreatedTopicDoesNotHideTheDeletedOne() throws IOException {
         deleted(Duration.ofHours(1));
         UUID newId = new UUID(5, 5);
         new AuditFixture(orders.shell.store(), new PartitionKey(Shell.CLUSTER, newId, 0), "orders")

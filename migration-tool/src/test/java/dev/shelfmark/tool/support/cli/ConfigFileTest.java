@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ConfigFileTest {
 
     @Test
-    void aFileSaysTheSameToTheCommandAsToABroker(@TempDir Path directory) throws IOException {
+    void commandParsesAFileAsABrokerDoes(@TempDir Path directory) throws IOException {
         for (Charset charset : List.of(StandardCharsets.ISO_8859_1, StandardCharsets.UTF_8)) {
             Path file = Files.writeString(
                     directory.resolve("server.properties"), "rlmm.config.jdbc.password=Schl\u00fcssel\n", charset);

@@ -53,7 +53,7 @@ final class ResultFileTest {
     }
 
     @Test
-    void aPrivateFileIsItsOwnersAndAnotherIsAsUsual(@TempDir Path directory) throws IOException {
+    void onlyAPrivateFileIsRestrictedToItsOwner(@TempDir Path directory) throws IOException {
         Path usual = Files.createFile(directory.resolve("usual"));
         Path file = directory.resolve("result");
 

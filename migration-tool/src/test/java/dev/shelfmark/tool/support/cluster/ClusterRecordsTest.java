@@ -61,7 +61,7 @@ final class ClusterRecordsTest {
     }
 
     @Test
-    void aLostAnswerIsNotTakenForAYesWhenSomebodyElseWasFaster() {
+    void lostAnswerIsNoSuccessIfAnotherChangeWon() {
         ClusterRecord theirs = new ClusterRecord("cluster", ClusterState.READY, 5, Instant.EPOCH, "bob", "");
         kept = theirs;
 

@@ -70,7 +70,7 @@ final class UploadProgressTest {
     }
 
     @Test
-    void aRecordFromTheFutureHidesNothing() {
+    void futureTimestampDoesNotHideAStall() {
         rows.set(0, rows.get(0).toBuilder().maxTimestampMs(ago(-74 * 365 * DAY)).build());
         assertThat(stall(log(2, 3 * GIB)).map(Stall::cause)).contains(Cause.NOT_STARTED);
 

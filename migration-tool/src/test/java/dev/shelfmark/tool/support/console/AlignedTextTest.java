@@ -35,7 +35,7 @@ class AlignedTextTest {
     }
 
     @Test
-    void peopleGetUnitsAndEachSharedValueOnce() {
+    void textHasUnitsAndEachSharedValueOnce() {
         assertThat(print(new OutputOption(), row("one", "orders", 1_954, "a b"), row("one", "payments", 2, "")))
                 .isEqualToIgnoringNewLines("""
                 cluster: one   lease: 5 min 5 s
@@ -68,7 +68,7 @@ class AlignedTextTest {
     }
 
     @Test
-    void wideHasAllOnOneLine() {
+    void wideOutputHasAllColumnsOnOneLine() {
         assertThat(print(
                         CommandLine.populateCommand(new OutputOption(), "--output=TABLE", "--wide"),
                         row("one", "orders", 1_954, "a b")))

@@ -12,7 +12,7 @@ final class DurationsTest {
     private static final Instant NOW = Instant.parse("2026-12-23T06:30:00Z");
 
     @Test
-    void momentsAreTakenAsPeopleAndTablesWriteThem() {
+    void timesAreParsedAsTypedAndAsPrinted() {
         Instant expected = Instant.parse("2026-12-23T04:30:00Z");
         for (String text : List.of(
                 "2026-12-23 04:30:00",
@@ -32,7 +32,7 @@ final class DurationsTest {
     }
 
     @Test
-    void whatIsAmbiguousOrImpossibleIsRefused() {
+    void ambiguousOrImpossibleValuesAreRefused() {
         for (String text : List.of("2026-02-30", "01/02/2026", "2 months ago", "2026-12-23 04:30 pm", "7")) {
             assertThatThrownBy(() -> Durations.moment(text, NOW))
                     .hasMessageContaining("'" + text + "' is not a moment");

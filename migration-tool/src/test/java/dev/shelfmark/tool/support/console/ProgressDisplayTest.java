@@ -23,7 +23,7 @@ class ProgressDisplayTest {
     }
 
     @Test
-    void onATerminalSomethingIsShownBeforeTwoSecondsHavePassedAndIsDrawnOver() {
+    void terminalShowsProgressEarlyAndRedrawsIt() {
         ProgressDisplay display = display(true);
         display.showStatus(() -> "at once");
         passes(1_900);
@@ -35,7 +35,7 @@ class ProgressDisplayTest {
     }
 
     @Test
-    void elsewhereThereIsNoProgressButMessagesAre() {
+    void withoutATerminalOnlyMessagesArePrinted() {
         ProgressDisplay display = display(false);
         display.startBar(1_000);
         passes(60_000);
@@ -48,7 +48,7 @@ class ProgressDisplayTest {
     }
 
     @Test
-    void aBarTellsShareRateAndWhatIsLeft() {
+    void barShowsShareRateAndRemainingTime() {
         ProgressDisplay display = display(true);
         display.startBar(4_000);
         passes(2_000);

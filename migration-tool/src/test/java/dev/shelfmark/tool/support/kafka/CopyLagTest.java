@@ -36,7 +36,7 @@ class CopyLagTest {
     }
 
     @Test
-    void ofBrokersThatKnowNoDelay() {
+    void brokersWithoutTheSettingHaveNoCopyLag() {
         assertThat(new TopicInfo("orders", new Config(List.of(new ConfigEntry("retention.ms", "1")))).copyLagMs())
                 .isZero();
     }

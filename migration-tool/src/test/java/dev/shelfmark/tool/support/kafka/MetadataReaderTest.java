@@ -37,7 +37,7 @@ class MetadataReaderTest {
     }
 
     @Test
-    void theTimeThatTheTakerNeedsIsNotTheBrokers() {
+    void slowCallerDoesNotCountAsSilentBrokers() {
         List<Long> offsets = new ArrayList<>();
         brokers.reader().read(0, 0, 3, (records, now) -> {
             records.forEach(record -> offsets.add(record.offset()));
@@ -47,7 +47,7 @@ class MetadataReaderTest {
     }
 
     @Test
-    void brokersThatSendNothingAreGivenUp() {
+    void silentBrokersTimeOut() {
         assertThatThrownBy(() -> brokers.reader().read(0, 0, 4, (records, now) -> {}))
                 .isInstanceOf(CommandException.class)
                 .hasMessageContaining("has records from offset 3 on");

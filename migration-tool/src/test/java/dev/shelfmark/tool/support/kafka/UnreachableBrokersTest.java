@@ -48,7 +48,7 @@ class UnreachableBrokersTest {
     }
 
     @Test
-    void aNameThatNobodyKnowsIsAClusterThatCantBeReached() {
+    void unknownHostIsAnUnreachableCluster() {
         CommandException failure = failure("broker.invalid:9092,other.invalid:9092");
 
         assertThat(failure.exitCode()).isEqualTo(ExitCode.KAFKA);
@@ -56,7 +56,7 @@ class UnreachableBrokersTest {
     }
 
     @Test
-    void anAddressThatIsNoneIsAWrongCommandLine() {
+    void malformedAddressIsAUsageError() {
         assertThat(failure("broker").exitCode()).isEqualTo(ExitCode.USAGE);
     }
 
@@ -79,7 +79,7 @@ class UnreachableBrokersTest {
     }
 
     @Test
-    void aFileThatIsNotThereIsAWrongSettingAndNamed() {
+    void missingFileIsNamedAsAWrongSetting() {
         CommandException failure = failure(
                 "127.0.0.1:1", Map.of("security.protocol", "SSL", "ssl.truststore.location", "/nowhere/trust.jks"));
 
@@ -91,7 +91,7 @@ class UnreachableBrokersTest {
 
     @ParameterizedTest
     @CsvSource({"default.api.timeout.ms,3000", "request.timeout.ms,90000"})
-    void ofTwoLimitsOneMayBeSetAlone(String key, String value) {
+    void eitherClientTimeoutMayBeSetAlone(String key, String value) {
         KafkaConnection connection = new KafkaConnection("127.0.0.1:1", properties(Map.of(key, value)));
 
         try (Brokers cluster = new KafkaBrokers(connection, line -> {})) {
@@ -103,7 +103,7 @@ class UnreachableBrokersTest {
 
     @Test
     @Timeout(20)
-    void noCallLastsLongerThanWhatItIsPartOf() throws IOException {
+    void noCallOutlastsItsDeadline() throws IOException {
         // It takes connections, which the kernel does for it, and never answers.
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 KafkaBrokers brokers = new KafkaBrokers(
@@ -117,7 +117,7 @@ class UnreachableBrokersTest {
 
     @Test
     @Timeout(30)
-    void thatNobodyAnswersIsSaidLongBeforeItIsGivenUp() {
+    void silentBrokersAreReportedLongBeforeTheTimeout() {
         List<String> lines = new ArrayList<>();
         try (KafkaBrokers brokers =
                 new KafkaBrokers(new KafkaConnection("127.0.0.1:1", new Properties()), lines::add)) {
