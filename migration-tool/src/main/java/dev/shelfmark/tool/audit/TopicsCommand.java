@@ -104,7 +104,7 @@ public final class TopicsCommand extends InspectCommand {
             throw CommandException.usage("--price must be 0 or more");
         }
         if (storedSize != SizeSource.BUCKET) {
-            // Listing a bucket takes long, so naming one in the file does not ask for it.
+            // Listing a bucket takes long, so a bucket in the configuration file is not listed by default.
             bucket.ignoreFile();
         }
         if (bucket.given() && storedSize == SizeSource.METADATA) {

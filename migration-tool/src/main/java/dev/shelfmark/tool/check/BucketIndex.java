@@ -324,7 +324,7 @@ public final class BucketIndex implements AutoCloseable {
         requests.finish();
     }
 
-    /** Reads what it finds, because a damaged segment must not make an intact one pass for its duplicate. */
+    /** Also reads the objects that it finds, so that an intact segment never counts as the duplicate of a damaged one. */
     private Segment find(PartitionKey key, String topic, SegmentRecord row) {
         StoredSegment found = bucket.find(new SegmentName(key.topicId(), key.partition(), row.segmentId()), topic, row);
         return bucket.inFolderOf(topic, found) ? read(listed(found)) : listed(found);

@@ -135,7 +135,7 @@ public final class ConsistencyChecker {
                 .orElse(ClusterState.RESTORING);
     }
 
-    /** Whether the brokers work from Kafka's metadata topic, as far as the catalogue and their topics show. */
+    /** Whether Kafka's metadata topic is the source of truth, as far as the catalogue and their topics show. */
     boolean isCopyOfMetadataTopic() {
         boolean topicIsSource = sources.administration()
                 .cluster(sources.clusterId())

@@ -4,11 +4,11 @@ package dev.shelfmark.tool.check;
 enum TopicExistence {
     /** The brokers have it. */
     PRESENT,
-    /** No broker was asked; the catalogue has it, or the operator vouches for it. */
+    /** No broker was asked. The catalogue has the topic, or the operator has confirmed it. */
     ASSUMED,
-    /** The catalogue has it, the brokers say that they do not, and no broker has written to it lately. */
+    /** The catalogue has the topic, the brokers do not, and no broker has changed its rows lately. */
     DELETED,
-    /** The brokers say that they do not have it, but its deletion may be in progress, or a copy of the cluster has it. */
+    /** The brokers do not have the topic, but its deletion may be in progress, or a copy of the cluster may have it. */
     RECENTLY_DELETED,
     /** The brokers hide it from this login. */
     UNCERTAIN,

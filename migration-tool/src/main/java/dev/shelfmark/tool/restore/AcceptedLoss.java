@@ -6,7 +6,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 enum AcceptedLoss {
     /** Only those after the last tiered segment. */
     NONE,
-    /** Also those before the first segment, although neither rows nor the saved retention explain them. */
+    /** Also records before the first segment, although neither rows nor the saved retention explain them. */
     LATER_START,
     /** Also those between segments. */
     GAPS;

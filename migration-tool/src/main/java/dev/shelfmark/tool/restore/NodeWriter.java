@@ -189,8 +189,9 @@ final class NodeWriter {
             formatter.setAdditionalBootstrapRecords(records).setScramArguments(job.scram());
         }
         if (node.dynamicQuorum()) {
-            // Brokers too. If the first leader is deposed before it commits, they truncate its list of voters, and
-            // Kafka skips the next leader's at the same offset. Without this one they would find no controller.
+            // Brokers need the voters too. If the first leader is deposed before it commits, they truncate its list of
+            // voters, and
+            // Kafka skips the next leader's at the same offset. Without this copy they would find no controller.
             formatter.setInitialControllers(DynamicVoters.parse(voters));
         }
         formatter.run();

@@ -88,7 +88,7 @@ public final class RestoreFinishCommand extends ToolCommand {
         }
     }
 
-    /** An open cluster has been in use, and it had all its topics when it was opened. */
+    /** An open cluster had all its topics when it was opened. Users may have deleted some since. */
     private RestoredCluster withoutDeletedTopics(RestoredCluster cluster) {
         Set<String> deleted = cluster.findMissingTopics();
         if (!deleted.isEmpty()) {

@@ -47,9 +47,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * Hands segments over from the lost cluster to the new one, in the catalogue. The new cluster has another id and a copy of
- * the rows, and the lost one stays closed. So a broker that comes back cannot join the new cluster, change its rows, or
- * report anything that closes it.
+ * Copies the rows of the lost cluster to the new cluster's id. The lost cluster stays closed, so an old broker that comes
+ * back can neither join the new cluster, nor change its rows, nor close it.
  */
 final class RowTransfer {
 
@@ -95,7 +94,7 @@ final class RowTransfer {
         if (lost.state() != ClusterState.READY && !reconciled) {
             throw CommandException.refused(
                     "cluster " + lost.clusterId() + " is " + StateMeaning.name(lost.state())
-                            + ", so its catalogue may lack segments; first run 'shelfmark repair' with the bucket to its end (docs/restore.md)");
+                            + ", so its catalogue may lack segments; first run 'shelfmark repair' with the bucket until it succeeds (docs/restore.md)");
         }
         List<String> refusals =
                 Refusals.read(administration, lost.clusterId(), context.now()).ofCatalogue();
@@ -115,13 +114,13 @@ final class RowTransfer {
         if (why.isPresent()) {
             throw CommandException.refused(
                     why.get() + ". So the catalogue of cluster " + clusterId + " may lack segments;"
-                            + " first close it, and run 'shelfmark repair' with the bucket to its end (docs/restore.md)");
+                            + " first close it, and run 'shelfmark repair' with the bucket until it succeeds (docs/restore.md)");
         }
     }
 
-    /** Asks each broker that did not shut down whether it is running, and fails if one answers within this time. */
+    /** Writes a question into each broker's registration, and fails if a broker answers within this time. */
     void requireSilence(String clusterId, Duration silence) {
-        List<BrokerRecord> asked = present(clusterId);
+        List<BrokerRecord> asked = registeredBrokers(clusterId);
         if (asked.isEmpty()) {
             return;
         }
@@ -133,7 +132,7 @@ final class RowTransfer {
         do {
             LockSupport.parkNanos(ASK_EVERY.toNanos());
             context.requireRunning();
-            for (BrokerRecord broker : present(clusterId)) {
+            for (BrokerRecord broker : registeredBrokers(clusterId)) {
                 if (!broker.registration().isAsked()) {
                     throw CommandException.refused(
                             "cluster " + clusterId + " is still running: broker " + broker.brokerId()
@@ -144,7 +143,7 @@ final class RowTransfer {
         } while (!deadline.passed());
     }
 
-    private List<BrokerRecord> present(String clusterId) {
+    private List<BrokerRecord> registeredBrokers(String clusterId) {
         return store.coordination(clusterId).stream()
                 .flatMap(found -> found.brokers().stream())
                 .filter(broker -> broker.registration().state() != BrokerRegistration.State.NONE)
@@ -253,7 +252,7 @@ final class RowTransfer {
         return administration.clusters().stream()
                 .filter(other -> other.state() == ClusterState.RESTORING
                         && other.condition() == CatalogueCondition.RESTORE_UNFINISHED)
-                // One without rows was killed at its beginning, or at the end of its removal.
+                // This includes a copy without rows, whose restore was killed before the first row.
                 .filter(copy -> topicsOf(lostClusterId).containsAll(topicsOf(copy.clusterId())))
                 .toList();
     }
@@ -268,7 +267,7 @@ final class RowTransfer {
 
     /** Removes an unfinished copy. Fails, and removes nothing, if {@code restore finish} has opened it meanwhile. */
     void discard(ClusterRecord copy) {
-        // From this revision on it cannot be opened.
+        // The new revision makes a concurrent 'restore finish' fail.
         records.move(copy, ClusterState.RESTORING, copy.condition(), "deleted in part by a later restore");
         administration.deleteCluster(copy.clusterId(), partitions -> {
             context.requireRunning();
@@ -310,7 +309,7 @@ final class RowTransfer {
         progress.end();
     }
 
-    /** Returns whether the copy is what the plan says. */
+    /** Copies one partition's rows, and returns whether they match the plan. */
     private boolean copy(Plan plan, Plan.Partition partition, Planner planner, SegmentCatalogue catalogue) {
         UUID topicId = TextualId.parse(partition.topicId());
         TieredLog log = read(new PartitionKey(plan.lostClusterId(), topicId, partition.number()), planner);

@@ -186,7 +186,7 @@ final class InspectionCommandsTest {
                 .satisfiesExactly(
                         line -> assertThat(line)
                                 .startsWith("true," + TextualId.of(newer.segmentId()))
-                                .contains("finished last"),
+                                .contains("the latest upload"),
                         line -> assertThat(line)
                                 .startsWith("false," + TextualId.of(twoEpochs.segmentId()))
                                 .contains("in epoch 4 was finished later"));

@@ -403,7 +403,7 @@ final class RepairCommandTest extends TieredCluster {
         emptied.put(at(Shell.NOW, in(DELETE_SEGMENT_FINISHED, segment(100, 199))));
         emptied.headOf(0, 99, Map.of(2, 199L));
 
-        assertThat(offline("check").exits(0).err()).contains("only with --bootstrap-server");
+        assertThat(offline("check").exits(0).err()).contains("without --bootstrap-server");
 
         upload(other, segment(200, 299));
         upload(emptied, segment(200, 299));

@@ -62,7 +62,7 @@ abstract class LostRecordsScenarios {
             ledger.write(300);
             assertThat(brokers.shelfmark("repair --yes", quarantined).exits(0).output())
                     .contains("proved 1 partition complete")
-                    .doesNotContain("have not shown");
+                    .doesNotContain("have not acknowledged");
 
             other.awaitTiered(0);
             assertThat(ledger.verify().records()).isEqualTo(600);

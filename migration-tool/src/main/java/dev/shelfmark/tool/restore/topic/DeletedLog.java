@@ -32,7 +32,7 @@ record DeletedLog(PartitionSummary partition, List<Lineage.Slice> slices, long e
      */
     static DeletedLog read(CatalogueListing listing, PartitionSummary partition, long end, Instant deletedSince) {
         Map<UUID, SegmentRecord> rows = new HashMap<>();
-        // Live rows first, so that one that is deleted in between is not missed.
+        // Live rows first, so that a row that is deleted between the two reads is not missed.
         TopicRows.live(listing, partition).forEach(row -> rows.put(row.segmentId(), row));
         listing.segments(partition.key(), CatalogueListing.Kept.DELETED).forEach(row -> rows.put(row.segmentId(), row));
         List<SegmentRecord> uploaded = rows.values().stream()

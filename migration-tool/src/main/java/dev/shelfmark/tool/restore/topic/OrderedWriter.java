@@ -45,7 +45,7 @@ final class OrderedWriter {
         try {
             Future<?> unused = producer.send(copy, (written, error) -> acknowledge(expected, written, error));
         } catch (IllegalStateException | KafkaException e) {
-            // If an earlier failure has closed the producer, that one is reported.
+            // If an earlier failure has closed the producer, that failure is reported.
             fail(e);
         }
         throwIfFailed();

@@ -50,7 +50,7 @@ record PartitionPlan(DeletedLog log, Set<SegmentRecord> missing, long oldestTime
         return new PartitionPlan(log, missing, timestamps.getMin());
     }
 
-    /** Returns nothing if an object of the segment is missing. A record without a timestamp gets one when it is copied. */
+    /** Returns empty if an object of the segment is missing. A record without a timestamp gets one when it is copied. */
     private static OptionalLong firstTimestamp(RemoteStorage storage, RemoteLogSegmentMetadata segment) {
         try (BatchReader batches = new BatchReader(storage, segment)) {
             new SegmentIndexes(storage, segment).leaderEpochs();

@@ -41,7 +41,7 @@ final class TargetRules {
 
     private TargetRules() {}
 
-    /** Returns why a topic does not fit, each with what to change; nothing if it does. */
+    /** Returns the reasons why a topic cannot take the records, each with its fix; empty if it can. */
     static List<String> objections(TopicInfo topic, int partitions, Needs needs) {
         List<String> objections = new ArrayList<>();
         long keepMs = needs.age().plus(MARGIN).toMillis();

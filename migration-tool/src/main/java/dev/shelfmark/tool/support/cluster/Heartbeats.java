@@ -33,8 +33,8 @@ public final class Heartbeats {
 
     /**
      * Returns the brokers that have used a cluster's catalogue within an hour, but are not registered with Kafka. They
-     * belong to another cluster with the same id, whose topics look as if they had been deleted. One
-     * that has stopped is none of them: that is what a scale-down leaves.
+     * belong to another cluster with the same id, whose topics look as if they had been deleted. A broker that
+     * has shut down does not count, because a scale-down leaves such brokers.
      */
     public static List<Integer> foreignBrokers(StoreAdministration administration, Brokers brokers, Instant now) {
         Set<Integer> registered = brokers.registeredBrokers().keySet();

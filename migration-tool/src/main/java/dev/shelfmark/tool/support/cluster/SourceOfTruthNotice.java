@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the reader of an audit that the catalogue is not what the brokers work from, so that its rows prove nothing. */
+/** Tells the reader of an audit that the catalogue is not the brokers' source of truth, so its rows may be outdated. */
 public final class SourceOfTruthNotice {
 
     private SourceOfTruthNotice() {}

@@ -193,7 +193,7 @@ public final class UploadProgress {
             String detail = upload + " has failed " + Formats.count(failures) + " times, last on broker " + broker;
             String advice =
                     "Search the log of broker " + broker + " for 'Error occurred while copying' and 'Copy failed'.";
-            // One unfinished attempt is what a restart or a leader change leaves.
+            // A restart or a leader change leaves one unfinished attempt.
             return failures < 2 ? Optional.empty() : Optional.of(new Stall(Cause.FAILS, broker, since, detail, advice));
         } else if (running && (log == null || log.leader() == broker)) {
             String leads = log == null
