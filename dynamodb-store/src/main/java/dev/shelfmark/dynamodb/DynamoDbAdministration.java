@@ -5,9 +5,11 @@ import dev.shelfmark.dynamodb.cluster.CoordinationTable;
 import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
+import dev.shelfmark.dynamodb.items.HighestItem;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.Query;
+import dev.shelfmark.dynamodb.items.Write;
 import dev.shelfmark.dynamodb.listing.UnreadableItems;
 import dev.shelfmark.dynamodb.load.DynamoDbBulkLoader;
 import dev.shelfmark.dynamodb.load.ImportProgress;
@@ -27,11 +29,13 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.RepairLock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -138,6 +142,35 @@ record DynamoDbAdministration(
 
     private Call deletion(String of) {
         return table.changing("delete.cluster", "deletion of " + of);
+    }
+
+    @Override
+    public boolean removeHead(PartitionKey key, long version) {
+        TableSchema.require(table);
+        String pk = ItemKeys.partition(key);
+        Call reading = table.reading("remove.list", "items of " + pk);
+        if (!reading.first(1, new Query(pk).where("begins_with(sk, ?)", ItemKeys.SEGMENT_PREFIX))
+                .isEmpty()) {
+            return false;
+        }
+        List<String> highest = reading.list(new Query(pk).where("sk < ?", ItemKeys.SEGMENT_PREFIX)).stream()
+                .filter(HighestItem::is)
+                .map(Item::sortKey)
+                .toList();
+        // Head and registry go together, because one without the other is damage. Any commit since the reads has
+        // changed the version.
+        List<Write> writes = new ArrayList<>(List.of(
+                Write.delete(Item.of(pk, ItemKeys.HEAD)).onlyIf("#currentVersion = ?", version),
+                Write.delete(Item.of(ItemKeys.registry(key.clusterId()), ItemKeys.registered(key)))));
+        int withHead = Math.min(highest.size(), Call.MAX_ACTIONS - writes.size());
+        highest.subList(0, withHead).forEach(sortKey -> writes.add(Write.delete(Item.of(pk, sortKey))));
+        Call removal = table.changing("remove.head", "removal of the head of " + key);
+        if (removal.transaction(UUID.randomUUID().toString(), writes).isPresent()) {
+            return false;
+        }
+        removal.delete(pk, highest.subList(withHead, highest.size()));
+        deleteAll(ItemKeys.history(key), unused -> {});
+        return true;
     }
 
     @Override

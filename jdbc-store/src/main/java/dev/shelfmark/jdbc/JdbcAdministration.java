@@ -122,6 +122,12 @@ record JdbcAdministration(
     }
 
     @Override
+    public boolean removeHead(PartitionKey key, long version) {
+        ensureSupported();
+        return clusterDao.removeHead(key, version);
+    }
+
+    @Override
     public void discardUnreadable(PartitionKey key) {
         ensureSupported();
         new UnreadableRows(database, listing).discard(key);

@@ -3,6 +3,7 @@ package dev.shelfmark.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.catalogue.rules.DeletionMark;
+import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.cluster.BrokerRecord;
@@ -459,6 +460,30 @@ class ScenariosTest {
         run(20);
 
         assertThat(operator.rows(deleted)).isEmpty();
+    }
+
+    @Test
+    @DisplayName("Brokers that were down while a deleted topic's head was removed neither miss it nor write it again")
+    void theHeadOfADeletedTopicIsRemoved() {
+        Partition deleted = ledBy(1);
+        // The journal of broker 2 keeps the uploads, and that of broker 1 the deletion.
+        cluster.kill(cluster.process(2));
+        cluster.deleteTopic(deleted);
+        run(5);
+        cluster.kill(cluster.process(1));
+        database.purgeDeletedRows();
+        long version = operator.head(deleted).version();
+        boolean isRemoved = database.primary()
+                .write(loop.nanoTime(), store -> store.administration().removeHead(deleted.key(), version));
+        assertThat(isRemoved).isTrue();
+
+        startAgain(1);
+        startAgain(2);
+        run(90);
+
+        assertThat(operator.head(deleted)).isEqualTo(PartitionHead.NEW);
+        assertThat(operator.quarantinesOf(deleted)).isEmpty();
+        assertAllTiering();
     }
 
     @Test

@@ -84,7 +84,13 @@ public final class DynamoDbListing implements CatalogueListing {
             }
         }
         Map<String, Item> heads = headItems(call, keys);
-        keys.forEach(key -> summaries.add(summary(key, heads.get(ItemKeys.partition(key)))));
+        for (PartitionKey key : keys) {
+            Item head = heads.get(ItemKeys.partition(key));
+            // A head that was removed since the registry was read is not a lost one.
+            if (head != null || call.get(registry, ItemKeys.registered(key)).isPresent()) {
+                summaries.add(summary(key, head));
+            }
+        }
         return new Page<>(summaries, query.next(ItemKeys.SK));
     }
 

@@ -4,6 +4,7 @@ import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.partition.Rows;
 import dev.shelfmark.jdbc.partition.StateCodes;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.CatalogueCondition;
@@ -75,6 +76,19 @@ public final class ClusterDao {
               highest as (delete from <schema>.epoch_highest_offset where partition_id = (table one)),
               changes as (delete from <schema>.state_change where partition_id = (table one)),
               change_groups as (delete from <schema>.state_change_group where partition_id = (table one))
+            delete from <schema>.topic_partition where partition_id = (table one)
+            """;
+
+    /** Deletes a partition without segments. A commit that comes first changes the version, which the lock checks again. */
+    private static final String REMOVE_HEAD = """
+            with one as (
+              select partition_id from <schema>.topic_partition p
+              where cluster_id = :clusterId and topic_id = :topicId and partition = :partition and version = :version
+                and not exists (select from <schema>.segment s where s.partition_id = p.partition_id)
+              for update),
+            highest as (delete from <schema>.epoch_highest_offset where partition_id = (table one)),
+            changes as (delete from <schema>.state_change where partition_id = (table one)),
+            change_groups as (delete from <schema>.state_change_group where partition_id = (table one))
             delete from <schema>.topic_partition where partition_id = (table one)
             """;
 
@@ -198,6 +212,14 @@ public final class ClusterDao {
             }
             return session.update(DELETE_CLUSTER).bind("clusterId", clusterId).execute();
         });
+    }
+
+    /** Removes a partition that has this version and no segment, and returns whether it has. */
+    public boolean removeHead(PartitionKey key, long version) {
+        return database.update(
+                        Request.ownersChange("remove.head", key),
+                        session -> session.update(REMOVE_HEAD, key).bind("version", version))
+                > 0;
     }
 
     private ClusterRecord cluster(ResultSet row) throws SQLException {

@@ -193,6 +193,7 @@ final class PrivilegesTest {
                         Fixtures.partition().clusterId(), ClusterState.READY, 1, Instant.EPOCH, "ann", "");
                 for (ThrowingCallable work : List.<ThrowingCallable>of(
                         () -> administration.putCluster(cluster),
+                        () -> administration.removeHead(Fixtures.partition(), 1),
                         () -> administration.claimLoad(
                                 cluster.clusterId(), ClusterState.IMPORTING, "ann", Duration.ofMinutes(1)))) {
                     assertThatThrownBy(work)

@@ -179,7 +179,7 @@ public final class Topics {
      * Whether only heads and records of deletions are left of a partition's topic. No broker will read them again, and
      * there is nothing to repair or to delete, so no pass reads them either.
      */
-    boolean isDeletedCompletely(PartitionKey key) {
+    public boolean isDeletedCompletely(PartitionKey key) {
         return deletedCompletely.contains(key.topicId());
     }
 

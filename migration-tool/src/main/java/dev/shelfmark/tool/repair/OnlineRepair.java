@@ -11,14 +11,18 @@ record OnlineRepair(CheckSession session, ConsistencyChecker checker, RepairPoli
 
     @Override
     public ExitCode preview() {
-        return exitCode(RepairPass.previewing(session, checker, policy).runOnce(CheckScope.all(CatalogueMode.IN_USE)));
+        RepairPlan plan = RepairPass.previewing(session, checker, policy).runOnce(CheckScope.all(CatalogueMode.IN_USE));
+        new HeadRemoval(session, checker).preview();
+        return exitCode(plan);
     }
 
     @Override
     public ExitCode apply() {
         RepairExecutor executor = new RepairExecutor(session.store().store(), checker::requireReady);
-        return exitCode(
-                RepairPass.applying(session, checker, policy, executor).runOnce(CheckScope.all(CatalogueMode.IN_USE)));
+        RepairPlan plan =
+                RepairPass.applying(session, checker, policy, executor).runOnce(CheckScope.all(CatalogueMode.IN_USE));
+        new HeadRemoval(session, checker).apply();
+        return exitCode(plan);
     }
 
     private static ExitCode exitCode(RepairPlan plan) {

@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "repair",
         description = {
-            "Repairs the rows that 'check' finds wrong. Without --yes, this is a dry run. It deletes no object.",
+            "Repairs the rows that 'check' finds wrong. Without --yes, this is a dry run. It deletes no object."
+                    + " It also removes the heads of deleted topics of which nothing else is left.",
             "A partition that is quarantined or has lost rows is repaired while brokers use all others: the"
                     + " command adds the missing rows from the bucket, verifies that they cover the leader's log, and ends"
                     + " the quarantine. A catalogue that is lost, or refused by brokers, is closed and recovered as a whole"

@@ -90,6 +90,11 @@ public class InMemoryAdministration implements StoreAdministration {
     }
 
     @Override
+    public boolean removeHead(PartitionKey key, long version) {
+        return of(key.clusterId()).removeHead(key, version);
+    }
+
+    @Override
     public void discardUnreadable(PartitionKey key) {
         // Records in memory are never unreadable.
     }

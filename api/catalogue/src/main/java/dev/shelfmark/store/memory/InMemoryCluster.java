@@ -97,10 +97,24 @@ final class InMemoryCluster {
         }
         lastListed.remove(key);
         if (partitions.put(key, partition) == null) {
-            listingOrder.put(TextualId.of(key.topicId()) + ZeroPadded.of(key.partition(), ZeroPadded.LONG), key);
+            listingOrder.put(positionOf(key), key);
         }
         partition.head = head.after(partition.head);
         segments.forEach(segment -> partition.segments.put(segment.segmentId(), segment));
+        return true;
+    }
+
+    private static String positionOf(PartitionKey key) {
+        return TextualId.of(key.topicId()) + ZeroPadded.of(key.partition(), ZeroPadded.LONG);
+    }
+
+    synchronized boolean removeHead(PartitionKey key, long version) {
+        Partition partition = partitions.get(key);
+        if (partition == null || partition.head.version() != version || !partition.segments.isEmpty()) {
+            return false;
+        }
+        partitions.remove(key);
+        listingOrder.remove(positionOf(key));
         return true;
     }
 

@@ -203,6 +203,10 @@ final class JournalReplay {
      * partition stays below the generation that the deletion had begun.
      */
     PartitionHead replayDeletions(PartitionKey key, PartitionHead start) {
+        if (start.version() == 0 && !assignments.isAssigned(key)) {
+            // There is nothing to delete, and the head of a deleted topic must not come back after its removal.
+            return start;
+        }
         List<JournalEntry.Deletions> entries =
                 deletionsSince(key, start).filter(entry -> !entry.isDeferred()).toList();
         if (entries.isEmpty()) {

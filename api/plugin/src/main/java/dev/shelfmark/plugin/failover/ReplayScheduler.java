@@ -236,7 +236,9 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
                     key.partition(),
                     key);
         }
-        if (watermark.isReachedBy(head) || assignments.isUnassigned(key)) {
+        // A broker without tiered partitions gets no announcement, so a removed head must not count as behind either.
+        boolean isRemoved = head.version() == 0 && watermark.offsets().isEmpty() && !assignments.isAssigned(key);
+        if (watermark.isReachedBy(head) || assignments.isUnassigned(key) || isRemoved) {
             journal.onReached(key);
         } else {
             journal.onBehind(key);

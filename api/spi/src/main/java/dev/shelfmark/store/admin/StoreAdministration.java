@@ -122,6 +122,16 @@ public interface StoreAdministration extends AutoCloseable {
     void deleteCluster(String clusterId, LongConsumer deleted);
 
     /**
+     * Removes the head, the highest offsets and the history of a partition that has no record of a segment, live or deleted. The
+     * partition is then no longer listed, and reads as one that was never written. A broker would take that for a loss, so the
+     * caller must know that the topic is deleted. No listing shows the partition as damaged meanwhile.
+     *
+     * @param version the version that the partition must have
+     * @return false if the partition has another version or a segment, or does not exist; nothing is changed then
+     */
+    boolean removeHead(PartitionKey key, long version);
+
+    /**
      * Makes a partition readable: removes the records of segments and the highest offsets that cannot be understood, and
      * resets what cannot be understood of its head. Changes nothing else, so the head may not fit the segments
      * afterwards. Not atomic, but idempotent. The caller first sets a state in which no broker answers.

@@ -3,10 +3,17 @@ package dev.shelfmark.compat.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.store.PartitionCommit;
+import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.LoadClaim;
+import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerRecord;
@@ -16,11 +23,12 @@ import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Forgetting a broker and deleting a cluster. */
-@DisplayName("Removal: forgetting a broker or deleting a cluster affects no other")
+/** Forgetting a broker, removing a head and deleting a cluster. */
+@DisplayName("Removal: forgetting a broker, removing a head or deleting a cluster affects no other")
 public abstract class RemovalContract extends StoreContract {
 
     private static final BrokerRegistration PRESENT =
@@ -80,6 +88,60 @@ public abstract class RemovalContract extends StoreContract {
         assertThat(everything(administration, gone))
                 .isEqualTo(everything(administration, TestPartition.of(store(), newClusterId())));
         assertThat(everything(administration, living)).isEqualTo(before);
+    }
+
+    @Test
+    @DisplayName("A removed head leaves a partition that was never written, and its neighbour stays")
+    void removesAHead() {
+        StoreAdministration administration = administration();
+        String clusterId = newCluster();
+        TestPartition gone = TestPartition.of(store(), clusterId);
+        TestPartition neighbour = new TestPartition(
+                store(),
+                new PartitionKey(clusterId, gone.key().topicId(), gone.key().partition() + 1));
+        neighbour.apply(neighbour.next(Map.of(0, 9L)));
+        gone.apply(gone.next(Map.of(0, 9L, 200, 19L)));
+        PartitionHead head = gone.head();
+        StateChange marked = new StateChange.OfPartition(
+                head.version() + 1, PartitionDeletion.NONE, PartitionDeletion.DELETE_PARTITION_MARKED, 1, 1);
+        gone.apply(new PartitionCommit(
+                head.version(), head.with(marked.version(), new TreeMap<>()), List.of(), List.of(marked)));
+        PartitionHead kept = neighbour.head();
+
+        assertThat(administration.removeHead(gone.key(), marked.version())).isTrue();
+
+        assertThat(administration.removeHead(gone.key(), marked.version())).isFalse();
+        assertThat(gone.head()).isEqualTo(PartitionHead.NEW);
+        assertThat(neighbour.head()).isEqualTo(kept);
+        try (CatalogueListing listing = harness().listing(StoreListener.NONE)) {
+            assertThat(listing.partitions(clusterId)).containsExactly(PartitionSummary.of(neighbour.key(), kept));
+            assertThat(listing.history(gone.key())).isEmpty();
+        }
+        gone.apply(gone.next(Map.of(1, 5L)));
+        assertThat(gone.head().highestOffsets()).isEqualTo(Map.of(1, 5L));
+    }
+
+    @Test
+    @DisplayName("A head stays if it has changed, or if its partition has any record of a segment")
+    void keepsAHead() {
+        StoreAdministration administration = administration();
+        TestPartition changed = newPartition();
+        changed.apply(changed.next(Map.of(0, 9L)));
+        long listedVersion = changed.head().version();
+        changed.apply(changed.next(Map.of(0, 19L)));
+
+        assertThat(administration.removeHead(changed.key(), listedVersion)).isFalse();
+        assertThat(changed.head().highestOffsets()).isEqualTo(Map.of(0, 19L));
+        for (SegmentRecord row : List.of(Segments.started(0, 9), Segments.deleted(0, 9))) {
+            TestPartition withRow = newPartition();
+            withRow.put(row);
+            PartitionHead head = withRow.head();
+
+            assertThat(administration.removeHead(withRow.key(), head.version()))
+                    .as("with a row in %s", row.state())
+                    .isFalse();
+            assertThat(withRow.head()).isEqualTo(head);
+        }
     }
 
     private void fill(StoreAdministration administration, TestPartition partition) {

@@ -41,13 +41,18 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
             Optional<CoordinationState> coordination =
                     Refusals.readableCoordination(administration, cluster.clusterId());
             for (BrokerHeartbeat beat : administration.heartbeats(cluster.clusterId())) {
-                if (beat.version().startsWith(PREVIOUS_RELEASE + ".")) {
+                if (isOfPreviousRelease(beat)) {
                     (hasStopped(beat, coordination, Heartbeats.storeTime(administration, now)) ? stopped : running)
                             .add(beat);
                 }
             }
         }
         return new SchemaUpgrade(running, stopped);
+    }
+
+    /** Whether a broker ran the previous release when it was last heard of. */
+    public static boolean isOfPreviousRelease(BrokerHeartbeat beat) {
+        return beat.version().startsWith(PREVIOUS_RELEASE + ".");
     }
 
     private static boolean hasStopped(BrokerHeartbeat beat, Optional<CoordinationState> coordination, Instant now) {

@@ -1,0 +1,110 @@
+package dev.shelfmark.tool.repair;
+
+import dev.shelfmark.store.Generations;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.tool.check.CheckSession;
+import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.Topics;
+import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
+import dev.shelfmark.tool.support.console.Formats;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes the heads of topics that are long gone. A living partition also loses its last row if it is idle, and its brokers would
+ * take a missing head for lost commits. So a topic's heads go only if all of this holds:
+ *
+ * <ul>
+ *   <li>The brokers say that no topic has its id.
+ *   <li>None of its partitions has a row, live or deleted, an entry in the history, a quarantine or a listed object.
+ *   <li>None has begun a generation lately, as the deletion of its segments does.
+ *   <li>No broker runs the previous release, which takes any missing head that it remembers for a loss.
+ * </ul>
+ */
+record HeadRemoval(CheckSession session, ConsistencyChecker checker) {
+    /** Beyond the hours for which a broker's journal keeps a deletion, and beyond the differences of clocks. */
+    private static final Duration JOURNAL_HORIZON = Duration.ofDays(1);
+
+    /** More than one, because a page may hold only expired entries, which it leaves out. */
+    private static final int PAGE = 100;
+
+    void preview() {
+        for (List<PartitionSummary> topic : removableTopics()) {
+            session.print("would remove " + describe(topic.size(), topic.get(0)) + "; --yes does it");
+        }
+    }
+
+    void apply() {
+        StoreAdministration administration = checker.sources().administration();
+        for (List<PartitionSummary> topic : removableTopics()) {
+            checker.requireReady();
+            int removed = 0;
+            for (PartitionSummary partition : topic) {
+                checker.requireRunning();
+                removed += administration.removeHead(partition.key(), partition.version()) ? 1 : 0;
+            }
+            session.print("removed " + describe(removed, topic.get(0)));
+        }
+    }
+
+    private static String describe(int heads, PartitionSummary partition) {
+        return Formats.count(heads, "head") + " of the deleted topic " + partition.topicName() + " ("
+                + TextualId.of(partition.key().topicId()) + ")";
+    }
+
+    /** Returns the partitions of each topic whose heads may go. A topic is selected as a whole or not at all. */
+    private Collection<List<PartitionSummary>> removableTopics() {
+        Topics topics = checker.topics();
+        Map<UUID, List<PartitionSummary>> byTopic = topics.listed().values().stream()
+                .filter(partition -> topics.isDeletedCompletely(partition.key()))
+                .collect(Collectors.groupingBy(
+                        partition -> partition.key().topicId(), LinkedHashMap::new, Collectors.toList()));
+        byTopic.values()
+                .removeIf(topic -> !topic.stream()
+                        .allMatch(partition -> topics.isSelected(partition.key()) && isBeyondHorizon(partition)));
+        if (byTopic.isEmpty()) {
+            return List.of();
+        }
+        if (checker.sources().administration().heartbeats(checker.sources().clusterId()).stream()
+                .anyMatch(SchemaUpgrade::isOfPreviousRelease)) {
+            session.print("note: the heads of deleted topics stay until every broker is upgraded or forgotten");
+            return List.of();
+        }
+        byTopic.values().removeIf(topic -> topic.stream().anyMatch(partition -> hasRecords(partition.key())));
+        return byTopic.values();
+    }
+
+    private boolean isBeyondHorizon(PartitionSummary partition) {
+        Instant generation = Instant.ofEpochSecond(Generations.of(partition.version()));
+        return generation.plus(JOURNAL_HORIZON).isBefore(checker.now());
+    }
+
+    /** Whether a partition has a row or history. An unreadable one counts. */
+    private boolean hasRecords(PartitionKey key) {
+        checker.requireRunning();
+        CatalogueListing listing = checker.sources().listing();
+        return hasItem(after -> listing.segments(key, CatalogueListing.Kept.DELETED, after, PAGE))
+                || hasItem(after -> listing.history(key, after, PAGE))
+                || hasItem(after -> listing.segments(key, CatalogueListing.Kept.LIVE, after, PAGE));
+    }
+
+    private static boolean hasItem(Function<@Nullable String, CatalogueListing.Page<?>> pages) {
+        CatalogueListing.Page<?> page = pages.apply(null);
+        while (page.items().isEmpty() && page.next() != null) {
+            page = pages.apply(page.next());
+        }
+        return !page.items().isEmpty();
+    }
+}

@@ -1,0 +1,133 @@
+package dev.shelfmark.tool.repair;
+
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.Generations;
+import dev.shelfmark.store.PartitionCommit;
+import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.StateChange;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.tool.AuditFixture;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.check.TieredCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code shelfmark repair} removes the heads of topics that are long gone, and no others. */
+class HeadRemovalTest extends TieredCluster {
+    private final AuditFixture gone = AuditFixture.of(shell.store(), "gone", 0);
+    private final AuditFixture neighbour = AuditFixture.of(shell.store(), "gone", 1);
+
+    HeadRemovalTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        shell.registered();
+        whole(segment(0, 99));
+        gone.headOf(0, 99, Map.of(2, 99L));
+    }
+
+    @Test
+    void theHeadsOfADeletedTopicAreShownAndThenRemoved() {
+        beginGeneration(neighbour, MONTH_AGO);
+
+        assertThat(repair("").exits(0).err()).contains("would remove 2 heads of the deleted topic gone");
+        assertThat(gone.head().version()).isOne();
+        assertThat(repair(" --yes").exits(0).err()).contains("removed 2 heads of the deleted topic gone");
+
+        assertThat(List.of(gone.head(), neighbour.head())).containsOnly(PartitionHead.NEW);
+        assertThat(orders.head().liveSegments()).isOne();
+        check("").exits(0);
+    }
+
+    @Test
+    void anIdleTopicKeepsItsHead() {
+        shell.topic(gone.key().topicId(), "gone", -1);
+
+        assertHeadStays(repair(" --yes"));
+    }
+
+    @Test
+    void nothingIsRemovedWithoutTheBrokers() {
+        assertHeadStays(offline("repair --yes"));
+    }
+
+    @Test
+    void anotherTopicsRepairRemovesNothing() {
+        assertHeadStays(repair(" --yes --topic orders").exits(0));
+    }
+
+    @Test
+    void aRowThatIsNotPurgedKeepsAllHeadsOfItsTopic() {
+        neighbour.put(in(DELETE_SEGMENT_FINISHED, segment(0, 99)));
+
+        assertHeadStays(repair(" --yes").exits(0));
+    }
+
+    @Test
+    void historyKeepsTheHeads() {
+        StateChange change =
+                new StateChange.OfPartition(1, PartitionDeletion.NONE, PartitionDeletion.DELETE_PARTITION_MARKED, 1, 1);
+        PartitionHead head =
+                new PartitionHead(1, "gone", 0, 0, PartitionDeletion.DELETE_PARTITION_MARKED, new TreeMap<>());
+        shell.store().commit(neighbour.key(), new PartitionCommit(0, head, List.of(), List.of(change)));
+
+        assertHeadStays(repair(" --yes").exits(0));
+    }
+
+    @Test
+    void aDeletionThatAJournalMayStillHaveKeepsTheHeads() {
+        beginGeneration(neighbour, Shell.NOW.minus(Duration.ofHours(5)));
+
+        assertHeadStays(repair(" --yes").exits(0));
+    }
+
+    @Test
+    void anObjectKeepsTheHeads() {
+        upload(gone, segment(0, 99));
+
+        assertHeadStays(repair(" --yes"));
+    }
+
+    @Test
+    void aBrokerOfThePreviousReleaseKeepsTheHeads() {
+        shell.store()
+                .heartbeat(new BrokerHeartbeat(
+                        Shell.CLUSTER,
+                        1,
+                        "a start",
+                        1,
+                        BrokerHeartbeat.Mode.CATALOGUE,
+                        "0.2.0",
+                        state(),
+                        1,
+                        Duration.ofSeconds(30),
+                        Shell.NOW,
+                        ""));
+
+        Shell.Result result = repair(" --yes");
+
+        assertHeadStays(result);
+        assertThat(result.err()).contains("stay until every broker is upgraded");
+    }
+
+    private static void beginGeneration(AuditFixture partition, Instant when) {
+        partition.commit(new PartitionHead(
+                Generations.begin(0, when), partition.topic(), 0, 0, PartitionDeletion.NONE, new TreeMap<>()));
+    }
+
+    private void assertHeadStays(Shell.Result ofRepair) {
+        assertThat(ofRepair.err())
+                .as("the repair has run to its end")
+                .contains("repaired ")
+                .doesNotContain("removed");
+        assertThat(gone.head().highestOffsets()).containsEntry(2, 99L);
+    }
+}
