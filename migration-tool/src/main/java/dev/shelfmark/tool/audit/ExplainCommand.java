@@ -30,7 +30,7 @@ import picocli.CommandLine.ParentCommand;
             "Tells whether a topic is tiered, and if not, why; how much of it is in the remote storage and on disk; and"
                     + " what retention deletes next. With --retention or --retention-bytes it shows what that would delete.",
             "Without a store it reads __remote_log_metadata, as assess does, and needs neither a database nor the plugin.",
-            "Changes nothing. With a store it needs an auditor's privileges, and --bootstrap-server for most answers."
+            "Changes nothing. With a store it needs an auditor's privileges, and the brokers for most answers."
         },
         footer = {
             "",

@@ -144,7 +144,7 @@ record TopicExplainer(
             statements.add(Statement.of(
                     Situation.BROKERS_NOT_ASKED,
                     "The brokers were not asked: whether the topic exists and is tiered, its retention, what is on disk.",
-                    "Add --bootstrap-server HOST:PORT."));
+                    "Add --bootstrap-server HOST:PORT, or set kafka.bootstrap.servers in the configuration file."));
         } else if (isDeleted()) {
             statements.add(Statement.of(
                     Situation.DELETED,
