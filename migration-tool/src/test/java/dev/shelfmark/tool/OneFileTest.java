@@ -109,7 +109,7 @@ class OneFileTest extends TieredCluster {
 
     @ParameterizedTest
     @CsvSource({"repair --yes", "clean --yes"})
-    void whatWritesOrDeletesDoesNotPairOtherBrokersWithTheFilesBucket(String command) {
+    void writingCommandsDoNotPairOtherBrokersWithTheFilesBucket(String command) {
         SegmentRecord lost = loseARow();
 
         assertThat(shell.run(command + " --bootstrap-server other:1").exits(2).err())

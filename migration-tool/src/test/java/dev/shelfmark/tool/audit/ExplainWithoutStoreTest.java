@@ -111,7 +111,7 @@ final class ExplainWithoutStoreTest {
     }
 
     @Test
-    void aMetadataTopicThatForgetsIsNamed() {
+    void metadataTopicThatDeletesRecordsIsNamed() {
         log(200, MIB);
         shell.brokers.retentionMs = 50 * HOUR;
 

@@ -169,7 +169,7 @@ final class CheckCommandTest {
     }
 
     @Test
-    void recordsThatShouldBePurged() throws IOException {
+    void overdueDeletedRowsAreAPurgeBacklog() throws IOException {
         healthy()
                 .put(
                         AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 9, Map.of(1, 0L), MONTH),

@@ -104,7 +104,7 @@ class AssessCommandTest extends MigratingCluster {
     }
 
     @Test
-    void itsCountsAreThoseAfterAMigration() throws IOException {
+    void countsEqualThoseAfterAMigration() throws IOException {
         JsonNode counts = json(0).get("counts");
         migrate().exits(0);
 
@@ -125,7 +125,7 @@ class AssessCommandTest extends MigratingCluster {
     }
 
     @Test
-    void listsAllThatStandsInTheWay() throws IOException {
+    void listsAllObstacles() throws IOException {
         smallCluster();
         shell.brokers.retentionMs = 1_000;
         shell.brokers.registered.remove(2);
@@ -137,7 +137,7 @@ class AssessCommandTest extends MigratingCluster {
     }
 
     @Test
-    void whatBrokersUploadMeanwhileIsNoFinding() throws IOException {
+    void concurrentUploadsAreNoFinding() throws IOException {
         smallCluster();
         shell.brokers.localStarts.put(ORDERS, 30L);
         shell.brokers.onDescribed = () -> {

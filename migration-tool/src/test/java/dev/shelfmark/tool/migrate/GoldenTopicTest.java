@@ -26,7 +26,7 @@ class GoldenTopicTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"4.0.2", "4.1.2", "4.2.1", "4.3.1", "4.4.0"})
-    void comesInWhole(String version) {
+    void recordedTopicIsImportedCompletely(String version) {
         MemoryBrokers brokers = new MemoryBrokers(ImportFixture.CLUSTER, 3);
         List<String> records = lines("/golden/kafka-" + version + ".txt");
         for (String record : records) {

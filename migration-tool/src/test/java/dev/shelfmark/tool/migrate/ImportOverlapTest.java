@@ -155,7 +155,7 @@ class ImportOverlapTest {
 
     /** A load that is under way when reading fails ends before anything is told, and tells first. */
     @Test
-    void whatIsInFlightCountsBeforeWhatIsReadAfterIt() {
+    void failureOfAPendingWriteIsReportedBeforeALaterReadFailure() {
         history(1);
         CountDownLatch readingFailed = new CountDownLatch(1);
         StoreException.Corrupt corrupt = new StoreException.Corrupt("cannot be read", null);
@@ -180,7 +180,7 @@ class ImportOverlapTest {
 
     /** The record that cannot be read is in the window after the one that is in flight: that one is in. */
     @Test
-    void aRecordThatCannotBeReadEndsItAfterWhatStandsBeforeIt() {
+    void unreadableRecordEndsTheImportAfterEarlierRecords() {
         history(1);
         brokers.write(2, new byte[] {99, 98, 97});
         ImportFixture parts = new ImportFixture(brokers, directory);
@@ -201,7 +201,7 @@ class ImportOverlapTest {
     }
 
     @Test
-    void anInterruptedReaderWaitsForWhatIsInFlight() {
+    void interruptedReaderWaitsForPendingWrites() {
         history(1);
         Thread reading = Thread.currentThread();
         StoreException.Corrupt outcome = new StoreException.Corrupt("the load's outcome", null);

@@ -37,7 +37,7 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void waitsForTheLastBrokerThenCutsOverAndFences() {
+    void waitsForTheLastBrokerThenCutsOverAndWritesTheMarker() {
         brokers.modes.put(2, Mode.CATALOGUE);
         shell.brokers.onRegistered = () -> {
             shell.brokers.onRegistered = () -> {};
@@ -65,7 +65,7 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void whatIsWrittenJustBeforeTheFenceIsImported() {
+    void eventsWrittenJustBeforeTheMarkerAreImported() {
         atChange(ClusterState.DRAINING_TO_READY, 1, () -> history.write(20));
 
         migrate().exits(0);
@@ -77,7 +77,7 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void killedWithHalfAFenceItOnlyGoesForward() {
+    void cutoverKilledWithAPartialMarkerOnlyGoesForward() {
         killAtChange(ClusterState.DRAINING_TO_READY, 2, this::migrate);
         assertThat(shell.runConfigured("state").err()).contains("draining_to_ready", "shelfmark migrate");
         rollback().exits(1);
@@ -95,7 +95,7 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void aRunThatSleptThroughACutoverAndARollbackPutsNoFence() {
+    void runSuspendedDuringACutoverAndARollbackWritesNoMarker() {
         // The second description while draining is the one for the fence.
         AtomicInteger described = new AtomicInteger();
         shell.brokers.onDescribed = () -> {
@@ -121,7 +121,7 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void aRecoveredClusterIsFencedUnlessABrokerUsesTheTopic() {
+    void recoveredClusterGetsTheMarkerUnlessABrokerUsesTheTopic() {
         shell.runConfigured("state set " + Shell.CLUSTER + " restoring --yes --note missing")
                 .exits(0);
         // The random history has gaps.
@@ -186,7 +186,7 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void aBrokerThatNeverAcknowledgesIsNamedAndAllIsAsBefore() {
+    void brokerThatNeverAcknowledgesIsNamedAndNothingChanges() {
         brokers.deaf.add(2);
         deadline = "2";
 
@@ -268,7 +268,7 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void stoppedItGoesBack() {
+    void stoppedCutoverRestoresTheEarlierState() {
         brokers.deaf.add(1);
         shell.brokers.onRegistered = () -> shell.stopped = now().state() == ClusterState.DRAINING_TO_READY;
 
@@ -277,7 +277,7 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void itSaysThatItWaitsForAnotherImport() {
+    void waitingForAnotherImportIsReported() {
         history.write(20);
         LoadClaim claim = new InMemoryAdministration(shell.provider.database)
                 .claimLoad(Shell.CLUSTER, ClusterState.IMPORTING, "bob", Duration.ofSeconds(60));
@@ -289,7 +289,7 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void ofTwoAtOnceTheSlowerSaysThatTheOtherWasFaster() {
+    void slowerOfTwoConcurrentRunsReportsTheOther() {
         // As soon as this one has compared everything, another is through; this one's objection is old.
         shell.brokers.registered.put(4, true);
         shell.brokers.onRegistered = () -> {
@@ -304,7 +304,7 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void aStoreThatFailsWhileWritesWaitIsToldAsSuch() {
+    void storeFailureDuringTheCutoverIsReportedAsAStoreError() {
         shell.brokers.onRegistered = () -> {
             // Nobody can look at the brokers' heartbeats any more, but the record can be moved.
             if (now().state() == ClusterState.DRAINING_TO_READY) {
@@ -317,7 +317,7 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void aStoreThatStaysAwayWhileWritesWaitLeavesTheNextStep() {
+    void storeOutageDuringTheCutoverPrintsTheNextStep() {
         shell.brokers.onRegistered = () -> {
             if (now().state() == ClusterState.DRAINING_TO_READY) {
                 shell.fail(new StoreException.Unavailable("the database went away", null));
@@ -346,7 +346,7 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void brokersThatFailWhileWritesWaitAreToldAsSuch() {
+    void brokerFailureDuringTheCutoverIsReportedAsAKafkaError() {
         shell.brokers.onRegistered = () -> {
             if (now().state() == ClusterState.DRAINING_TO_READY) {
                 throw CommandException.kafka("no answer from the brokers", new TimeoutException("late"));
@@ -360,7 +360,7 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void aFaultOfTheCommandWhileWritesWaitIsNoRefusal() {
+    void internalErrorDuringTheCutoverIsNoRefusal() {
         shell.brokers.onRegistered = () -> {
             if (now().state() == ClusterState.DRAINING_TO_READY) {
                 throw new IllegalStateException("a fault");
@@ -406,7 +406,7 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void theOperatorChoosesTheMoment() {
+    void cutoverWaitsForTheOperatorsConfirmation() {
         assertThat(migrate("--prepare-only").exits(0).err()).contains("shelfmark migrate --yes");
         for (String answer : List.of("no\n", "\n", "")) {
             shell.typed = answer;

@@ -45,7 +45,7 @@ final class MigrateFailoverTest extends MigratingCluster {
     }
 
     @Test
-    void aRunWhoseDrainingIsLostSaysSoAndTheNextOneCutsOver() {
+    void lostDrainingStateIsReportedAndTheNextRunCutsOver() {
         deadline = "10";
         whileDraining(() -> shell.provider.database.setBack(importing));
 
@@ -60,7 +60,7 @@ final class MigrateFailoverTest extends MigratingCluster {
     }
 
     @Test
-    void aRunDoesNotTakeTheSameRevisionOfAnotherForItsOwn() {
+    void runDoesNotMistakeAnotherRunsRevisionForItsOwn() {
         whileDraining(() -> {
             shell.provider.database.setBack(importing);
             move(DRAINING_TO_READY);
@@ -72,7 +72,7 @@ final class MigrateFailoverTest extends MigratingCluster {
     }
 
     @Test
-    void onceTheTopicIsFencedItIsNotImportedAgain() {
+    void topicWithACutoverMarkerIsNotImportedAgain() {
         atChange(DRAINING_TO_READY, 1, () -> shell.provider.database.setBack(importing));
         migrate().exits(1);
 

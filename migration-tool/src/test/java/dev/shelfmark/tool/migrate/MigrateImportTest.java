@@ -87,7 +87,7 @@ class MigrateImportTest extends MigratingCluster {
     }
 
     @Test
-    void whatBrokersTierMeanwhileIsNotMissing() {
+    void segmentsTieredDuringTheImportAreNotMissing() {
         TopicIdPartition busy = new TopicIdPartition(Uuid.randomUuid(), 0, "busy");
         shell.brokers.onDescribed = () -> {
             long start = shell.brokers.localStarts.getOrDefault(busy, 0L);
@@ -148,7 +148,7 @@ class MigrateImportTest extends MigratingCluster {
     }
 
     @Test
-    void aTopicThatIsMissingOrForgetsRecordsIsRefused() {
+    void topicThatIsMissingOrDeletesRecordsIsRefused() {
         shell.brokers.retentionMs = 1_000;
         assertThat(migrate().exits(1).err()).contains("retention.ms=1000", "Set both to -1");
         shell.brokers.cleanupPolicy = "compact,delete";
@@ -167,7 +167,7 @@ class MigrateImportTest extends MigratingCluster {
     }
 
     @Test
-    void aTopicThatWentBackOrWasCreatedAgainIsRefused() {
+    void truncatedOrRecreatedTopicIsRefused() {
         migrate("--import-only").exits(0);
         shell.brokers.described = Optional.of(shell.brokers.upTo(5));
         assertThat(migrate().exits(1).err()).contains("an earlier import read up to");

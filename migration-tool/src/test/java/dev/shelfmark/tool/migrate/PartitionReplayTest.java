@@ -66,7 +66,7 @@ class PartitionReplayTest {
     }
 
     @Test
-    void aSegmentThatComesAndGoesOnlyRaisesTheVersion() {
+    void segmentAddedAndDeletedInOneWindowOnlyRaisesTheVersion() {
         PartitionLoad load = load(ADD, DELETING, DELETED);
 
         assertThat(load.size()).isZero();

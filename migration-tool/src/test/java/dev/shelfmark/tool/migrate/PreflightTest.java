@@ -75,7 +75,7 @@ class PreflightTest extends MigratingCluster {
     }
 
     @Test
-    void aStoreThatIsAwayDoesNotHideKafkasObstacles() throws IOException {
+    void unreachableStoreDoesNotHideKafkasObstacles() throws IOException {
         shell.fail(new StoreException.Unavailable("the database is away", null));
         shell.brokers.metadataLeader = null;
 

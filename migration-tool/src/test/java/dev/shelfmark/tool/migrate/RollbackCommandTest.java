@@ -44,7 +44,7 @@ class RollbackCommandTest extends MigratingCluster {
     }
 
     @Test
-    void writesTheTopicAnewAndCanBeMigratedAgain() {
+    void rewritesTheTopicAndCanBeMigratedAgain() {
         shell.brokers.onRegistered = () -> {
             if (now().state() == ClusterState.READY) {
                 tier();
@@ -62,7 +62,7 @@ class RollbackCommandTest extends MigratingCluster {
     /** While it puts its fence, while it writes, and before and while it lifts the fence. */
     @ParameterizedTest
     @CsvSource({"READY,3,3", "READY,20,3", "DRAINING_TO_BRIDGED,1,3", "DRAINING_TO_BRIDGED,3,1"})
-    void killedAnywhereItIsFinishedByTheNext(ClusterState state, int change, int stillFenced) {
+    void rollbackKilledAtAnyStepIsFinishedByTheNextRun(ClusterState state, int change, int stillFenced) {
         killAtChange(state, change, this::rollback);
         assertThat(fenced()).hasSize(stillFenced);
         shell.brokers.onRegistered = () -> {
@@ -77,7 +77,7 @@ class RollbackCommandTest extends MigratingCluster {
     }
 
     @Test
-    void aFenceThatIsHalfLiftedKeepsWritesWaiting() {
+    void partlyRemovedMarkerKeepsWritesPaused() {
         atChange(ClusterState.DRAINING_TO_BRIDGED, 2, () -> {
             throw CommandException.kafka("no leader", null);
         });
@@ -120,7 +120,7 @@ class RollbackCommandTest extends MigratingCluster {
     }
 
     @Test
-    void brokersThatAreAllBackOnKafkasManagerStayFenced() {
+    void markerStaysIfAllBrokersAreBackOnKafkasManager() {
         brokers.modes.clear();
         minutes = "0";
         long records = shell.brokers.size();
@@ -154,7 +154,7 @@ class RollbackCommandTest extends MigratingCluster {
     }
 
     @Test
-    void itSucceedsOnlyOnceTheManagersRun() {
+    void rollbackSucceedsOnlyOnceKafkasManagersRun() {
         brokers.topicManagers.put(2, Map.of(ClusterState.BRIDGED, TopicManagerStatus.LOADING));
         deadline = "2";
 
@@ -166,7 +166,7 @@ class RollbackCommandTest extends MigratingCluster {
     }
 
     @Test
-    void aCatalogueWithAHoleDoesNotReplaceTheTopic() {
+    void catalogueWithAGapDoesNotReplaceTheTopic() {
         shell.localStart(UUID.randomUUID(), "orders", 0, 208);
 
         assertThat(rollback().exits(1).err()).contains("208 tiered offsets", "shelfmark repair --bucket");
@@ -183,7 +183,7 @@ class RollbackCommandTest extends MigratingCluster {
     }
 
     @Test
-    void pastTheDeadlineTheClusterIsReadyAndFencedAsBefore() {
+    void afterTheDeadlineTheClusterIsReadyAndKeepsItsMarker() {
         deadline = "1";
         AtomicInteger polls = new AtomicInteger();
         shell.brokers.onPoll = () -> {
@@ -232,7 +232,7 @@ class RollbackCommandTest extends MigratingCluster {
     }
 
     @Test
-    void aNewTopicIsFencedBeforeAnyBrokerIsRestarted() {
+    void newTopicGetsTheMarkerBeforeAnyBrokerIsRestarted() {
         shell.brokers = new MemoryBrokers(Shell.CLUSTER, 5);
         shell.brokers.onRegistered = () -> shell.stopped = true;
 

@@ -53,7 +53,7 @@ class TopicImportTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void aPrefixAndThenTheRestIsTheWhole(long seed) {
+    void importInTwoRunsEqualsImportInOne(long seed) {
         Whole whole = new Whole(seed);
         Random random = new Random(seed);
         ImportFixture parts = new ImportFixture(whole.brokers, directory);
@@ -66,7 +66,7 @@ class TopicImportTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void killedAnywhereItResumesToTheSameRows(long seed) {
+    void importKilledAtAnyStepResumesToTheSameRows(long seed) {
         Whole whole = new Whole(seed);
         Random random = new Random(seed);
         ImportFixture parts = new ImportFixture(whole.brokers, directory);
@@ -91,7 +91,7 @@ class TopicImportTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void aStoreThatFailsNowAndThenIsTriedAgain(long seed) {
+    void intermittentStoreFailuresAreRetried(long seed) {
         Whole whole = new Whole(seed);
         Random random = new Random(seed);
         ImportFixture parts = new ImportFixture(whole.brokers, directory);
@@ -142,7 +142,7 @@ class TopicImportTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void itIsCutToWhatTheStoreTakesAtOnce(long seed) {
+    void loadsRespectTheStoresLimit(long seed) {
         Whole whole = new Whole(seed);
         ImportFixture parts = new ImportFixture(whole.brokers, directory);
         List<Narrow> loaders = new ArrayList<>();
@@ -167,7 +167,7 @@ class TopicImportTest {
     /** Otherwise the histories would be too tame to prove anything. */
     @ParameterizedTest
     @MethodSource("seeds")
-    void theHistoriesHoldEveryAccident(long seed) {
+    void randomHistoriesCoverEveryFault(long seed) {
         Whole whole = new Whole(seed);
         assertThat(whole.skipped.toString())
                 .contains(

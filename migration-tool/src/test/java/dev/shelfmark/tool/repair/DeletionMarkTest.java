@@ -40,7 +40,7 @@ class DeletionMarkTest extends TieredCluster {
     }
 
     @Test
-    void whatADeletedTopicHasLeftIsFoundRetiredAndDeleted() {
+    void leftoversOfADeletedTopicAreFoundRetiredAndDeleted() {
         orders.markForDeletion(Shell.NOW.minus(Duration.ofDays(1)));
         deleteTopic();
         assertThat(check("").exits(1).err()).containsPattern("2 x \\w+_TOPIC");

@@ -49,7 +49,7 @@ class InitCommandTest {
     }
 
     @Test
-    void twiceIsHarmless() {
+    void secondInitChangesNothing() {
         shell.runConfigured("init", "--bootstrap-server", "broker:9092");
         List<ClusterRecord> before = shell.provider.database.clusters();
 
@@ -112,7 +112,7 @@ class InitCommandTest {
     }
 
     @Test
-    void givesHistoryUpWhenToldSo() {
+    void discardsHistoryOnlyWhenConfirmed() {
         shell.brokers.described = Optional.of(topic(new Offsets(0, 0, 1)));
 
         String[] unconfirmed = {"init", "--bootstrap-server", "broker:9092"};
@@ -181,7 +181,7 @@ class InitCommandTest {
     }
 
     @Test
-    void withoutBrokersTheOperatorVouches() {
+    void withoutBrokersTheOperatorMustConfirm() {
         assertThat(shell.runConfigured("init", "--cluster", "c1").exits(2).err())
                 .contains("--no-broker-check");
         assertThat(shell.provider.schemaVersion).isZero();
@@ -214,7 +214,7 @@ class InitCommandTest {
     }
 
     @Test
-    void brokersThatAreAwayRegisterNothing() {
+    void unreachableBrokersRegisterNothing() {
         shell.brokers.away = true;
 
         shell.runConfigured("init", "--bootstrap-server", "nowhere:1").exits(4);

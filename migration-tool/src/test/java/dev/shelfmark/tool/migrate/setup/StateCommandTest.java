@@ -85,7 +85,7 @@ class StateCommandTest {
 
     /** Whichever way led here: an empty table, a recovery that was killed, a wrong prefix. */
     @Test
-    void aCatalogueThatLacksWhatBrokersGaveUpLocallyIsNotOpened() {
+    void catalogueThatLacksLocallyDeletedOffsetsIsNotOpened() {
         registered(ClusterState.RESTORING);
         String[] open = {"state", "set", Shell.CLUSTER, "ready", "--yes", "--note", "restored"};
         assertThat(shell.runConfigured(open).exits(2).err()).contains("--bootstrap-server", "--no-broker-check");
@@ -139,7 +139,7 @@ class StateCommandTest {
     }
 
     @Test
-    void anEmptyStoreSaysWhatIsNext() {
+    void emptyStorePrintsTheNextStep() {
         assertThat(shell.runConfigured("state").out())
                 .contains("the catalogue has no cluster", "shelfmark init", "shelfmark migrate");
         assertThat(shell.runConfigured("state", "--output", "json").out().strip())
@@ -184,7 +184,7 @@ class StateCommandTest {
     }
 
     @Test
-    void harmlessChangesNeedNone() {
+    void harmlessChangesNeedNoConfirmation() {
         registered(ClusterState.IMPORTING);
 
         shell.runConfigured("state set " + Shell.CLUSTER + " restoring --note x")

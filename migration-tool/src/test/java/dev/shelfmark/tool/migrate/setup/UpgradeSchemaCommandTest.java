@@ -70,7 +70,7 @@ class UpgradeSchemaCommandTest {
     }
 
     @Test
-    void migratesAndRegistersNobody() {
+    void upgradesTheSchemaAndRegistersNoCluster() {
         assertThat(shell.runConfigured("upgrade-schema").exits(0).out())
                 .startsWith("done: ")
                 .endsWith("the schema is at version 2\n");
