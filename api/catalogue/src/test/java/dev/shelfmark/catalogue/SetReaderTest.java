@@ -185,6 +185,16 @@ class SetReaderTest {
     }
 
     @Test
+    void aCallerThatMustNotWaitLoadsItsPartitionAlone() {
+        broker.onBecomeLeader(fill(3, 1));
+        caller.set(CONSUMER);
+
+        assertThat(list(key(0))).hasSize(1);
+
+        assertThat(store.asked).containsExactly("All");
+    }
+
+    @Test
     void setsStopAtTheLimitOfTheCache() {
         broker = catalogue(100, PartitionGuard.NONE);
         broker.onBecomeLeader(fill(10, 22));

@@ -55,7 +55,8 @@ public abstract class FreshnessContract extends PluginContract {
             assertThat(toList(manager.listRemoteLogSegments(orders))).hasSize(segments);
         }));
         assertThat(cost.rows()).isBetween((long) segments, segments + 10L);
-        assertThat(cost.requests()).isLessThanOrEqualTo(4);
+        // The first heartbeat may still be under way, so only reads count.
+        assertThat(counted.reads()).isLessThanOrEqualTo(3);
     }
 
     /**
