@@ -79,7 +79,7 @@ class CommandDocumentationTest {
         commands()
                 .forEach((name, command) -> assertThat(HelpLayout.mainOptions(command.getCommandSpec()))
                         .as(name)
-                        .hasSizeLessThan(11));
+                        .hasSizeLessThan(12));
         assertThat(Objects.requireNonNull(commands().get("shelfmark repair")).getUsageMessage(Ansi.OFF))
                 .containsSubsequence(
                         "Options:",

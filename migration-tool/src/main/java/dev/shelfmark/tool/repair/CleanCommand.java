@@ -6,6 +6,7 @@ import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingCause.Remedy;
 import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.check.SessionOptions;
+import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -47,8 +48,8 @@ public final class CleanCommand extends ToolCommand {
                     "The plan: a line of JSON for each segment. Remove a line to keep its objects. The default is ${DEFAULT-VALUE}.")
     private Path planFile = Path.of("shelfmark-clean.jsonl");
 
-    @Option(names = "--yes", description = "Delete what the plan names.")
-    private boolean yes;
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--include",
@@ -63,7 +64,7 @@ public final class CleanCommand extends ToolCommand {
         validate();
         try (CheckSession session = new CheckSession(options, target(), context(), out(), progress())) {
             // The file comes first, so that a wrong name fails before the bucket is listed.
-            if (yes) {
+            if (confirmation.isGiven()) {
                 Predicate<Finding> approved = CleanPlan.approvedBy(planFile);
                 exitWith(openCleanup(session).delete(approved, options.requests).code());
             } else {

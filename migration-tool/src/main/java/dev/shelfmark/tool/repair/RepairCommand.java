@@ -7,6 +7,7 @@ import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.SessionOptions;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
+import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
@@ -44,8 +45,8 @@ public final class RepairCommand extends ToolCommand {
     @Mixin
     private final SessionOptions options = new SessionOptions();
 
-    @Option(names = "--yes", description = "Apply the changes.")
-    private boolean yes;
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--retire",
@@ -103,7 +104,7 @@ public final class RepairCommand extends ToolCommand {
             session.listBucket(checker, depth);
             warnIfObjectsMayBeForeign(session, checker);
             Repair repair = new RepairPlanner(session, checker, policy, brokerWait).choose();
-            ExitCode result = yes ? repair.apply() : repair.preview();
+            ExitCode result = confirmation.isGiven() ? repair.apply() : repair.preview();
             exitWith(result.code());
         }
     }

@@ -3,6 +3,7 @@ package dev.shelfmark.tool.restore;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
@@ -140,8 +141,8 @@ public final class RestoreClusterCommand extends ToolCommand {
                     "How long to wait for a heartbeat of the old brokers; at least twice their cluster.state.poll.ms. The default is ${DEFAULT-VALUE}.")
     private Duration silence = Duration.ZERO;
 
-    @Option(names = "--yes", description = "Carry out the plan.")
-    private boolean yes;
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
 
     @Mixin
     private final BrokerOptions oldBrokers = new BrokerOptions();
@@ -156,7 +157,7 @@ public final class RestoreClusterCommand extends ToolCommand {
         ClusterRestore.Request request = readRequest();
         ClusterRecord lost = catalogue.cluster(clusterId);
         catalogue.requireComplete(lost);
-        if (yes) {
+        if (confirmation.isGiven()) {
             requireNoAnswer(request.backup());
             catalogue.requireSilence(clusterId, silence);
         }
@@ -170,7 +171,7 @@ public final class RestoreClusterCommand extends ToolCommand {
             err().println("warning: this plan trusts the database. If that is a backup, later segments are lost unless"
                     + " you first run 'shelfmark repair' with the bucket (docs/restore.md)");
         }
-        if (yes) {
+        if (confirmation.isGiven()) {
             restore.execute(context(), progress());
             showNextSteps(restore.proposal().plan(), request.nodes());
         } else {

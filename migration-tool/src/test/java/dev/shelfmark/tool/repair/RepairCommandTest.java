@@ -74,6 +74,8 @@ final class RepairCommandTest extends TieredCluster {
                 .contains("1 x ROW_WITHOUT_OBJECT", "--retire orders")
                 .contains("kafka-consumer-groups.sh", "--topic orders:7 --reset-offsets --to-offset 200");
         repair(" --retire orders").exits(1);
+        repair(" --retire orders --dry-run").exits(1);
+        assertThat(repair(" --retire orders --dry-run --yes").exits(2).err()).contains("either --yes or --dry-run");
         assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
 
         repair(" --yes --retire orders").exits(1);

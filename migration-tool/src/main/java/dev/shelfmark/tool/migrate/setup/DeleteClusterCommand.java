@@ -5,6 +5,7 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.Heartbeats;
 import dev.shelfmark.tool.support.cluster.Refusals;
@@ -16,6 +17,7 @@ import java.util.Comparator;
 import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -39,8 +41,8 @@ public final class DeleteClusterCommand extends ToolCommand {
     @Parameters(paramLabel = "CLUSTER", description = "The cluster's id.")
     private String clusterId = "";
 
-    @Option(names = "--yes", description = "Delete the cluster's rows. Without --yes, this is a dry run.")
-    private boolean yes;
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--brokers-are-gone",
@@ -56,7 +58,7 @@ public final class DeleteClusterCommand extends ToolCommand {
         out().println("cluster " + clusterId + " is " + StateMeaning.name(cluster.state()) + ": " + cluster.note());
         showContents();
         requireNoRunningBrokers(cluster);
-        if (yes) {
+        if (confirmation.isGiven()) {
             delete(cluster);
         } else {
             out().println("nothing was changed; --yes deletes all of it");

@@ -3,6 +3,7 @@ package dev.shelfmark.tool.migrate.setup;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.Heartbeats;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -10,7 +11,6 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code shelfmark state forget-broker}: forgets a broker that has left its cluster. */
@@ -32,8 +32,8 @@ public final class ForgetBrokerCommand extends ToolCommand {
     @Mixin
     private final BrokerOptions brokers = new BrokerOptions();
 
-    @Option(names = "--yes", description = "Forget the broker. Without --yes, this is a dry run.")
-    private boolean yes;
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
 
     @Override
     protected void run() {
@@ -48,10 +48,11 @@ public final class ForgetBrokerCommand extends ToolCommand {
         }
         last.ifPresent(beat -> Heartbeats.requireSilence(
                 administration, beat, Heartbeats.SILENT, context().now()));
-        if (yes) {
+        if (confirmation.isGiven()) {
             administration.forgetBroker(clusterId, brokerId);
         }
-        out().println(broker + (yes ? " is forgotten" : " is gone. Nothing was changed; --yes forgets it"));
+        out().println(broker
+                + (confirmation.isGiven() ? " is forgotten" : " is gone. Nothing was changed; --yes forgets it"));
     }
 
     /** Silence in this database is no proof: the broker may be using a copy of it. */

@@ -12,6 +12,7 @@ import dev.shelfmark.tool.storage.reader.RemoteStorage;
 import dev.shelfmark.tool.storage.reader.TopicRows;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.CommandKeys;
+import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.Workers;
@@ -108,8 +109,8 @@ public final class RestoreTopicCommand extends InspectCommand {
             description = "Copy what there is, although objects are missing or no row holds some offsets.")
     private boolean skipMissing;
 
-    @Option(names = "--yes", description = "Carry out the plan.")
-    private boolean yes;
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
 
     @Mixin
     private final BrokerOptions brokers = new BrokerOptions();
@@ -144,7 +145,7 @@ public final class RestoreTopicCommand extends InspectCommand {
             out().flush();
             List<String> missing = missingKeys(plans, names);
             objects.ifPresent(file -> write(missing, file));
-            if (objects.isPresent() && !missing.isEmpty() && !yes && !skipMissing) {
+            if (objects.isPresent() && !missing.isEmpty() && !confirmation.isGiven() && !skipMissing) {
                 progress()
                         .line("next: undelete the " + Formats.count(missing.size(), "object") + " that " + objectsFile
                                 + " lists (docs/restore-topic.md), and run this again");
@@ -257,7 +258,7 @@ public final class RestoreTopicCommand extends InspectCommand {
         progress()
                 .line("note: the records get new offsets, so the committed offsets of consumer groups do not apply."
                         + " Records that delete-records had removed from these segments come back too");
-        if (!yes) {
+        if (!confirmation.isGiven()) {
             progress().line("nothing was copied; add --yes to copy the records into " + to);
             return;
         }

@@ -1,0 +1,39 @@
+package dev.shelfmark.tool.support.cli;
+
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options of a command that changes or deletes something, and so is a dry run unless it is confirmed. */
+public final class Confirmation {
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec = CommandSpec.create();
+
+    private boolean yes;
+    private boolean dryRun;
+
+    @Option(names = "--dry-run", description = "Only show what would be done. This is the default.")
+    void dryRun(boolean given) {
+        dryRun = given;
+        refuseBoth();
+    }
+
+    @Option(names = "--yes", description = "Do what the dry run shows.")
+    void yes(boolean given) {
+        yes = given;
+        refuseBoth();
+    }
+
+    private void refuseBoth() {
+        if (yes && dryRun) {
+            throw new ParameterException(spec.commandLine(), "give either --yes or --dry-run");
+        }
+    }
+
+    /** Whether the command may make its changes. */
+    public boolean isGiven() {
+        return yes;
+    }
+}
