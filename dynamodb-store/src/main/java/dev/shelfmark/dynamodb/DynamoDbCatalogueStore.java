@@ -45,13 +45,14 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
 
     private final DynamoDbTable table;
     private final FullyVisibleVersions known = new FullyVisibleVersions();
-    private final ParallelReads parallel = new ParallelReads();
+    private final ParallelReads parallel;
     private final PartitionWriter writer;
     private final ClusterTable clusters;
     private final CoordinationTable coordination;
 
     DynamoDbCatalogueStore(DynamoDbTable table, Retention retention) {
         this.table = table;
+        this.parallel = new ParallelReads(table.config());
         this.writer = new PartitionWriter(table, retention);
         this.clusters = new ClusterTable(table);
         this.coordination = new CoordinationTable(table);

@@ -22,7 +22,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -194,6 +196,27 @@ final class DynamoDbCapacityTest {
                 .collect(Collectors.toMap(key -> key, key -> new Selection.HeadOnly()));
 
         assertThat(meeting.readSet(heads, (key, segment) -> {})).hasSameSizeAs(heads);
+    }
+
+    @Test
+    void aSetLeavesHalfOfFewConnectionsToLookupsAndCommits() {
+        Set<Thread> readers = ConcurrentHashMap.newKeySet();
+        StoreListener listener = new StoreListener() {
+            @Override
+            public void requested(String operation, long rows, long nanos) {
+                readers.add(Thread.currentThread());
+            }
+
+            @Override
+            public void retried(String operation, String reason) {}
+        };
+        CatalogueStore limited = dynamoDb.store(dynamoDb.context(listener, Map.of("dynamodb.max.connections", "4")));
+        Map<PartitionKey, Selection.InSet> heads = Stream.generate(Commits::partition)
+                .limit(8)
+                .collect(Collectors.toMap(key -> key, key -> new Selection.HeadOnly()));
+
+        assertThat(limited.readSet(heads, (key, segment) -> {})).hasSameSizeAs(heads);
+        assertThat(readers).hasSizeLessThanOrEqualTo(2);
     }
 
     @ParameterizedTest

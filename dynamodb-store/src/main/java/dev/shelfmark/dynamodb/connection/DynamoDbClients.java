@@ -1,7 +1,6 @@
 package dev.shelfmark.dynamodb.connection;
 
 import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.CONNECT_TIMEOUT;
-import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.MAX_CONNECTIONS;
 import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.REQUEST_TIMEOUT;
 
 import dev.shelfmark.store.LibraryCalls;
@@ -50,7 +49,7 @@ public final class DynamoDbClients implements AutoCloseable {
     private DynamoDbClients(
             DynamoDbStoreConfig config, String applicationName, List<ExecutionInterceptor> interceptors) {
         http = Apache5HttpClient.builder()
-                .maxConnections(config.number(MAX_CONNECTIONS))
+                .maxConnections(config.maxConnections())
                 .connectionAcquisitionTimeout(config.duration(REQUEST_TIMEOUT))
                 .connectionTimeout(config.duration(CONNECT_TIMEOUT))
                 .socketTimeout(config.duration(REQUEST_TIMEOUT))

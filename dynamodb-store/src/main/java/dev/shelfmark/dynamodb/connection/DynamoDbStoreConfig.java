@@ -158,6 +158,11 @@ public final class DynamoDbStoreConfig {
         return Duration.ofMillis((Integer) value(name));
     }
 
+    /** Returns how many connections the store holds at most. */
+    public int maxConnections() {
+        return number(MAX_CONNECTIONS);
+    }
+
     int number(String name) {
         return (Integer) value(name);
     }

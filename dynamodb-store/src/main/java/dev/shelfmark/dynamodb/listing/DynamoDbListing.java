@@ -51,11 +51,12 @@ public final class DynamoDbListing implements CatalogueListing {
 
     private final CatalogueStore store;
     private final DynamoDbTable table;
-    private final ParallelReads parallel = new ParallelReads();
+    private final ParallelReads parallel;
 
     public DynamoDbListing(CatalogueStore store, DynamoDbTable table) {
         this.store = store;
         this.table = table;
+        this.parallel = new ParallelReads(table.config());
     }
 
     @Override
@@ -138,7 +139,7 @@ public final class DynamoDbListing implements CatalogueListing {
 
     @Override
     public List<Prefetched> prefetch(List<PartitionKey> keys, Scope scope) {
-        List<PartitionKey> leading = keys.subList(0, Math.min(keys.size(), ParallelReads.THREADS));
+        List<PartitionKey> leading = keys.subList(0, Math.min(keys.size(), ParallelReads.MAX_THREADS));
         return parallel.readEach(leading, key -> prefetchOne(key, scope));
     }
 

@@ -1,5 +1,6 @@
 package dev.shelfmark.dynamodb.listing;
 
+import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import java.util.ArrayList;
@@ -16,13 +17,15 @@ import java.util.function.Function;
 public final class ParallelReads {
 
     /** Half of the default number of connections. */
-    static final int THREADS = 16;
+    static final int MAX_THREADS = 16;
 
-    private final ThreadPoolExecutor pool = new ThreadPoolExecutor(
-            THREADS, THREADS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ParallelReads::newThread);
+    private final ThreadPoolExecutor pool;
 
-    /** Starts no thread yet. */
-    public ParallelReads() {
+    /** Leaves at least half of the connections to lookups and commits. Starts no thread yet. */
+    public ParallelReads(DynamoDbStoreConfig config) {
+        int threads = Math.max(1, Math.min(MAX_THREADS, config.maxConnections() / 2));
+        pool = new ThreadPoolExecutor(
+                threads, threads, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ParallelReads::newThread);
         pool.allowCoreThreadTimeOut(true);
     }
 
