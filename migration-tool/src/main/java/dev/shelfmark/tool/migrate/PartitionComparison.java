@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.catalogue.index.PartitionIndex;
+import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionDeletion;
@@ -55,6 +56,11 @@ final class PartitionComparison {
         boolean deleted = head.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;
         if (deleted || kafka.deleted()) {
             expectSame("deleted", kafka.deleted(), deleted);
+            return;
+        }
+        if (DeletionMark.isOn(head)) {
+            // The rows may still match, but brokers would delete every segment.
+            recordDifference("all segments in deletion", false, true);
             return;
         }
         head.requireNotLost(key);

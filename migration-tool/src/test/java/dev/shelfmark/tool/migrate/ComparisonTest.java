@@ -9,6 +9,7 @@ import dev.shelfmark.compat.postgres.PostgresDatabase;
 import dev.shelfmark.servers.PostgresServer;
 import dev.shelfmark.servers.StoreProviders;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
@@ -133,6 +134,19 @@ final class ComparisonTest {
 
             assertThatThrownBy(catalogue::verify).hasMessageContaining("has 2 live segments, but its head counts 3");
             assertThatThrownBy(() -> rollbackPass(catalogue)).hasMessageContaining("its head counts 3");
+        }
+
+        @Test
+        void aDeletionMarkIsADifference() {
+            ImportFixture catalogue = imported((head, rows) -> new PartitionHead(
+                    head.version(),
+                    "orders",
+                    head.liveSegments(),
+                    head.maxOffsetSpan(),
+                    PartitionDeletion.ALL_SEGMENTS_IN_DELETION,
+                    new TreeMap<>()));
+
+            assertThatThrownBy(catalogue::verify).hasMessageContaining("orders-1, all segments in deletion");
         }
 
         @Test
