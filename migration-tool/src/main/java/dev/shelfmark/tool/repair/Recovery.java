@@ -38,8 +38,8 @@ final class Recovery implements AutoCloseable {
     private final RenewedClaim claim;
     private ClusterRecord cluster;
 
-    /** The server on which the catalogue was closed. Only a catalogue that has an id reports one. */
-    private final Optional<DatabaseServer> server;
+    /** The server that takes the recovery's writes. Only a catalogue that has an id reports one. */
+    private Optional<DatabaseServer> server;
 
     /** Closes a cluster's catalogue. Registers the cluster if it is unknown. */
     Recovery(
@@ -75,10 +75,13 @@ final class Recovery implements AutoCloseable {
      */
     boolean awaitBrokers(Map<Integer, Boolean> brokers, Supplier<Refusals> refusals, BrokerWait wait) {
         Predicate<BrokerHeartbeat> stopped = beat -> beat.acknowledgedRevision() == cluster.revision();
-        return wait.until(
+        boolean haveStopped = wait.until(
                 () -> Heartbeats.brokersWithout(brokers, administration.heartbeats(cluster.clusterId()), stopped)
                                 .isEmpty()
                         || refusals.get().isCatalogueRefused());
+        // A lost catalogue gets its id only now, from the first broker that finds the cluster registered.
+        server = server.or(this::readServer);
+        return haveStopped;
     }
 
     /** Fails if the catalogue is no longer closed, or someone else recovers it. */
@@ -125,8 +128,9 @@ final class Recovery implements AutoCloseable {
         }
         if (!unproved.isEmpty()) {
             locker.add(unproved);
-            writeBarrier();
         }
+        // The new id and the lock must not be lost either.
+        writeBarrier();
         cluster = records.move(cluster, ClusterState.READY, CatalogueCondition.RECONCILED, RECONCILED_NOTE);
     }
 

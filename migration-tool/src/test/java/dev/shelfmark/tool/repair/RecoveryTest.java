@@ -31,6 +31,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -142,6 +143,47 @@ final class RecoveryTest extends TieredCluster {
         Shell.Result result = asksBrokers ? repair(" --yes") : offline("repair --yes");
 
         assertThat(result.exits(1).err()).contains("failed over during the repair");
+        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+    }
+
+    @Test
+    void failoverIsNoticedInALostCatalogueThatBrokersGiveAnIdDuringTheRepair() {
+        upload(segment(0, 99));
+        AtomicInteger readsSinceClosure = new AtomicInteger();
+        shell.provider.onProgress = () -> {
+            // Brokers write nothing until the repair has registered the cluster, and then only at their next poll.
+            if (state() == ClusterState.RESTORING && readsSinceClosure.incrementAndGet() == 2) {
+                shell.store().initCatalogueId(Shell.CLUSTER, "id");
+            }
+        };
+        shell.provider.beforeRecord = next -> {
+            if (!rows().isEmpty()) {
+                shell.provider.server = new DatabaseServer("promoted");
+            }
+        };
+
+        Shell.Result result = repair(" --yes --yes-lose-history-of " + Shell.CLUSTER);
+
+        assertThat(result.exits(1).err()).contains("failed over during the repair");
+        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+    }
+
+    @Test
+    void failoverThatMayLoseTheNewCatalogueIdOpensNothing() {
+        shell.registered(ClusterState.RESTORING);
+        shell.store().initCatalogueId(Shell.CLUSTER, "id");
+        upload(segment(0, 99));
+        shell.provider.beforeRecord = next -> {
+            if (shell.store()
+                    .coordination(Shell.CLUSTER)
+                    .orElseThrow()
+                    .replaces()
+                    .contains("id")) {
+                shell.provider.server = new DatabaseServer("promoted");
+            }
+        };
+
+        assertThat(repair(" --yes").exits(1).err()).contains("failed over during the repair");
         assertThat(state()).isEqualTo(ClusterState.RESTORING);
     }
 
