@@ -235,11 +235,8 @@ public final class RestoreClusterCommand extends ToolCommand {
         LostClusterProbe probe = new LostClusterProbe(clusterId, context().brokers(), err()::println);
         Optional<KafkaConnection> named = oldBrokers.connection();
         named.ifPresent(probe::requireGone);
-        // The file may name the new cluster already, so only the command line replaces the address in the backup.
-        boolean probed = named.filter(connection -> !oldBrokers.isLeftToFile()
-                        || connection.bootstrapServers().equals(backup.bootstrapServers()))
-                .isPresent();
-        if (!probed) {
+        // The file confirms nothing, and may name the new cluster already. Only the command line replaces the backup.
+        if (named.isEmpty() || oldBrokers.isLeftToFile()) {
             probe.requireGone(backup);
         }
     }

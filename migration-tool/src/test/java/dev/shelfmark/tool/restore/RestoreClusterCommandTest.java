@@ -411,6 +411,9 @@ class RestoreClusterCommandTest {
             // The file may name the new cluster, so its address does not replace the one in the backup.
             shell.configure("kafka.bootstrap.servers=new:9092");
             assertThat(run("--yes", "--backup=" + file).exits(1).err()).contains("may still be running");
+            // Nor does the same address in the file confirm that the listener is not the lost cluster.
+            shell.configure("kafka.bootstrap.servers=" + address);
+            assertThat(run("--yes", "--backup=" + file).exits(1).err()).contains("may still be running");
             assertThat(run("--yes", "--bootstrap-server=" + address).err()).contains("writing the nodes' directories");
         }
         assertThat(run("--yes", "--backup=" + file).err()).contains("writing the nodes' directories");
