@@ -53,8 +53,8 @@ groups:
           description: "The database is slow; see shelfmark_store_request_latency_p99_ms."
       - alert: ShelfmarkWritesFail
         expr: >-
-          increase(shelfmark_call_failures_total{operation=~"add|update|delete-partition"}[10m]) > 0
-          or (shelfmark_call_failures_total{operation=~"add|update|delete-partition"} unless shelfmark_call_failures_total offset 10m) > 0
+          increase(shelfmark_call_failures_total{operation=~"add|update|delete-partition"}[3m]) > 0
+          or (shelfmark_call_failures_total{operation=~"add|update|delete-partition"} unless shelfmark_call_failures_total offset 3m) > 0
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -62,8 +62,8 @@ groups:
           description: "Segments are not copied to the remote tier, or not deleted from it. Kafka tries again; local disks fill up meanwhile."
       - alert: ShelfmarkReadsFail
         expr: >-
-          increase(shelfmark_call_failures_total{operation!~"add|update|delete-partition"}[10m]) > 0
-          or (shelfmark_call_failures_total{operation!~"add|update|delete-partition"} unless shelfmark_call_failures_total offset 10m) > 0
+          increase(shelfmark_call_failures_total{operation!~"add|update|delete-partition"}[3m]) > 0
+          or (shelfmark_call_failures_total{operation!~"add|update|delete-partition"} unless shelfmark_call_failures_total offset 3m) > 0
         for: 5m
         labels: {severity: warning}
         annotations:

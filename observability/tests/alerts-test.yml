@@ -91,6 +91,9 @@ tests:
         values: _x5 1+1x20
       - series: shelfmark_call_failures_total{broker="1",operation="lookup"}
         values: 0+1x25
+      # One failure, as at a failover of the database, wakes nobody.
+      - series: shelfmark_call_failures_total{broker="2",operation="add"}
+        values: 0x6 1x20
     alert_rule_test:
       - {eval_time: 6m, alertname: ShelfmarkWritesFail, exp_alerts: []}
       - eval_time: 14m
