@@ -49,14 +49,15 @@ public abstract class FreshnessContract extends PluginContract {
     void oneLoad() throws Exception {
         int segments = 60;
         fill(broker(2), orders, segments);
-        CatalogueRemoteLogMetadataManager manager = counted(counted, PATIENT);
+        CountingListener requests = new CountingListener();
+        CatalogueRemoteLogMetadataManager manager = counted(requests, PATIENT);
         manager.onPartitionLeadershipChanges(Set.of(orders), Set.of());
-        CountingListener.Cost cost = counted.costOf(() -> Concurrently.run(50, thread -> {
+        CountingListener.Cost cost = requests.costOf(() -> Concurrently.run(50, thread -> {
             assertThat(toList(manager.listRemoteLogSegments(orders))).hasSize(segments);
         }));
         assertThat(cost.rows()).isBetween((long) segments, segments + 10L);
         // The first heartbeat may still be under way, so only reads count.
-        assertThat(counted.reads()).isLessThanOrEqualTo(3);
+        assertThat(requests.reads()).isLessThanOrEqualTo(3);
     }
 
     /**
