@@ -17,7 +17,7 @@ public record UnreadableRows(Database database, CatalogueListing listing) {
             with head as (
               update <schema>.topic_partition
               set live_segments = greatest(live_segments, 0), max_offset_span = greatest(max_offset_span, 0),
-                  deletion = case when deletion between 0 and 2 then deletion end
+                  deletion = case when deletion between 0 and 3 then deletion end
               where cluster_id = :clusterId and topic_id = :topicId and partition = :partition
               returning partition_id as id
             )

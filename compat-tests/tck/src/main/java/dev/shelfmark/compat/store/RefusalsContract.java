@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionCommit;
+import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -20,10 +22,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Failures that need an operator are distinct from transient ones. Requires a {@link CorruptibleHarness}. */
 @DisplayName("Refusals: a missing schema, missing privileges and corrupt records each have their own exception")
@@ -125,6 +130,22 @@ public abstract class RefusalsContract extends StoreContract {
                 .containsExactly(sound);
         assertThat(partition.head().topicName()).isEqualTo(head.topicName());
         assertThat(partition.head().highestOffsets()).isEqualTo(head.highestOffsets());
+    }
+
+    @ParameterizedTest
+    @EnumSource(PartitionDeletion.class)
+    @DisplayName("Discarding an unreadable segment keeps the state of its partition's deletion")
+    void discardingKeepsTheDeletion(PartitionDeletion deletion) {
+        SegmentRecord corrupted = partition.putOne(Segments.finished(0, 9));
+        PartitionHead head = partition.head();
+        PartitionHead next = new PartitionHead(
+                head.version() + 1, head.topicName(), 1, head.maxOffsetSpan(), deletion, new TreeMap<>());
+        partition.apply(new PartitionCommit(head.version(), next, List.of(), List.of()));
+        corruptible().corruptSegmentState(partition.key(), corrupted.segmentId());
+
+        administration().discardUnreadable(partition.key());
+
+        assertThat(partition.head().deletion()).isEqualTo(deletion);
     }
 
     @Test
