@@ -76,10 +76,7 @@ public final class PartitionUpdate {
         } else if (event instanceof AddSegment add) {
             outcome = add(add);
         } else if (event instanceof UpdateSegment update) {
-            outcome = put(SegmentLifecycle.decide(current(update.segmentId()), update, version + 1), update.reason());
-            if (outcome instanceof WriteOutcome.Done) {
-                noteDone(update);
-            }
+            outcome = update(update);
         } else {
             outcome = delete((DeletePartition) event);
         }
@@ -116,6 +113,27 @@ public final class PartitionUpdate {
     void removeDeletionMark() {
         deletion = PartitionDeletion.NONE;
         version++;
+    }
+
+    private WriteOutcome update(UpdateSegment event) {
+        if (deletion == PartitionDeletion.ALL_SEGMENTS_IN_DELETION
+                && event.state() == SegmentState.DELETE_SEGMENT_FINISHED) {
+            // The mark stands for the first report, which the record may not have yet.
+            SegmentRecord segment = current(event.segmentId());
+            if (segment != null && !segment.state().inDeletion()) {
+                put(
+                        DeletionMark.covered(segment, version).toBuilder()
+                                .version(version + 1)
+                                .build(),
+                        event.reason());
+            }
+        }
+        WriteOutcome outcome =
+                put(SegmentLifecycle.decide(current(event.segmentId()), event, version + 1), event.reason());
+        if (outcome instanceof WriteOutcome.Done) {
+            noteDone(event);
+        }
+        return outcome;
     }
 
     private void noteDone(UpdateSegment update) {

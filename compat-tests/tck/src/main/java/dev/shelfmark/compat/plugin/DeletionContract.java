@@ -161,6 +161,22 @@ public abstract class DeletionContract extends PluginContract {
         assertThat(other.remoteLogSegmentMetadata(orders, 0, 1)).contains(listed.get(1));
     }
 
+    @Test
+    @DisplayName("Under the mark, a finished deletion that does not go to the journal is written at once")
+    void finishedUnderTheMark() throws Exception {
+        upload(store().maxSegmentsPerCommit() + 1);
+        CatalogueRemoteLogMetadataManager leader = deletingBroker(openStore());
+        List<RemoteLogSegmentMetadata> listed = listForDeletion(leader);
+        reportAll(leader, listed, DELETE_SEGMENT_STARTED);
+        // This ends the gathering of reports.
+        leader.onStopPartitions(Set.of(orders));
+
+        reportAll(leader, listed, DELETE_SEGMENT_FINISHED);
+
+        assertThat(head().liveSegments()).isZero();
+        assertThat(head().deletion()).isEqualTo(PartitionDeletion.NONE);
+    }
+
     private CatalogueStore openStore() {
         return harness().open(StoreHarness.A_DAY, StoreListener.NONE);
     }
