@@ -305,17 +305,21 @@ public final class CataloguePlugin {
         Optional<String> closedBecause = rejectsWritesBecause(ticker.nanoTime());
         if (closedBecause.isPresent()) {
             // After a rollback, the reports belong in Kafka's topic.
-            return CompletableFuture.failedFuture(
-                    KafkaExceptions.refused(new WriteOutcome.Refused(false, closedBecause.get())));
+            return refusal(closedBecause.get());
         }
         try {
-            failover.deferDeletions(key(partition), segmentIds);
-            return CompletableFuture.completedFuture(null);
+            return failover.deferDeletions(key(partition), segmentIds)
+                    ? CompletableFuture.completedFuture(null)
+                    : refusal("too many deletions wait in the journal");
         } catch (StoreException e) {
             deletions.logAbandoned(partition, e);
             return CompletableFuture.failedFuture(
                     new RemoteStorageException("DELETE_SEGMENT_FINISHED of " + partition + ": " + e.getMessage(), e));
         }
+    }
+
+    private static CompletableFuture<Void> refusal(String reason) {
+        return CompletableFuture.failedFuture(KafkaExceptions.refused(new WriteOutcome.Refused(false, reason)));
     }
 
     /** Writes a report that may have waited for its turn since it passed the gate. */

@@ -7,6 +7,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StateChangeReason;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
@@ -54,37 +55,40 @@ public final class DeletionMark {
      *
      * @param segments all live segments of the partition, as of the marked head
      * @param brokerId who writes, for the records and the history
+     * @param maxCommits after so many commits it returns, also if the partition is still marked
      * @param commit commits an update and returns the head after it; throws if the partition has changed
-     * @return the head without the mark
+     * @return the head after the last commit
      */
     public static PartitionHead lift(
             PartitionHead marked,
             Map<UUID, SegmentRecord> segments,
             int brokerId,
             int maxSegmentsPerCommit,
+            int maxCommits,
             Function<PartitionUpdate, PartitionHead> commit) {
-        PartitionUpdate update = new PartitionUpdate(marked, segments::get);
-        int inUpdate = 0;
-        for (SegmentRecord segment : segments.values()) {
-            if (segment.state().inDeletion()) {
-                continue;
+        Iterator<SegmentRecord> covered = segments.values().stream()
+                .filter(segment -> !segment.state().inDeletion())
+                .iterator();
+        PartitionHead head = marked;
+        for (int commits = 0; commits < maxCommits && isOn(head); commits++) {
+            PartitionUpdate update = new PartitionUpdate(head, segments::get);
+            for (int rows = 0; rows < maxSegmentsPerCommit && covered.hasNext(); rows++) {
+                SegmentRecord segment = covered.next();
+                update.apply(
+                        marked.topicName(),
+                        new MetadataEvent.UpdateSegment(
+                                segment.segmentId(),
+                                SegmentState.DELETE_SEGMENT_STARTED,
+                                segment.customMetadata(),
+                                brokerId,
+                                applyTo(segment, marked).eventTimestampMs(),
+                                StateChangeReason.TOPIC_DELETION));
             }
-            if (inUpdate == maxSegmentsPerCommit) {
-                update = new PartitionUpdate(commit.apply(update), segments::get);
-                inUpdate = 0;
+            if (!covered.hasNext()) {
+                update.removeDeletionMark();
             }
-            update.apply(
-                    marked.topicName(),
-                    new MetadataEvent.UpdateSegment(
-                            segment.segmentId(),
-                            SegmentState.DELETE_SEGMENT_STARTED,
-                            segment.customMetadata(),
-                            brokerId,
-                            applyTo(segment, marked).eventTimestampMs(),
-                            StateChangeReason.TOPIC_DELETION));
-            inUpdate++;
+            head = commit.apply(update);
         }
-        update.removeDeletionMark();
-        return commit.apply(update);
+        return head;
     }
 }

@@ -213,11 +213,15 @@ public final class Failover {
     /**
      * Records in the journal that Kafka has deleted the objects of marked segments. Their rows follow in the background.
      *
+     * @return false if too many rows wait for that already. Nothing is recorded then
      * @throws StoreException if it cannot be journalled
      */
-    public void deferDeletions(PartitionKey key, List<UUID> segmentIds) {
-        writer.deferDeletions(key, segmentIds);
+    public boolean deferDeletions(PartitionKey key, List<UUID> segmentIds) {
+        if (!writer.deferDeletions(key, segmentIds)) {
+            return false;
+        }
         scheduler.examineSoon(List.of(key));
+        return true;
     }
 
     /** Records one of Kafka's announcements. Both maps have the topic's name for each partition. Never blocks. */

@@ -18,6 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,9 @@ final class Journal {
 
     /** How many bytes the entries may take. An upload takes about 180, and a third more for each byte of custom metadata. */
     static final long MAX_BYTES = 16 << 20;
+
+    /** How many of those bytes may be deferred deletions that the catalogue does not have yet. A segment takes 25. */
+    private static final long MAX_UNWRITTEN_BYTES = MAX_BYTES / 2;
 
     /** How long a partition is kept that Kafka does not announce. It was deleted or moved, or its log directory is offline. */
     private static final Duration UNASSIGNED_RETENTION = Duration.ofDays(30);
@@ -63,6 +68,9 @@ final class Journal {
 
         /** Whether the catalogue was behind the watermark at the last comparison. */
         private volatile boolean isBehind;
+
+        /** The line of deferred deletions that the catalogue may not have yet. No lack of room drops it. */
+        private @Nullable JournalLine unwritten;
 
         private @Nullable Future<?> lastWrite;
         private long changedAtMs;
@@ -116,7 +124,42 @@ final class Journal {
 
     /** Adds an entry. Never blocks: it is on disk after {@link #awaitSync}. */
     synchronized void append(PartitionKey key, JournalEntry entry) {
+        append(key, JournalLine.of(key, clock.millis(), entry));
+    }
+
+    /** Adds deferred deletions, unless too many wait to be written already. Returns whether it has. Never blocks. */
+    synchronized boolean defer(PartitionKey key, JournalEntry.Deletions entry) {
         JournalLine line = JournalLine.of(key, clock.millis(), entry);
+        if (!hasRoomToDefer(line)) {
+            return false;
+        }
+        append(key, line);
+        return true;
+    }
+
+    private boolean hasRoomToDefer(JournalLine line) {
+        return line.size() + unwrittenLines().mapToLong(JournalLine::size).sum() <= MAX_UNWRITTEN_BYTES;
+    }
+
+    private Stream<JournalLine> unwrittenLines() {
+        return partitions.values().stream().flatMap(partition -> Stream.ofNullable(partition.unwritten));
+    }
+
+    /** Returns a partition's deferred deletions that the catalogue may not have yet, for {@link #onWritten}. */
+    synchronized @Nullable JournalLine unwrittenLine(PartitionKey key) {
+        Partition partition = partitions.get(key);
+        return partition == null ? null : partition.unwritten;
+    }
+
+    /** Records that the catalogue has the deletions of this line. From now on the line is kept like any other. */
+    synchronized void onWritten(PartitionKey key, @Nullable JournalLine line) {
+        Partition partition = partitions.get(key);
+        if (partition != null && Objects.equals(partition.unwritten, line)) {
+            partition.unwritten = null;
+        }
+    }
+
+    private void append(PartitionKey key, JournalLine line) {
         Partition partition = partitions.computeIfAbsent(key, unused -> new Partition());
         apply(key, line);
         partition.lastWrite = file.append(line);
@@ -158,6 +201,9 @@ final class Journal {
             partition.lines.add(line);
             bytes += line.size();
         }
+        if (line.isDeferred() && hasRoomToDefer(line)) {
+            partition.unwritten = line;
+        }
         if (bytes > MAX_BYTES) {
             dropOldestLines();
         }
@@ -177,6 +223,7 @@ final class Journal {
     private void dropOldestLines() {
         List<JournalLine> all = new ArrayList<>();
         partitions.values().forEach(partition -> all.addAll(partition.lines));
+        all.removeAll(unwrittenLines().collect(Collectors.toSet()));
         all.sort(Comparator.comparingLong(JournalLine::timeMs));
         Set<JournalLine> oldest = new HashSet<>();
         long left = bytes;
@@ -193,6 +240,9 @@ final class Journal {
                 .mapToLong(JournalLine::size)
                 .sum();
         partition.lines.removeIf(isDropped);
+        if (partition.unwritten != null && isDropped.test(partition.unwritten)) {
+            partition.unwritten = null;
+        }
     }
 
     /** Records that the catalogue has reached a partition's watermark. */

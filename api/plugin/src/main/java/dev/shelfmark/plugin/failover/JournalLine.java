@@ -113,6 +113,12 @@ record JournalLine(Kind kind, long timeMs, String text) {
         return new Watermark(Long.parseLong(words[5]), decodeOffsets(words[6]), Long.parseLong(words[7]));
     }
 
+    /** Same as {@link JournalEntry.Deletions#isDeferred}, without decoding the segments. */
+    boolean isDeferred() {
+        return kind == Kind.DELETIONS
+                && Boolean.parseBoolean(commonWords(text)[COMMON_WORDS].split(" ", 4)[2]);
+    }
+
     private List<String> wordsOfKind() {
         return Stream.of(text.split(" ", -1)).skip(COMMON_WORDS).toList();
     }

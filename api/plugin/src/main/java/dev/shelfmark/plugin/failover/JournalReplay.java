@@ -46,6 +46,9 @@ import java.util.stream.Stream;
  */
 final class JournalReplay {
 
+    /** How much of a marked deletion is written before other partitions are served. On DynamoDB that takes about 20 s. */
+    private static final int COMMITS_PER_TURN = 20;
+
     private final CatalogueStore store;
     private final StoreTrust trust;
     private final Journal journal;
@@ -157,19 +160,36 @@ final class JournalReplay {
         return update;
     }
 
-    /** Writes the deletions that Kafka has finished after this broker's deletion mark. Returns the head afterwards. */
-    PartitionHead writeDeferredDeletions(PartitionKey key, PartitionHead start) {
+    /** Whether rows may still have to follow a deletion mark. Reads no row. */
+    boolean hasMarkedDeletion(PartitionKey key, PartitionHead head) {
+        return DeletionMark.isOn(head)
+                || (head.liveSegments() > 0 && deletionsSince(key, head).anyMatch(JournalEntry.Deletions::isDeferred));
+    }
+
+    /**
+     * Writes some of the rows that follow a deletion mark: first the deletions that Kafka has finished, and then what the mark
+     * says of the others. Returns the head afterwards, which is the same if nothing was left.
+     */
+    PartitionHead continueMarkedDeletion(PartitionKey key, PartitionHead start) {
+        Map<UUID, SegmentRecord> stored = readAll(key, start);
+        PartitionHead head = writeDeferredDeletions(key, start, stored);
+        if (head.version() != start.version() || !DeletionMark.isOn(head)) {
+            return head;
+        }
+        return DeletionMark.lift(
+                head, stored, brokerId, store.maxSegmentsPerCommit(), COMMITS_PER_TURN, update -> commit(key, update));
+    }
+
+    private PartitionHead writeDeferredDeletions(
+            PartitionKey key, PartitionHead start, Map<UUID, SegmentRecord> stored) {
         Set<UUID> ids = new HashSet<>();
         deletionsSince(key, start)
                 .filter(JournalEntry.Deletions::isDeferred)
                 .forEach(entry -> ids.addAll(entry.states().keySet()));
-        if (ids.isEmpty() || start.liveSegments() == 0) {
-            return start;
-        }
-        Map<UUID, SegmentRecord> stored = readAll(key, start);
         long now = environment.clock().millis();
         List<List<MetadataEvent>> reports = stored.values().stream()
-                .filter(row -> ids.contains(row.segmentId()))
+                .filter(row -> row.state().live() && ids.contains(row.segmentId()))
+                .limit((long) COMMITS_PER_TURN * store.maxSegmentsPerCommit())
                 .map(row -> Stream.of(DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED)
                         .filter(step -> step.compareTo(row.state()) > 0)
                         .<MetadataEvent>map(step -> new MetadataEvent.UpdateSegment(
@@ -182,18 +202,6 @@ final class JournalReplay {
                         .toList())
                 .toList();
         return commitInBatches(key, start, stored, reports, update -> commit(key, update));
-    }
-
-    /** Lifts a partition's deletion mark, if it has one. Returns the head afterwards. */
-    PartitionHead liftDeletionMark(PartitionKey key, PartitionHead start) {
-        return DeletionMark.isOn(start)
-                ? DeletionMark.lift(
-                        start,
-                        readAll(key, start),
-                        brokerId,
-                        store.maxSegmentsPerCommit(),
-                        update -> commit(key, update))
-                : start;
     }
 
     /**

@@ -41,10 +41,11 @@ public final class DeletionMarks {
         Map<UUID, SegmentRecord> rows = new HashMap<>();
         PartitionHead head = store.read(key, new Selection.All(), row -> rows.put(row.segmentId(), row));
         if (DeletionMark.isOn(head)) {
-            DeletionMark.lift(head, rows, Actor.REPAIR_OF_DELETION, store.maxSegmentsPerCommit(), update -> {
-                beforeCommit.run();
-                return commit(store, key, update);
-            });
+            DeletionMark.lift(
+                    head, rows, Actor.REPAIR_OF_DELETION, store.maxSegmentsPerCommit(), Integer.MAX_VALUE, update -> {
+                        beforeCommit.run();
+                        return commit(store, key, update);
+                    });
         }
     }
 
