@@ -3,7 +3,7 @@
  *
  * <p>Brokers use it through {@link dev.shelfmark.store.CatalogueStore}, the {@code shelfmark} command also through
  * {@link dev.shelfmark.store.admin.StoreAdministration}; {@link dev.shelfmark.jdbc.JdbcStoreProvider} creates both.
- * It runs plain JDBC over HikariCP and pgjdbc. Migrations use Flyway, which is not in a broker's plugin directory.
+ * It runs SQL through Jdbi, HikariCP and pgjdbc. Migrations use Flyway, which is not in a broker's plugin directory.
  */
 @NullMarked
 package dev.shelfmark.jdbc;

@@ -172,9 +172,10 @@ public interface CatalogueStore extends AutoCloseable {
     void putRegistration(String clusterId, int brokerId, BrokerRegistration registration);
 
     /**
-     * Returns how often this store has reached another {@link DatabaseServer} than before. Makes no request, and
-     * is called for every answer. The number rises before any request runs on the other server, and the request that
-     * found it fails with {@link StoreException.Unavailable}. A store that cannot see a failover returns 0.
+     * Returns how often this store has found itself connected to a different {@link DatabaseServer}. Makes no request,
+     * and is called for every answer. The number rises before any request runs on the other server, and the request
+     * that detected the change fails with {@link StoreException.Unavailable}. A store that cannot see a failover
+     * returns 0.
      */
     default long serverChanges() {
         return 0;

@@ -5,9 +5,11 @@ import java.time.Instant;
 /**
  * The generations of a partition, which are the leading digits of its version.
  *
- * <p>An ordinary commit raises the version by one for each change. A repair, and the deletion of a partition's last segment
- * with its tiering, begin a new generation instead: the version jumps to a multiple of a billion. Only these two operations may lower the highest offsets, so the jump tells brokers to discard the offsets that they have seen before. As every commit and every
- * cache compares versions, a store needs no rule for it.
+ * <p>An ordinary commit raises the version by one for each change. Two operations begin a new generation instead: a
+ * repair, and the deletion of a partition's last segment when its topic is deleted or its tiering is turned off. Then
+ * the version jumps to a multiple of a billion. Only these two operations may lower the highest offsets, so the jump
+ * tells brokers to discard the offsets that they have seen before. As every commit and every cache compares versions, a
+ * store needs no rule for it.
  *
  * <p>A generation is numbered by the clock, so that a generation lost in a failover is not reused. In the version
  * 1,798,300,000,000,000,017 the first ten digits are seconds since 1970, and the 17 counts the changes since.

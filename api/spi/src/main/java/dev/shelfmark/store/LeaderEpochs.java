@@ -49,7 +49,7 @@ public final class LeaderEpochs {
 
     /** Copies parallel arrays, which must ascend by epoch. */
     public static LeaderEpochs of(int[] epochs, long[] startOffsets) {
-        // Until the second compiler has seen it, clone() is a call into the JVM, which is slow for every row of a load.
+        // Not clone(): until the C2 compiler has optimised it, it is a call into the JVM, which slows down large loads.
         return new LeaderEpochs(Arrays.copyOf(epochs, epochs.length), Arrays.copyOf(startOffsets, startOffsets.length));
     }
 

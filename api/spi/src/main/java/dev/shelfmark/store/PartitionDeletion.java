@@ -9,7 +9,7 @@ public enum PartitionDeletion {
     DELETE_PARTITION_FINISHED,
     /**
      * The deletion mark: every live segment counts as DELETE_SEGMENT_STARTED, whatever its record says. The partition returns
-     * to {@link #NONE} when the records say so too.
+     * to {@link #NONE} once every record has that state too.
      */
     ALL_SEGMENTS_IN_DELETION
 }

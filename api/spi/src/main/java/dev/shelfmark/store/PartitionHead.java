@@ -8,10 +8,11 @@ import java.util.TreeMap;
 /**
  * A partition's record: everything that a store keeps of it except its segments.
  *
- * @param version rises by one with each change; 0 if the partition was never written
+ * @param version rises by one with each change, or jumps to begin one of the {@link Generations}; 0 if the partition
+ *     was never written
  * @param topicName the topic's name at the last change; for display only
- * @param liveSegments the number of segments that are not DELETE_SEGMENT_FINISHED. It shows a reader that follows
- *     changes that it missed a deletion whose record was purged, and it proves that a load was complete
+ * @param liveSegments the number of segments that are not DELETE_SEGMENT_FINISHED. With this count a reader verifies
+ *     that a load was complete, and notices that it has missed a deletion whose record was purged
  * @param maxOffsetSpan the largest {@code endOffset - startOffset} of any segment that was ever in the partition. A
  *     segment that holds an offset starts at most this far below it, so a lookup reads a short range of an ordered
  *     index
@@ -29,8 +30,8 @@ public record PartitionHead(
         long stamp) {
 
     /**
-     * Stands for the highest offset of an epoch whose segments were all deleted with their topic's tiering. Not -1, which
-     * an empty epoch at the start of a log has.
+     * Stands for the highest offset of an epoch whose segments were all deleted because their topic was deleted or its
+     * tiering was turned off. Not -1, which an empty epoch at the start of a log has.
      */
     public static final long WITHDRAWN = -2;
 

@@ -23,8 +23,8 @@ public record PartitionKey(String clusterId, UUID topicId, int partition) {
         }
     }
 
-    // Written by hand because a record's generated methods are linked at their first call, which takes a twentieth of a
-    // broker's start.
+    // Written by hand because a record's generated methods are linked at their first call, which costs about 5% of a
+    // broker's start-up time.
 
     @Override
     public boolean equals(Object other) {

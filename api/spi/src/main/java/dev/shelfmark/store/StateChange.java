@@ -29,7 +29,8 @@ public sealed interface StateChange {
      * @param from the state before, or null if the segment was unknown. Equal to {@code to} if a repeated report
      *     changed something else
      * @param to the state after
-     * @param reason why the segment is deleted; null for other changes, or if it is not known
+     * @param reason why the segment was deleted, or that the change was replayed; null for an ordinary upload, or if
+     *     the reason is not known
      */
     record OfSegment(
             long version,

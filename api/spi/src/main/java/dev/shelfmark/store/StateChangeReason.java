@@ -1,6 +1,8 @@
 package dev.shelfmark.store;
 
-/** Why a broker changes a segment, as far as a plugin can tell. An upload has no reason. Stores keep the names. */
+/**
+ * Why a broker changes a segment, as far as a plugin can tell. An ordinary upload has no reason. Stores keep the names.
+ */
 public enum StateChangeReason {
     /** Kafka's expiration task. It applies retention and {@code delete-records}, and does not say which. */
     EXPIRATION,
@@ -8,6 +10,6 @@ public enum StateChangeReason {
     /** The topic was deleted, or its tiering was turned off with {@code remote.log.delete.on.disable}. */
     TOPIC_DELETION,
 
-    /** A failover of the database had lost the change, and a broker has replayed it from its journal.  */
+    /** A failover of the database had lost the change, and a broker has replayed it from its journal. */
     WRITTEN_AGAIN
 }

@@ -15,7 +15,7 @@ import java.util.Map;
 public record StoreContext(
         Map<String, Object> config, Retention retention, Role role, String applicationName, StoreListener listener) {
 
-    /** Who opens a store. The two wait for different times, and an error advises them differently. */
+    /** Who opens a store. The role decides the time limits, and the advice in error messages. */
     public enum Role {
         /** A broker. Kafka repeats a call that has failed. */
         BROKER,

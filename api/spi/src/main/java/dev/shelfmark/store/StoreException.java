@@ -20,8 +20,8 @@ public abstract sealed class StoreException extends RuntimeException {
     }
 
     /**
-     * The store answers, but shows only a part of a partition's last commit. If that lasts, it was restored to a moment
-     * in the middle of the commit.
+     * The store answers, but shows only a part of a partition's last commit. If that lasts, the database was restored
+     * to a moment in the middle of the commit.
      */
     public static final class PartialCommit extends Unavailable {
         public PartialCommit(String message) {

@@ -71,8 +71,8 @@ public final class PartitionWriter {
      *   <li>It names this commit: the commit was applied.
      *   <li>It is below this commit's version: no attempt was applied, and none will be, because the condition fails
      *       from now on.
-     *   <li>It is at this commit's version or above it, and names another commit: this may have replaced our commit or
-     *       followed it, so this throws {@link StoreException.OutcomeUnknown}.
+     *   <li>It is at this commit's version or above it, and names another commit: that commit may have won against ours
+     *       or followed it, so this method throws {@link StoreException.OutcomeUnknown}.
      * </ul>
      *
      * @param action the action that was to put the head {@code next}

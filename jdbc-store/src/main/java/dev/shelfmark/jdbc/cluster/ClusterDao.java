@@ -79,7 +79,10 @@ public final class ClusterDao {
             delete from <schema>.topic_partition where partition_id = (table one)
             """;
 
-    /** Deletes a partition without segments. A commit that comes first changes the version, which the lock checks again. */
+    /**
+     * Deletes a partition without segments. A concurrent commit changes the version, which {@code for update} checks
+     * again after waiting.
+     */
     private static final String REMOVE_HEAD = """
             with one as (
               select partition_id from <schema>.topic_partition p
@@ -214,7 +217,7 @@ public final class ClusterDao {
         });
     }
 
-    /** Removes a partition that has this version and no segment, and returns whether it has. */
+    /** Removes a partition that has this version and no segment, and returns whether it was removed. */
     public boolean removeHead(PartitionKey key, long version) {
         return database.update(
                         Request.ownersChange("remove.head", key),

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts statuses, registrations and repair locks to columns, and back. An empty array is stored as
- * null, which spares the driver its classes for arrays in an ordinary poll.
+ * null, so that an ordinary poll does not make the driver load its classes for arrays.
  */
 final class CoordinationColumns {
 

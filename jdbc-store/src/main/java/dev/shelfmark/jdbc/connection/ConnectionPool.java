@@ -71,8 +71,8 @@ final class ConnectionPool implements AutoCloseable {
     }
 
     /**
-     * A broker's request may fail while the driver is still working through the hosts, because the next one finds the
-     * connection. A command has only one try, so it also waits for each host that may be silent.
+     * A broker's request may fail while the driver is still working through the hosts, because the next request finds
+     * the connection. A command has only one try, so it also waits for each host that may be silent.
      */
     private static Duration waitLimit(JdbcStoreConfig config, StoreContext.Role role) {
         Duration configured = config.duration(JdbcStoreConfig.POOL_WAIT);
@@ -115,8 +115,8 @@ final class ConnectionPool implements AutoCloseable {
     }
 
     /**
-     * Borrows a connection, within {@link #waitLimit} in all. Tries again while another attempt fits into
-     * that, and throws a permanent failure at once.
+     * Borrows a connection within {@link #waitLimit}. Tries again while there is time for another attempt, and throws a
+     * permanent failure at once.
      */
     Connection borrow() throws ConnectionFailedException {
         ensureOpen();

@@ -42,7 +42,7 @@ public final class Database implements AutoCloseable {
     /** The number of changes that the standby has not confirmed. Reading them back does not prove replication. */
     private final AtomicLong uncertain = new AtomicLong();
 
-    /** How many of them were followed by a change that is on the standby. */
+    /** How many {@link #uncertain} changes are known to be on the standby, because a later change has reached it. */
     private final AtomicLong replicated = new AtomicLong();
 
     /** Lets one request at a time wait for the standby, so that its absence costs one session. */
@@ -69,7 +69,7 @@ public final class Database implements AutoCloseable {
 
     /**
      * Returns the database for migrations, bulk loading and the deletion of a cluster. It has a pool of its own, because
-     * its longer time limits are set when a connection is made. It is closed with this one.
+     * its longer time limits are set when a connection is made. Closing this database closes that one too.
      */
     public synchronized Database withLongTimeouts() {
         pool.ensureOpen();
@@ -113,7 +113,7 @@ public final class Database implements AutoCloseable {
         return run(request, session -> session.handle().inTransaction(handle -> work.run(session)));
     }
 
-    /** Runs a request in autocommit mode, unless another server is found before it has a connection. */
+    /** Runs a request in autocommit mode. Fails if the server changes before the request has a connection. */
     public <T> T run(Request request, Session.Work<T> work) {
         long serverChanges = servers().changes();
         for (int attempt = 1; ; attempt++) {

@@ -50,7 +50,7 @@ public final class PostgresDataSource extends PGSimpleDataSource {
         Properties properties = new Properties();
         PGProperty.SSL_PASSWORD.set(properties, config.text(JdbcStoreConfig.SSL_PASSWORD));
         PGProperty.APPLICATION_NAME.set(properties, applicationName);
-        // The name then travels with the login. A SET would tie the connection to one of RDS Proxy's.
+        // The name then travels with the login. A SET statement would make RDS Proxy pin the connection.
         PGProperty.ASSUME_MIN_SERVER_VERSION.set(properties, "13");
         PGProperty.CONNECT_TIMEOUT.set(properties, seconds(config.duration(JdbcStoreConfig.CONNECT_TIMEOUT)));
         PGProperty.SOCKET_TIMEOUT.set(properties, seconds(config.duration(JdbcStoreConfig.SOCKET_TIMEOUT)));

@@ -146,7 +146,7 @@ record PostgresUrl(String text, Properties parsed) {
         }
     }
 
-    /** The driver checks these only when it connects, where the failure looks like one of the network. */
+    /** The driver checks these only when it connects, where the failure looks like a network failure. */
     private static void refuseUnknownValues(Properties parsed) {
         for (PGProperty property : List.of(
                 PGProperty.SSL_MODE, PGProperty.SSL_NEGOTIATION, PGProperty.GSS_ENC_MODE, PGProperty.CHANNEL_BINDING)) {

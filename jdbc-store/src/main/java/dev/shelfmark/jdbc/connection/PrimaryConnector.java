@@ -13,11 +13,12 @@ import org.postgresql.PGProperty;
 
 /**
  * Connects to the primary among the URL's hosts, and makes the connection ready for use. pgjdbc's own search is not used,
- * because it believes a pooler that calls a promoted server a standby: see {@link ServerStatus}. Thread-safe.
+ * because it trusts a pooler's outdated report that a promoted server is a standby: see {@link ServerStatus}.
+ * Thread-safe.
  */
 final class PrimaryConnector {
 
-    /** An SQLSTATE of Shelfmark's own: the server answers, but is no primary. */
+    /** An SQLSTATE of Shelfmark's own: the server answers, but is not a primary. */
     static final String NO_PRIMARY = "SM001";
 
     private final Driver driver = DriverWithoutDefaults.create();

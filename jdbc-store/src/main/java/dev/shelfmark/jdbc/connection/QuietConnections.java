@@ -7,9 +7,9 @@ import java.sql.Connection;
 import java.time.Duration;
 
 /**
- * Connections that give HikariCP nothing to log. It would warn of each connection that the server has closed, with
- * advice that does not apply. It would also hide a failure to connect until the caller's wait is over, and log it with a
- * stack trace once a minute. No setting prevents either.
+ * Connections that give HikariCP nothing to log. Otherwise HikariCP would warn of each connection that the server has
+ * closed, with advice that does not apply. It would also hide a failure to connect until the caller's wait is over, and
+ * log it with a stack trace once a minute. No setting prevents either.
  */
 final class QuietConnections {
 
@@ -38,7 +38,8 @@ final class QuietConnections {
      * Returns a stand-in that carries a failure through the pool, so that the caller can unwrap it at once. It answers
      * only what the pool asks of a new connection.
      *
-     * @param networkTimeout that of real connections: the pool reads it from its first connection and applies it to all
+     * @param networkTimeout the timeout of real connections: the pool reads it from its first connection and applies it
+     *     to all
      */
     static Connection failed(ConnectionFailedException failure, Duration networkTimeout) {
         return proxy((proxy, method, arguments) -> switch (method.getName()) {

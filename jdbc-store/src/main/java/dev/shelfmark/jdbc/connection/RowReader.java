@@ -3,7 +3,7 @@ package dev.shelfmark.jdbc.connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 
-/** Converts a row of a result. {@link Session#counting} makes a mapper for Jdbi of it. */
+/** Converts a row of a result. {@link Session#counting} turns it into a Jdbi mapper. */
 @FunctionalInterface
 public interface RowReader<T> {
 

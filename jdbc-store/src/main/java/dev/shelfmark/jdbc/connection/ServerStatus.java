@@ -7,8 +7,8 @@ import java.sql.Statement;
 import org.postgresql.PGConnection;
 
 /**
- * What the server itself says of a connection. Its announced parameters are no proof: PgBouncer repeats those that it
- * saw first, such as {@code in_hot_standby=on} after a promotion.
+ * What the server itself says of a connection. The parameters announced at login prove nothing: PgBouncer repeats the
+ * values that it saw first, such as {@code in_hot_standby=on} after a promotion.
  *
  * @param writable whether the server is a primary that accepts changes
  * @param pooled whether the connection goes through a pooler

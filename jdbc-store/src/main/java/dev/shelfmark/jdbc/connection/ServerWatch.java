@@ -108,7 +108,8 @@ public final class ServerWatch {
         String former = serverId;
         serverId = server.id();
         if (former != null && !former.equals(server.id())) {
-            // First, so that a request that sees the new count gets no connection to the former server.
+            // Before the count rises, so that a request that sees the new count gets no connection to the former
+            // server.
             dropConnections.run();
             changes = changes + 1;
             LOG.info("The PostgreSQL server has changed: it is now '{}', and was '{}'", server.id(), former);

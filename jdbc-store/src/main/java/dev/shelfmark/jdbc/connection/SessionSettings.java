@@ -18,7 +18,7 @@ final class SessionSettings {
      *
      * <p>Such a generic plan is based on averages, and may be older than the data. Every statement of a broker can use
      * an index, so sequential scans are disabled: a table that was small or empty when the plan was made would
-     * otherwise be scanned later. JIT compilation takes 100 ms, for statements that run for less than one.
+     * otherwise be scanned later. JIT compilation takes 100 ms, for statements that run for less than 1 ms.
      */
     private static final String PLANS =
             "set plan_cache_mode = force_generic_plan; set enable_seqscan = off; set jit = off;";

@@ -6,9 +6,9 @@ import java.sql.SQLException;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * Tracks whether the schema has the column {@code topic_partition.stamp}, which version 2 lacks. That changes under running
- * brokers: with {@code shelfmark upgrade-schema}, and back with a failover that loses the upgrade. Every read of a head shows
- * it, so no request asks for the version. Thread-safe.
+ * Tracks whether the schema has the column {@code topic_partition.stamp}, which version 2 lacks. The column can appear
+ * while brokers run, with {@code shelfmark upgrade-schema}, and disappear again if a failover loses the upgrade. Every
+ * read of a head shows whether the column exists, so no extra request is needed. Thread-safe.
  */
 public final class StampColumn {
 

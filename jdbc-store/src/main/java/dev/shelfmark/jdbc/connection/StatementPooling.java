@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * Keeps a connection pooler from mixing up prepared statements. pgjdbc names them S_1, S_2 and so on, starting again
  * for each connection. If a pooler shares server connections between clients and passes these names through, a client
  * can run a statement that another one prepared under the same name, and gets its answer without an error. Poolers that
- * rename the statements are safe. Behind all others, connections prepare none. Thread-safe.
+ * rename the statements are safe. Behind any other pooler, prepared statements are switched off. Thread-safe.
  */
 final class StatementPooling {
 

@@ -10,7 +10,10 @@ import org.jdbi.v3.core.statement.StatementCustomizer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the server's general warnings, at most one an hour: that of a near wraparound comes with every commit. */
+/**
+ * Logs the server's general warnings, at most one an hour, because the warning of a near transaction id wraparound
+ * comes with every commit.
+ */
 final class WarningLogger implements StatementCustomizer {
 
     private static final Logger LOG = LoggerFactory.getLogger(WarningLogger.class);

@@ -36,8 +36,8 @@ import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Listings on PostgreSQL. Each page is one statement, so no snapshot or lock outlives a page. It follows an index, from
- * a position that need not exist.
+ * Listings on PostgreSQL. Each page is one statement, so no snapshot or lock outlives a page. Each statement reads an
+ * index from the previous page's last key, whose row need not exist any more.
  */
 public final class JdbcListing implements CatalogueListing {
 

@@ -57,7 +57,7 @@ public final class BinaryArrays {
         return byEpoch;
     }
 
-    /** Each element follows its own size. */
+    /** Each element is preceded by its size in bytes. */
     private static int elementAt(int index, int elementBytes) {
         return HEADER_BYTES + index * (Integer.BYTES + elementBytes) + Integer.BYTES;
     }

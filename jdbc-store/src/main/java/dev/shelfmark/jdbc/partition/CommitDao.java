@@ -36,7 +36,7 @@ public final class CommitDao {
 
     public static final int MAX_SEGMENTS = 500;
 
-    /** In both statements: a segment that has a row replaces it, and the highest offsets are raised. */
+    /** The part that both statements share: it replaces a segment's existing row, and raises the highest offsets. */
     private static final String REPLACE_AND_RAISE = """
               on conflict (partition_id, segment_id) do update set
                 start_offset = excluded.start_offset, end_offset = excluded.end_offset,
@@ -57,7 +57,7 @@ public final class CommitDao {
             """;
 
     /**
-     * Any commit. Creates the partition with its first one.
+     * The statement for any commit. A partition's first commit creates the partition.
      *
      * <p>With {@code limit 1}, each search for a new segment is one probe of the primary key, as in
      * {@link PartitionDao#BY_ID}.

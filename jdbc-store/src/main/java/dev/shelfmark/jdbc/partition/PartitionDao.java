@@ -121,8 +121,9 @@ public final class PartitionDao {
             """;
 
     /**
-     * The heads of a set of partitions, and of each the finished segments in a range of offsets, and on request all others.
-     * {@code limit 1} and {@code offset 0} keep the planner from joining in another way than by a probe for each partition.
+     * Selects for each partition of a set: its head, its finished segments in a range of offsets, and on request its
+     * unfinished segments. {@code limit 1} and {@code offset 0} keep the planner from joining in another way than by a
+     * probe for each partition.
      */
     public static final String SET =
             """

@@ -40,7 +40,7 @@ final class AuditViews {
 
     /** Runs the script in the session's transaction. Views that exist keep their privileges. */
     void create(Session session) throws SQLException {
-        // The script takes the first schema of the path for the catalogue's.
+        // The script assumes that the first schema of the search path is the catalogue's.
         session.update("set local search_path = <schema>").execute();
         // Not through Jdbi, which would look for parameters in the script.
         try (Statement statement = session.handle().getConnection().createStatement()) {

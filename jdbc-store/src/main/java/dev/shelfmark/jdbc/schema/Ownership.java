@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * Keeps all objects of a catalogue with the owner of its schema. PostgreSQL gives an object to the login that creates it.
- * If that is a member of the owner, such as an administrator or a login from Vault, the owner is locked out, and
+ * If that login is a member of the owner, such as an administrator or a login from Vault, the owner is locked out, and
  * {@code drop owned by} that login drops the catalogue.
  */
 final class Ownership {

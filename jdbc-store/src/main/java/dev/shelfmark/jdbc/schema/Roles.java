@@ -34,7 +34,7 @@ public final class Roles {
     /** SQLSTATE of the errors that the script raises itself. */
     private static final String RAISED = "P0001";
 
-    /** Keeps a second run from taking a role for missing while the first one creates it. */
+    /** Makes a concurrent run wait, so that it does not see a role as missing that the first run is creating. */
     private static final String LOCK = "select pg_advisory_xact_lock(hashtext('shelfmark'), hashtext('roles.sql'))";
 
     private static final String IS_ADMINISTRATOR = """

@@ -202,7 +202,7 @@ public final class SchemaMigrator {
         if (!missing.isEmpty()) {
             throw new StoreException.SchemaMismatch(
                     "the schema " + schema.name() + " has lost the tables " + missing
-                            + ", and no upgrade brings them back." + " Do not create them by hand: see "
+                            + ", and no upgrade brings them back. Do not create them by hand: see "
                             + SqlErrors.DROPPED_TABLE,
                     null);
         }
@@ -221,7 +221,10 @@ public final class SchemaMigrator {
         }
     }
 
-    /** Gives the owner what exists, including a history table that Flyway has just created, and migrates as the owner. */
+    /**
+     * Transfers all existing objects to the owner, including a history table that Flyway has just created, and migrates
+     * as the owner.
+     */
     private final class AsOwner extends BaseCallback {
 
         @Override

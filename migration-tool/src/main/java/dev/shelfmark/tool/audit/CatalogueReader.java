@@ -93,8 +93,8 @@ public final class CatalogueReader {
     }
 
     /**
-     * Passes on each partition, in the given order, with its segments in some states. Live segments come first, so that one
-     * that is deleted meanwhile is not missed.
+     * Passes on each partition, in the given order, with its segments in some states. Live segments come first, so that
+     * a segment that is deleted meanwhile is not missed.
      */
     public void readSegments(
             List<PartitionSummary> partitions,
@@ -127,7 +127,7 @@ public final class CatalogueReader {
         return skipUnreadable(listing.history(key), key).beforeEachPage(this::countRequest);
     }
 
-    /** Returns the segments that the store still has. After an unreadable one, others may be missing too. */
+    /** Returns the segments that the store still has. After an unreadable row, other segments may be missing too. */
     Map<UUID, SegmentRecord> segmentsById(PartitionKey key, Set<UUID> ids) {
         Map<UUID, SegmentRecord> segments = new HashMap<>();
         try {

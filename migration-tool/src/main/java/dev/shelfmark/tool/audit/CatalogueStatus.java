@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whether the leaders of a topic work with the catalogue.
  *
- * @param ofCluster why no broker writes to it; empty if the cluster is ready and in use
- * @param ofLeaders why single leaders do not, by broker id
+ * @param ofCluster why no broker writes to the catalogue; empty if the cluster is ready and in use
+ * @param ofLeaders why individual leaders do not write to the catalogue, by broker id
  * @param ofQuarantines the quarantined partitions, by cause
  */
 record CatalogueStatus(List<Statement> ofCluster, Map<Integer, Statement> ofLeaders, List<Statement> ofQuarantines) {
@@ -165,7 +165,7 @@ record CatalogueStatus(List<Statement> ofCluster, Map<Integer, Statement> ofLead
                 .anyMatch(why -> why.warnsAbout(log.partition().partition()));
     }
 
-    /** Returns all statements.  */
+    /** Returns all statements. */
     List<Statement> statements() {
         return Stream.of(ofLeaders.values().stream(), ofCluster.stream(), ofQuarantines.stream())
                 .flatMap(Function.identity())

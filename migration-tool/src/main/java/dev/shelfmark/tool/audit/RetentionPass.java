@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one pass of Kafka's retention deletes of a partition from the remote storage.
  *
- * @param oldestKept null if it keeps no segment
- * @param bytesToGrow by how much the log must grow until {@code retention.bytes} deletes that one; -1 without a limit
- * @param exact false if something that Kafka counts is not known, so that it may delete more
+ * @param oldestKept null if the pass keeps no segment
+ * @param bytesToGrow by how much the log must grow until {@code retention.bytes} deletes {@code oldestKept}; -1 without
+ *     a limit
+ * @param exact false if something that Kafka counts is not known, so that Kafka may delete more
  */
 record RetentionPass(
         int partition,

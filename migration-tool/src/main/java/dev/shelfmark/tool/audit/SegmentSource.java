@@ -27,7 +27,7 @@ public interface SegmentSource {
         return List.of();
     }
 
-    /** The top command, which knows the import that this package must not depend on. */
+    /** Implemented by the top command, so that this package need not depend on the {@code migrate} package. */
     interface Importer {
         /** Reads the whole metadata topic into memory. Writes nothing to Kafka. */
         SegmentSource copyMetadataTopic(Brokers kafka, ProgressDisplay progress);

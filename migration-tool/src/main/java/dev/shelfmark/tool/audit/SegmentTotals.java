@@ -73,7 +73,7 @@ public final class SegmentTotals {
         return newestMs < 0 ? null : Instant.ofEpochMilli(newestMs);
     }
 
-    /** The part of {@link #bytes} that was uploaded in the last 24 hours. It is no net growth. */
+    /** The part of {@link #bytes} that was uploaded in the last 24 hours. Deletions are not subtracted. */
     public long newBytes() {
         return newBytes;
     }

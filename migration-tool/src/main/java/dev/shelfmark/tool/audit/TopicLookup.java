@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the topic that a name or an id means. The brokers' topic comes before deleted ones of the same name.
+ * Finds the topic that a name or an id means. An existing topic is preferred to deleted topics of the same name.
  *
  * @param brokers null if they are not asked
  * @param cluster null for any
@@ -37,7 +37,7 @@ record TopicLookup(
     /**
      * A topic.
      *
-     * @param keys at least one, by number
+     * @param keys the partitions, at least one, in the order of their numbers
      * @param logs empty if the brokers were not asked, or do not have the topic
      */
     record Topic(String name, List<PartitionKey> keys, Map<PartitionKey, PartitionLog> logs) {

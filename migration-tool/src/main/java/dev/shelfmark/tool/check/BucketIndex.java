@@ -46,8 +46,9 @@ public final class BucketIndex implements AutoCloseable {
      * The objects of a segment.
      *
      * @param complete whether every required object exists
-     * @param described what they say, in Kafka's format; null if they were not read, or cannot be
-     * @param problem why they cannot be read; empty if nothing is known to be wrong
+     * @param described the segment's metadata as read from the objects, in Kafka's format; null if the objects were not
+     *     read, or are unreadable
+     * @param problem why the objects cannot be read; empty if nothing is known to be wrong
      */
     record Segment(
             StoredSegment stored,
@@ -88,9 +89,9 @@ public final class BucketIndex implements AutoCloseable {
 
     /** Which segments' descriptions are read from the bucket. */
     public enum Depth {
-        /** Only those of segments that may need a repair, or that decide whether another is a duplicate. */
+        /** Only segments that may need a repair, or that decide whether another segment is a duplicate. */
         AS_NEEDED,
-        /** Also those of segments whose rows look right. */
+        /** Also segments whose rows look right. */
         EVERY_SEGMENT
     }
 
@@ -191,7 +192,7 @@ public final class BucketIndex implements AutoCloseable {
         return segments;
     }
 
-    /** Of objects that have the same ids in different keys, chooses those that are where brokers look for them. */
+    /** If a segment's ids occur under two keys, chooses the objects that are where brokers look for them. */
     private Segment preferReadable(Segment one, Segment other) {
         return !other.complete() || read(one).described() != null ? one : other;
     }
@@ -205,7 +206,7 @@ public final class BucketIndex implements AutoCloseable {
                 .filter(name -> !name.isEmpty());
     }
 
-    /** Adds to a snapshot what the objects say, wherever the rules need that. */
+    /** Reads the descriptions that the rules need, and adds them to the snapshot. */
     void readDescriptions(PartitionSnapshot snapshot) {
         Map<UUID, Segment> segments = Objects.requireNonNull(snapshot.objects());
         Predicate<Segment> isRestorable =
@@ -215,7 +216,7 @@ public final class BucketIndex implements AutoCloseable {
         if (finished.isEmpty()) {
             return;
         }
-        // A segment is a duplicate only of others that are intact.
+        // Only intact segments make another segment a duplicate, so the overlapping ones must be read too.
         RecordSet restorableRecords = new RecordSet();
         segments.values().stream()
                 .filter(isRestorable)
@@ -274,7 +275,10 @@ public final class BucketIndex implements AutoCloseable {
         requests.finish();
     }
 
-    /** When a segment was uploaded, by its description, or -1: a copy's objects have the time of the copying. */
+    /**
+     * The upload time in a segment's description, or -1. The objects' own times are useless, because copying a bucket
+     * resets them.
+     */
     long uploadedMs(Segment segment) {
         return read(segment)
                 .description()

@@ -2,8 +2,10 @@ package dev.shelfmark.tool.check;
 
 /** Which topics in a bucket count as those of the cluster that is checked. */
 public enum BucketOwnership {
-    /** Those that the brokers or the catalogue know. */
+    /** The topics that the brokers or the catalogue know. */
     KNOWN_TOPICS,
-    /** All that no other cluster of the catalogue has, as the operator confirms with {@code --unknown-topics}. */
+    /**
+     * Every topic that no other cluster of the catalogue has, as the operator confirms with {@code --unknown-topics}.
+     */
     ALL_TOPICS
 }

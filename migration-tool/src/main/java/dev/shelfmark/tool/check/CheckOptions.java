@@ -29,7 +29,7 @@ public final class CheckOptions {
             description = "Uploads count as stalled if none ends for so long. The default is ${DEFAULT-VALUE}.")
     Duration stalledAfter = UploadProgress.DEFAULT_STALLED_AFTER;
 
-    /** When the row of a deleted segment must be gone. */
+    /** How long after a segment's deletion its row must have been purged. */
     Duration purgeAfter = Duration.ofDays(7).plus(PURGE_DELAY);
 
     /** Tells the checks how long brokers keep the rows of deleted segments. */

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One pass over the selected partitions of a cluster.
  *
- * <p>Brokers write while a partition is read. So findings count only if its version was the same before and after;
- * otherwise it is read again. If it changes during every read, only what all reads agree on counts, and no mismatch of
- * the head, which has a meaning only at one version.
+ * <p>Brokers write while a partition is read. So findings count only if the partition's version was the same before and
+ * after the read; otherwise the partition is read again. If it changes during every read, only the findings of all
+ * reads count. A head mismatch never counts then, because head and rows can be compared only at one version.
  */
 public final class CheckPass {
 
@@ -73,7 +73,7 @@ public final class CheckPass {
     /**
      * Prepares a pass.
      *
-     * @param stalledUploads null if the pass does not look for them
+     * @param stalledUploads null if the pass does not look for stalled uploads
      */
     CheckPass(ConsistencyChecker checker, CheckScope scope, @Nullable StalledUploadCheck stalledUploads) {
         this.sources = checker.sources();
@@ -107,7 +107,7 @@ public final class CheckPass {
             return offsets;
         }
         try {
-            // A question for a partition without a leader would fail that for all others, and only after a timeout.
+            // One partition without a leader would make the whole request time out and fail.
             Set<TopicIdPartition> leaderless = brokers.leaderlessTieredPartitions();
             for (TopicIdPartition id : leaderless) {
                 if (isExamined(id)) {
@@ -140,7 +140,7 @@ public final class CheckPass {
         }
         segments += snapshot.rows().all().size();
         List<Finding> findings = evaluation.findings();
-        // A head that is only missing is no loss: the repair of its partition restores it.
+        // A head that is only missing is no loss: the repair of its partition restores the head.
         if (!snapshot.rows().unreadable().isEmpty() || findings.stream().anyMatch(Finding::needsRecovery)) {
             reportedAsDamaged.add(snapshot.key());
         }
@@ -192,7 +192,7 @@ public final class CheckPass {
         }
         List<Finding> findings = new ArrayList<>(ofSegments);
         if (reader.listsAnInventory()) {
-            // It lacks the newest objects, so it proves no loss.
+            // An inventory lacks the newest objects, so it cannot prove that records are lost.
             findings.replaceAll(
                     finding -> finding.action() instanceof Finding.MoveConsumers ? finding.withAction(null) : finding);
         }
@@ -215,7 +215,10 @@ public final class CheckPass {
         };
     }
 
-    /** The unreadable entries in the cluster's list of partitions. Only those of selected partitions may be discarded. */
+    /**
+     * The unreadable entries in the cluster's list of partitions. Only the entries of selected partitions may be
+     * discarded.
+     */
     private List<Finding> unreadableHeads(Set<PartitionKey> alreadyReported) {
         List<Finding> findings = new ArrayList<>();
         for (Finding head : topics.unreadable()) {
@@ -240,7 +243,7 @@ public final class CheckPass {
                         : scope.partitions().test(place.key()));
     }
 
-    /** Returns what could not be examined of a partition. */
+    /** Records and returns what could not be examined of a partition. */
     private Set<CheckSummary.Omission> recordOmissions(PartitionSnapshot snapshot) {
         String topic = snapshot.topic().name();
         if (topics.isHidden(snapshot.key().topicId())) {

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 /**
  * What a pass examines.
  *
- * @param mode whether brokers may be writing to these partitions. A quarantined one counts as closed in any case
+ * @param mode whether brokers may be writing to these partitions. A quarantined partition counts as closed in any case
  * @param partitions narrows the operator's selection
  * @param required partitions that are examined even if the catalogue, the brokers and the bucket have nothing of them
  */
@@ -19,7 +19,7 @@ public record CheckScope(CatalogueMode mode, Predicate<PartitionKey> partitions,
         return new CheckScope(mode, key -> true, Set.of());
     }
 
-    /** Returns the scope of the selected partitions of a closed catalogue, without some. */
+    /** Returns the scope of the selected partitions of a closed catalogue, except {@code keys}. */
     public static CheckScope closedExcept(Set<PartitionKey> keys) {
         return new CheckScope(CatalogueMode.CLOSED, key -> !keys.contains(key), Set.of());
     }
@@ -30,7 +30,7 @@ public record CheckScope(CatalogueMode mode, Predicate<PartitionKey> partitions,
         return new CheckScope(CatalogueMode.CLOSED, copy::contains, copy);
     }
 
-    /** Returns the scope of the other selected partitions, which brokers use. */
+    /** Returns the scope of the selected partitions of a catalogue in use, except {@code keys}. */
     public static CheckScope inUseExcept(Set<PartitionKey> keys) {
         return new CheckScope(CatalogueMode.IN_USE, key -> !keys.contains(key), Set.of());
     }

@@ -6,7 +6,7 @@ import java.util.Set;
 /**
  * What a pass has found in one partition.
  *
- * @param omissions what it could not examine of this partition
+ * @param omissions what the pass could not examine of this partition
  * @param newestVersion the highest version of the head and the rows. Rows may have outlived their head
  */
 public record CheckedPartition(

@@ -127,7 +127,7 @@ public final class ConsistencyChecker {
         };
     }
 
-    /** The cluster's state. One that is not registered is as closed as one that is restoring. */
+    /** The cluster's state. An unregistered cluster counts as restoring, because brokers are closed in both cases. */
     public ClusterState state() {
         return sources.administration()
                 .cluster(sources.clusterId())
@@ -135,7 +135,10 @@ public final class ConsistencyChecker {
                 .orElse(ClusterState.RESTORING);
     }
 
-    /** Whether Kafka's metadata topic is the source of truth, as far as the catalogue and their topics show. */
+    /**
+     * Whether Kafka's metadata topic is the source of truth, judging by the cluster's state, or by the brokers' topics
+     * if the cluster is not registered.
+     */
     boolean isCopyOfMetadataTopic() {
         boolean topicIsSource = sources.administration()
                 .cluster(sources.clusterId())
@@ -156,7 +159,7 @@ public final class ConsistencyChecker {
         return state() == ClusterState.READY && !refusals().isCatalogueRefused();
     }
 
-    /** Reads the current quarantines. Those of {@link #topics} may be older. */
+    /** Reads the current quarantines. The quarantines in {@link #topics} may be older. */
     public QuarantineStatus readQuarantineStatus() {
         return QuarantineStatus.read(sources.administration(), sources.clusterId());
     }

@@ -12,7 +12,10 @@ final class ContradictionRule {
 
     private ContradictionRule() {}
 
-    /** Returns a finding if they differ. Its action retires the row, so that the next pass restores it from the objects. */
+    /**
+     * Returns a finding if the row and the objects differ. The finding's action retires the row, so that the next pass
+     * restores the row from the objects.
+     */
     static Optional<Finding> evaluate(PartitionSnapshot snapshot, SegmentRecord row, SegmentRecord described) {
         List<String> differences = comparableFields(row, described).stream()
                 .filter(field -> !field.inCatalogue().equals(field.inBucket()))

@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 
 /**
  * Finds uploads and deletions that never ended. A broker works on the segments of a partition one after another, so it
- * has given one up if it no longer leads, or has gone on to a later one. Only then is the row retired.
+ * has abandoned a segment if it no longer leads the partition, or has gone on to a later segment. Only then is the row
+ * retired.
  */
 final class DanglingRowRules {
 

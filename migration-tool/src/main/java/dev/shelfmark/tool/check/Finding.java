@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Something that is wrong with a cluster, a partition or a segment.
  *
- * @param segmentId in Kafka's textual form; null unless it is about one segment
+ * @param segmentId in Kafka's textual form; null unless the finding is about one segment
  * @param startOffset the first affected offset, or null
  * @param endOffset the last affected offset, or null
  * @param epoch the affected leader epoch, or null
- * @param since when it began, by a broker's or the storage's clock, or null
+ * @param since when the problem began, by a broker's or the storage's clock, or null
  * @param detail the facts, without a full stop
- * @param action what repairs it; null if the facts permit no change
+ * @param action what repairs the problem; null if no change is known to be safe
  * @param deletableBytes the size of the objects that {@code clean} would delete, at once or after their row is retired
  */
 public record Finding(
@@ -38,7 +38,7 @@ public record Finding(
         @Nullable Action action,
         long deletableBytes) {
 
-    /** What the operator must do about it. */
+    /** The kind of this finding, which says what the operator must do. */
     public FindingType kind() {
         return cause.kind();
     }
@@ -68,14 +68,14 @@ public record Finding(
      * Brings a segment's row to another state, unless it has changed meanwhile.
      *
      * @param before the row as it was read, or null if there was none
-     * @param after the row as it should be, but for its versions
+     * @param after the row as it should be, except for its versions
      */
     public record PutRow(@Nullable SegmentRecord before, SegmentRecord after) implements Action {}
 
     /** Replaces a head that is still at the version at which its rows were read. */
     public record PutHead(long expectedVersion, PartitionHead head) implements Action {}
 
-    /** Removes what the store cannot read of a partition. The next pass finds it missing. */
+    /** Removes what the store cannot read of a partition. The next pass finds those rows missing. */
     public record DiscardUnreadable() implements Action {}
 
     /** Raises the highest offset that the head keeps for a leader epoch. */
@@ -84,7 +84,7 @@ public record Finding(
     /** Deletes a segment's objects. Only {@code clean} does so. */
     public record DeleteObjects(StoredSegment objects) implements Action {}
 
-    /** The operator moves consumer groups past offsets that are proved to be lost. No command of ours does it. */
+    /** The operator moves consumer groups past offsets that are proved to be lost. No Shelfmark command does this. */
     public record MoveConsumers() implements Action {}
 
     static Finding of(FindingCause cause, Place place, String detail) {

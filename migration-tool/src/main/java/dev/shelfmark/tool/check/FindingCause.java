@@ -70,7 +70,7 @@ public enum FindingCause {
             FindingType.OUTSIDE_LOG,
             Severity.LOSS,
             Remedy.RETIRE,
-            "The segment has a finished row. Once that is retired, brokers neither read nor delete the" + " objects."),
+            "The segment has a finished row. Once that is retired, brokers neither read nor delete the objects."),
     OUTSIDE_LOG(
             FindingType.OUTSIDE_LOG, Severity.LOSS, Remedy.CLEAN_IF_NAMED, "The segment has objects, and no live row."),
     NOT_COVERED(
@@ -113,7 +113,7 @@ public enum FindingCause {
             FindingType.DAMAGED_SEGMENT,
             Severity.LOSS,
             Remedy.BY_HAND,
-            "A recovery without brokers cannot read the segment, so a restored cluster would lack its" + " records."),
+            "A recovery without brokers cannot read the segment, so a restored cluster would lack its records."),
     UNREADABLE_SEGMENT(
             FindingType.DAMAGED_SEGMENT,
             Severity.WARNING,
@@ -156,7 +156,7 @@ public enum FindingCause {
         LOSS,
         /** Brokers do not work as they should. */
         ERROR,
-        /** It can wait. */
+        /** The repair can wait. */
         WARNING
     }
 
@@ -189,7 +189,7 @@ public enum FindingCause {
     private final Remedy remedy;
     private final String meaning;
 
-    /** Creates the only cause of a kind, whose meaning says it all. */
+    /** Creates the only cause of a kind, which needs no text besides the kind's meaning. */
     FindingCause(FindingType kind, Severity severity, Remedy remedy) {
         this(kind, severity, remedy, "");
     }
@@ -201,7 +201,7 @@ public enum FindingCause {
         this.meaning = meaning;
     }
 
-    /** What the operator must do about it. */
+    /** The kind of finding that this cause belongs to. */
     public FindingType kind() {
         return kind;
     }
@@ -216,12 +216,14 @@ public enum FindingCause {
         return remedy;
     }
 
-    /** What sets it apart from the other causes of its kind, in whole sentences; empty if there are no others. */
+    /**
+     * What sets this cause apart from the other causes of its kind, in whole sentences; empty if there are no others.
+     */
     public String meaning() {
         return meaning;
     }
 
-    /** The command that repairs it; empty if there is none. */
+    /** The command that repairs a finding with this cause; empty if there is none. */
     public String command() {
         return remedy.command.replace("KIND", kind.name());
     }

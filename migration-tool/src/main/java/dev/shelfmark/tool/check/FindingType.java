@@ -34,7 +34,7 @@ public enum FindingType {
             "The catalogue has lost changes to a partition.",
             "The rows are brought up to date from the bucket and the leader's log."),
     MISSING_OBJECT(
-            "An object of a finished segment is missing. Consumers get stuck at the segment's first" + " offset.",
+            "An object of a finished segment is missing. Consumers get stuck at the segment's first offset.",
             "Check the bucket and the prefix, and restore the objects if you can. Retiring the row leaves"
                     + " a gap, or moves the log start offset permanently."),
     // The alias is for the plans that 'clean' of 0.2.0 wrote.
@@ -80,7 +80,7 @@ public enum FindingType {
             "Objects have no live row, and nothing can read them again.",
             "You pay for the objects until they are deleted."),
     UNDELETED_SEGMENT(
-            "A broker has deleted a segment, but all its objects exist again. Somebody may have undeleted" + " them.",
+            "A broker has deleted a segment, but all its objects exist again. Somebody may have undeleted them.",
             "Delete the objects only after 'shelfmark restore topic' has copied their records, or if"
                     + " nobody needs the records."),
     OBJECT_OF_UNKNOWN_TOPIC(

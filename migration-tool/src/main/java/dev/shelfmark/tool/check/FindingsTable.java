@@ -43,7 +43,10 @@ public final class FindingsTable implements AutoCloseable {
             Column.of("command", row -> command(row.first), Form.WIDE),
             Column.of("cause", row -> row.first.cause(), Form.WIDE));
 
-    /** The findings of one cause. It keeps only the first, widened to all, because the table buffers its rows. */
+    /**
+     * The findings of one cause. To save memory while the table buffers its rows, a row keeps only the first finding,
+     * with the offset range and the oldest time of all.
+     */
     record Row(Finding first, int count, String result) {
         String detail() {
             return (count == 1 ? "" : "for example " + first.segmentId() + ": ") + first.detail();
@@ -123,7 +126,7 @@ public final class FindingsTable implements AutoCloseable {
         return hasCommand(finding) ? finding.cause().command().replace(" TOPIC", " " + topic) : "";
     }
 
-    /** A command that gives up records is not offered where the facts permit no change. */
+    /** A command that gives up records is not offered for a finding that has no safe action. */
     private static boolean hasCommand(Finding finding) {
         boolean isPremature = finding.cause().remedy() == FindingCause.Remedy.RETIRE && finding.action() == null;
         return !isPremature && !finding.cause().command().isEmpty();
@@ -134,7 +137,7 @@ public final class FindingsTable implements AutoCloseable {
         return counts;
     }
 
-    /** Says that every finding of these passes was added. */
+    /** Marks the table as complete: every finding of these passes was added. */
     public void complete(List<CheckSummary> summaries) {
         summaries.forEach(summary -> warnings.addAll(summary.warnings()));
         if (!text || rows.rows() > 0) {

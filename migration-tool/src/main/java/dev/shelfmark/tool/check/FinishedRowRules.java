@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Decides which finished rows stay in the catalogue, and compares those with their objects. */
+/** Decides which finished rows stay in the catalogue, and compares these rows with their objects. */
 final class FinishedRowRules {
 
     private FinishedRowRules() {}
@@ -33,7 +33,7 @@ final class FinishedRowRules {
     }
 
     /**
-     * Finds the rows whose objects all exist and cannot be read.
+     * Finds the rows whose objects all exist but cannot be read.
      *
      * @param coverage what can be read once the partition is repaired
      */

@@ -37,7 +37,7 @@ final class GapRules {
 
     /**
      * Finds gaps within and between leader epochs. An epoch continues where its last segment ended; its first segment
-     * continues where a lower epoch ended. A gap that a broker is working on is none.
+     * continues where a lower epoch ended. Offsets that a broker is uploading or deleting are not a gap.
      */
     private static List<Finding> betweenSegments(PartitionSnapshot snapshot, SegmentCoverage coverage) {
         List<SegmentRecord> inFlight = new ArrayList<>(snapshot.rows().all());
@@ -58,7 +58,10 @@ final class GapRules {
         return gaps;
     }
 
-    /** The offset at which a range should begin, given where each epoch has ended so far. The first may begin anywhere. */
+    /**
+     * The offset at which a range should begin, given where each epoch has ended so far. The first epoch may begin
+     * anywhere.
+     */
     private static long expectedStart(NavigableMap<Integer, Long> ends, EpochRange range) {
         Long own = ends.get(range.epoch());
         if (own != null) {
@@ -105,7 +108,10 @@ final class GapRules {
         };
     }
 
-    /** Whether the leader and the bucket were asked, and neither has the records of a gap. Only then may consumers skip it. */
+    /**
+     * Whether the leader and the bucket were asked, and neither has the records of a gap. Only then may consumers skip
+     * the gap.
+     */
     private static boolean isProvedLost(PartitionSnapshot snapshot, SegmentCoverage coverage, Finding gap) {
         return gap.cause() != FindingCause.ONLY_LOCAL
                 && snapshot.hasLeaderOffsets()

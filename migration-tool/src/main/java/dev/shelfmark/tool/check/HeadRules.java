@@ -12,13 +12,16 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The one definition of a correct head. A highest offset above all segments is normal: it survives them. */
+/**
+ * Checks a partition's head, the record with its version and totals, against its rows. A highest offset above all
+ * segments is normal, because it is kept after the segments are deleted.
+ */
 final class HeadRules {
 
-    /** A recounted head skips so many versions, to be above whatever is left of commits whose rows are lost. */
+    /** A recounted head skips this many versions, so that its version is above that of any lost commit. */
     private static final long VERSION_JUMP = 1_000_000;
 
-    /** What the rows say that the head should have. */
+    /** The totals that the head should have, computed from the rows. */
     private record Totals(long liveSegments, long widestSpan, long newestVersion) {
 
         static Totals of(PartitionRows rows) {
@@ -80,7 +83,7 @@ final class HeadRules {
         return Optional.empty();
     }
 
-    /** The last finished offset of each leader epoch for which the head keeps a lower one, or none. */
+    /** The last finished offset of each leader epoch for which the head keeps a lower offset, or no offset. */
     private static NavigableMap<Integer, Long> offsetsToRaise(PartitionRows rows) {
         NavigableMap<Integer, Long> highestOffsets = rows.head().highestOffsets();
         NavigableMap<Integer, Long> ends = new TreeMap<>();

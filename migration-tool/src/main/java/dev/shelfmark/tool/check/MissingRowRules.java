@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the complete segments of the log that the bucket has and the catalogue does not offer. */
+/** Finds the complete segments of the log that are in the bucket but have no finished row. */
 final class MissingRowRules {
 
     /** The order in which uploads ended, as far as their objects show it. */
@@ -29,7 +29,9 @@ final class MissingRowRules {
 
     private MissingRowRules() {}
 
-    /** Whether a segment with this row, or none, may become readable. What a broker has deleted never does. */
+    /**
+     * Whether a segment with this row (null: no row) may be made readable. A segment that a broker has deleted may not.
+     */
     static boolean isRestorable(@Nullable SegmentRecord row) {
         return row == null
                 || row.state() == COPY_SEGMENT_STARTED
@@ -39,7 +41,7 @@ final class MissingRowRules {
     /**
      * Returns a finding for each row to restore, in the order of the uploads: a lookup prefers the row that finished last.
      *
-     * @param finishedRows what the catalogue offers now
+     * @param finishedRows the segments that consumers can read now
      */
     static SegmentRules.Step evaluate(PartitionSnapshot snapshot, SegmentCoverage finishedRows) {
         List<SegmentRecord> candidates = candidates(snapshot);
@@ -71,7 +73,7 @@ final class MissingRowRules {
                 .toList();
     }
 
-    /** Selects the segments without a row that get one: all but old duplicates. */
+    /** Of the segments without a row, selects all but old duplicates to get a row. */
     private static List<SegmentRecord> selectWithoutRow(
             PartitionSnapshot snapshot, List<SegmentRecord> candidates, SegmentCoverage coverage) {
         long lastKnownUploadMs = coverage.segments().stream()
@@ -85,8 +87,8 @@ final class MissingRowRules {
             if (snapshot.rows().find(segment.segmentId()) != null || segment.endOffset() < firstOffset) {
                 continue;
             }
-            // Even a duplicate may have a row in a newer catalogue, unless this one is in use and has seen later
-            // uploads.
+            // A duplicate may have lost its row too. That is ruled out only if the catalogue is in use and has seen
+            // later uploads.
             boolean oldDuplicate = !snapshot.isClosed()
                     && segment.eventTimestampMs() < lastKnownUploadMs
                     && covered.covers(segment, snapshot.log().start());
@@ -98,7 +100,9 @@ final class MissingRowRules {
         return selected;
     }
 
-    /** Without brokers, a catalogue in use shows how far retention has come. A closed one may lack its first rows. */
+    /**
+     * Without brokers, a catalogue in use shows how far retention has come. A closed catalogue may lack its first rows.
+     */
     private static long firstOffsetWorthRestoring(PartitionSnapshot snapshot) {
         if (snapshot.isClosed() || snapshot.topic().existence() == TopicExistence.PRESENT) {
             return 0;
@@ -137,7 +141,10 @@ final class MissingRowRules {
         return new ExistingRows(selected, contradictions);
     }
 
-    /** Whether another upload replaced this unfinished one, and may have expired since: the log start is not known. */
+    /**
+     * Whether a later upload replaced this unfinished upload, and may have expired since. Without the log start offset,
+     * expiry cannot be ruled out.
+     */
     private static boolean mayHaveExpired(PartitionSnapshot snapshot, SegmentRecord row) {
         long highestFinished = snapshot.rows()
                 .head()

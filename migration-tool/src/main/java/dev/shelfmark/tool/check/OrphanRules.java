@@ -11,10 +11,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which objects may be deleted. Everything that follows in {@code clean} can only spare some of them.
+ * Decides which objects may be deleted. The later steps of {@code clean} can spare objects, but never add any.
  *
- * <p>Objects are an {@link FindingCause#ORPHAN} only if it is proved that nothing can read them again. Those that may be
- * the last copy of their records get another cause, whose kind the operator must name.
+ * <p>Objects are an {@link FindingCause#ORPHAN} only if it is proved that nothing can read them again. Objects that may
+ * be the last copy of their records get another cause, whose kind the operator must name.
  */
 public final class OrphanRules {
 
@@ -34,7 +34,7 @@ public final class OrphanRules {
      * Returns a finding for each segment whose objects no row needs.
      *
      * @param coverage what can be read once the partition is repaired
-     * @param gaps what cannot be read even then
+     * @param gaps the offsets that cannot be read even after the repair
      */
     static List<Finding> evaluate(PartitionSnapshot snapshot, SegmentCoverage coverage, List<Finding> gaps) {
         if (!snapshot.hasObjects()) {
@@ -74,14 +74,17 @@ public final class OrphanRules {
         };
     }
 
-    /** A broker reports a deletion once the objects are gone. Undeleted ones keep their date, so --age is no guard. */
+    /**
+     * Whether somebody has restored the objects of a deleted segment: a broker reports a deletion only once the objects
+     * are gone. Restored objects keep their old date, so {@code --age} does not protect them.
+     */
     private static boolean wasUndeleted(BucketIndex.Segment objects, @Nullable SegmentRecord row) {
         boolean deletedByBroker =
                 row != null && row.state() == SegmentState.DELETE_SEGMENT_FINISHED && !Actor.isRepair(row.brokerId());
         return deletedByBroker && wasEverFinished(row) && objects.complete();
     }
 
-    /** Only a row proves that this cluster uploaded a segment. */
+    /** Classifies the objects of a deleted or untiered topic. Only a row proves that this cluster uploaded them. */
     private Optional<Finding> classifyLeftover(BucketIndex.Segment objects, @Nullable SegmentRecord row, String why) {
         if (row == null) {
             return possibleLastCopy(
@@ -121,8 +124,9 @@ public final class OrphanRules {
     }
 
     /**
-     * Brokers would show a loss as a gap in their log. A recovery without them has only the objects: a segment that has
-     * all of them was uploaded, while one that lacks some may have been interrupted.
+     * Classifies objects that cannot be read. With brokers, lost records show as a gap in the log. A recovery without
+     * brokers has only the objects to go by: a segment with all its objects was uploaded, so it is a loss, whereas a
+     * segment that lacks some objects may be an interrupted upload.
      */
     private Optional<Finding> classifyUnreadable(BucketIndex.Segment objects) {
         if (objects.complete() && snapshot.isClosed() && snapshot.topic().existence() == TopicExistence.ASSUMED) {
@@ -131,7 +135,10 @@ public final class OrphanRules {
         return possibleLastCopy(FindingCause.UNREADABLE_SEGMENT, objects, objects.problem());
     }
 
-    /** An upgraded catalogue may hold rows without a size, which stand for unreadable ones. Their offsets mean nothing. */
+    /**
+     * An upgraded catalogue may hold rows without a size, as placeholders for unreadable rows. Their offsets mean
+     * nothing.
+     */
     private static Optional<SegmentRecord> withKnownOffsets(@Nullable SegmentRecord row) {
         return Optional.ofNullable(row).filter(known -> known.sizeInBytes() > 0);
     }
@@ -156,7 +163,9 @@ public final class OrphanRules {
         return Optional.of(deletion(FindingCause.ORPHAN, objects, why));
     }
 
-    /** Recent objects are never deleted. These are reported all the same, because records are at stake. */
+    /**
+     * Reports objects that may be the last copy of their records. Recent objects are reported too, but never deleted.
+     */
     private Optional<Finding> possibleLastCopy(FindingCause cause, BucketIndex.Segment objects, String why) {
         if (isRecent(objects)) {
             return Optional.of(finding(cause, objects, why + "; younger than --age"));

@@ -21,11 +21,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the catalogue has of one partition.
  *
- * @param head read after the rows, so it is at least as new
- * @param headError why the store gives no head that fits its last commit, or null. The head then has only its version
- * @param byId the live rows by start offset, then the deleted ones
+ * @param head read after the rows, so at least as new as the rows
+ * @param headError why the head cannot be read or does not match its last commit; null normally. After such an error,
+ *     {@code head} has only a version
+ * @param byId the live rows by start offset, then the deleted rows
  * @param byState the same rows in the same order, by their states
- * @param unreadable why rows cannot be read, by the ids of their segments. The head's id is empty
+ * @param unreadable why rows cannot be read, by the ids of their segments. An unreadable head has the empty id
  */
 public record PartitionRows(
         PartitionHead head,
@@ -74,7 +75,8 @@ public record PartitionRows(
                 return new PartitionRows(head, null, rows, unreadable);
             } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
                 headError = String.valueOf(e.getMessage());
-                // A store may read the segments of the last commit with the head, and fail at those.
+                // A store may read the segments of the last commit with the head, and fail because one of those
+                // segments is unreadable.
                 if (e instanceof StoreException.Corrupt && unreadable.isEmpty()) {
                     unreadable.put("", headError);
                 }

@@ -22,9 +22,9 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the catalogue, the brokers and the bucket say about one partition. The rules decide on nothing else.
+ * What the catalogue, the brokers and the bucket say about one partition. It is the rules' only input.
  *
- * @param log where the brokers' log begins and ends; {@link LogRange#UNKNOWN} if no leader has said it
+ * @param log where the brokers' log begins and ends; {@link LogRange#UNKNOWN} if no leader has answered
  * @param tiered what the leader counts as tiered, asked before the rows were read; {@link TieredOffsets#UNKNOWN} if
  *     the brokers did not answer, null if they were not asked or do not tier the partition
  * @param onDisk the leader's local log; null unless a finding may depend on its size
@@ -115,7 +115,7 @@ record PartitionSnapshot(
         return objects != null && areObjectsDecidable() ? List.copyOf(objects.values()) : List.of();
     }
 
-    /** Whether a bucket was listed, and {@link #decidableObjects} has all that it holds of the partition. */
+    /** Whether a bucket was listed, and enough is known to restore or delete the partition's objects. */
     boolean areObjectsDecidable() {
         return objects != null
                 && !topic.shared()
@@ -129,7 +129,7 @@ record PartitionSnapshot(
         return Finding.of(cause, place(), row, detail);
     }
 
-    /** A finding about a row whose objects {@code clean} deletes once it is retired. */
+    /** A finding about a row whose objects {@code clean} deletes once the row is retired. */
     Finding leftover(FindingCause cause, SegmentRecord row, String detail) {
         return finding(cause, row, detail).withDeletableBytes(storedBytes(row));
     }

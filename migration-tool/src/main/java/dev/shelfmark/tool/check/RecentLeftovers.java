@@ -4,7 +4,7 @@ import dev.shelfmark.store.SegmentRecord;
 import java.util.LongSummaryStatistics;
 
 /**
- * The unfinished uploads and deletions that are no findings yet, because they are younger than {@code --age}.
+ * The unfinished uploads and deletions that are not findings yet, because they are younger than {@code --age}.
  *
  * @param bytes the size of their objects; 0 if no bucket is compared
  */

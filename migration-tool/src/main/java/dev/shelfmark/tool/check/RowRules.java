@@ -30,7 +30,7 @@ final class RowRules {
         for (SegmentRecord row : rows.live()) {
             Optional<String> error = epochError(row);
             if (error.isPresent()) {
-                // It needs no action: the row also contradicts its objects.
+                // No action here: the row also contradicts its objects, and that finding has the action.
                 findings.add(Finding.of(FindingCause.EPOCHS_OUTSIDE_SEGMENT, place, row, error.get()));
             }
         }
@@ -39,8 +39,8 @@ final class RowRules {
     }
 
     /**
-     * Says what is impossible about a row's leader epochs. The first may begin inside the segment, if records were
-     * deleted. One that begins right after the end is empty.
+     * Says what is impossible about a row's leader epochs. The first epoch may begin inside the segment, if records
+     * were deleted. An epoch that begins right after the end is empty.
      */
     static Optional<String> epochError(SegmentRecord row) {
         LeaderEpochs epochs = row.leaderEpochs();

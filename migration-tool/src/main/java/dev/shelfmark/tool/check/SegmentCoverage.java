@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The segments of a partition that consumers can read once it is repaired. Immutable. */
+/** The segments of a partition that consumers can read once the partition is repaired. Immutable. */
 final class SegmentCoverage {
 
     static final SegmentCoverage EMPTY = new SegmentCoverage(List.of(), List.of());
@@ -27,7 +27,7 @@ final class SegmentCoverage {
      * Creates the coverage of some segments.
      *
      * @param readable the segments that brokers send consumers to
-     * @param intact those of them with whose objects nothing is known to be wrong
+     * @param intact the readable segments whose objects have no known fault
      */
     SegmentCoverage(List<SegmentRecord> readable, List<SegmentRecord> intact) {
         List<SegmentRecord> sorted = new ArrayList<>(readable);

@@ -13,7 +13,7 @@ import java.util.Objects;
  */
 final class SegmentRules {
 
-    /** What one step has found, and which segments can be read once that is repaired. */
+    /** What one step has found, and which segments can be read once these findings are repaired. */
     record Step(List<Finding> findings, SegmentCoverage coverage) {}
 
     private SegmentRules() {}
@@ -40,7 +40,7 @@ final class SegmentRules {
         List<Finding> findings = new ArrayList<>();
         List.of(finishedRows.findings(), missingRows.findings(), damaged, gaps, dangling, orphans)
                 .forEach(findings::addAll);
-        // Such a row is left to retention, which also moves the log start past it.
+        // An expired row without objects is left to retention, which also moves the log start past it.
         findings.removeIf(finding -> finding.cause() == FindingCause.ROW_WITHOUT_OBJECT
                 && Objects.requireNonNull(finding.endOffset()) < retained.start());
         return findings;

@@ -56,7 +56,9 @@ public final class SessionOptions {
         output.require(FindingsTable.COLUMNS);
     }
 
-    /** Keeps a command that writes or deletes from judging one cluster by the bucket of another. */
+    /**
+     * Fails if the brokers and the bucket may belong to different clusters. Commands that write or delete call this.
+     */
     public void requireBucketOfTheseBrokers() {
         if (bucket.isFromFile() && brokers.differFromFile()) {
             throw CommandException.usage(

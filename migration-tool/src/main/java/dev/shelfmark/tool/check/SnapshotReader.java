@@ -97,7 +97,7 @@ final class SnapshotReader {
     private PartitionRows readRows(PartitionScan.Partition partition) {
         PartitionRows rows = PartitionRows.read(partition, topics.version(partition.key()), pageCounter);
         if (index != null && modeOf(partition.key()) == CatalogueMode.CLOSED) {
-            // Restored rows get the same fields of custom metadata as those that are left.
+            // Restored rows get the same fields of custom metadata as the surviving rows.
             for (SegmentRecord row : rows.in(COPY_SEGMENT_FINISHED)) {
                 index.bucket().inferFieldsFrom(row.customMetadata());
             }

@@ -27,7 +27,10 @@ final class StalledUploadCheck {
         this.logs = brokers == null ? Map.of() : brokers.logs(topics.selectedNames());
     }
 
-    /** Returns a partition's findings, with one for a stall in the place of those for the unfinished rows that it left. */
+    /**
+     * Returns a partition's findings. If its uploads have stalled, one finding for the stall replaces the findings for
+     * the unfinished attempts.
+     */
     List<Finding> withStall(PartitionSnapshot snapshot, List<Finding> findings) {
         if (!snapshot.topic().existence().exists() || findings.stream().anyMatch(Finding::needsRecovery)) {
             return findings;

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.check;
 
 /** Whether a topic exists and is this cluster's. */
 enum TopicExistence {
-    /** The brokers have it. */
+    /** The brokers have the topic. */
     PRESENT,
     /** No broker was asked. The catalogue has the topic, or the operator has confirmed it. */
     ASSUMED,
@@ -10,9 +10,9 @@ enum TopicExistence {
     DELETED,
     /** The brokers do not have the topic, but its deletion may be in progress, or a copy of the cluster may have it. */
     RECENTLY_DELETED,
-    /** The brokers hide it from this login. */
+    /** The brokers hide the topic from this login. */
     UNCERTAIN,
-    /** Only the bucket has it. */
+    /** Only the bucket has the topic. */
     UNKNOWN;
 
     boolean isDeleted() {

@@ -48,10 +48,10 @@ public final class Topics {
     /**
      * A topic.
      *
-     * @param name its id if the name is not known
-     * @param info null unless it is present
+     * @param name the topic's id if the name is not known
+     * @param info null unless the brokers have the topic
      * @param leaders the leader of each partition that is known to have one
-     * @param shared whether another cluster of the catalogue has it
+     * @param shared whether another cluster of the catalogue has the topic
      */
     record Topic(
             String name,
@@ -198,8 +198,8 @@ public final class Topics {
     }
 
     /**
-     * Returns a topic. By its id a hidden topic looks like a foreign one, so if only the bucket has it, the brokers are
-     * asked for the name that its objects have.
+     * Returns a topic. Asked by id, the brokers answer alike for a hidden topic and a foreign topic. So if only the
+     * bucket has the topic, the brokers are asked by the name in its objects.
      */
     Topic topic(UUID id, Supplier<Optional<String>> nameInBucket) {
         if (topics.containsKey(id)) {
@@ -208,7 +208,7 @@ public final class Topics {
         String name = nameInBucket.get().orElse(null);
         TopicExistence existence = ownsAllTopics ? TopicExistence.ASSUMED : TopicExistence.UNKNOWN;
         if (name == null) {
-            // Not kept: another of its partitions may have the name.
+            // Not cached: another of its partitions may have the name.
             return new Topic(TextualId.of(id), existence, null, Map.of(), ofOtherClusters.contains(id));
         }
         Uuid uuid = KafkaMapping.uuid(id);
@@ -274,9 +274,12 @@ public final class Topics {
         return !foreign && sources.filter().selects(key, name(key));
     }
 
-    /** The selected partitions that the catalogue lists, or that are tiered or quarantined, so that it may have lost them. */
+    /**
+     * The selected partitions that the catalogue lists, and the tiered or quarantined partitions, which the catalogue
+     * may have lost.
+     */
     List<PartitionKey> selected() {
-        // The catalogue's order first, because it is nearly the one that a pass sorts them into.
+        // The catalogue's order first, because it is nearly the order that a pass needs.
         Set<PartitionKey> keys = new LinkedHashSet<>(partitions.keySet());
         keys.addAll(tieredWithLeader());
         quarantineStatus.namedPartitions().stream()
@@ -311,7 +314,7 @@ public final class Topics {
         return hidden.contains(id);
     }
 
-    /** Asks the brokers, once for each topic, whether one that they had is gone by now. */
+    /** Asks the brokers whether a topic was deleted since it was listed. The answer is cached. */
     boolean wasDeletedSince(UUID id) {
         return deletedSince.computeIfAbsent(id, unused -> {
             Uuid uuid = KafkaMapping.uuid(id);
@@ -323,7 +326,10 @@ public final class Topics {
         });
     }
 
-    /** Asks the leaders where logs begin and end. Goes by topic ids, because another topic may have a name by now. */
+    /**
+     * Asks the leaders where logs begin and end. Goes by topic ids, because a name may have been reused for another
+     * topic.
+     */
     Map<PartitionKey, LogRange> logs(Collection<PartitionKey> keys) {
         Map<TopicPartition, PartitionKey> led = new HashMap<>();
         for (PartitionKey key : keys) {

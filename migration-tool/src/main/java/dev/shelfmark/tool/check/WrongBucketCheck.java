@@ -14,8 +14,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Recognises a bucket that is not the brokers' own: it has nothing of the cluster, or it ends before the catalogue does.
- * Lost objects look different, because a lifecycle rule or a person leaves the later uploads.
+ * Recognises a bucket that is not the brokers' own: it has no segment of the cluster, or it lacks the catalogue's
+ * newest segments, as an old copy does. A real loss looks different: a lifecycle rule or a deletion by hand leaves the
+ * later uploads in place.
  */
 final class WrongBucketCheck {
 

@@ -62,8 +62,8 @@ record CleanPlan(OutputStream out) {
     }
 
     /**
-     * Reads a saved plan, and returns which findings it names. So editing a plan can spare objects, but never add any. Needs
-     * eight bytes for each line.
+     * Reads a saved plan, and returns which findings it names. So editing a plan can spare objects, but never add any.
+     * Needs eight bytes of memory for each line.
      */
     static Predicate<Finding> approvedBy(Path saved) {
         LongStream.Builder lines = LongStream.builder();

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
 final class Cleanup {
 
     private static final Set<Remedy> DELETING_REMEDIES = Set.of(Remedy.CLEAN, Remedy.CLEAN_IF_NAMED);
-    /** Besides the findings that need a recovery, these show that the catalogue may lack rows. */
+    /** Besides the findings that need a recovery, these causes show that the catalogue may lack rows. */
     private static final Set<FindingCause> UNTRUSTED =
             Set.of(FindingCause.FOREIGN_BROKER, FindingCause.CLOSED_BROKER, FindingCause.UNREADABLE_ROW);
 

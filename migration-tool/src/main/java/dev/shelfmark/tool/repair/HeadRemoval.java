@@ -23,21 +23,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes the heads of topics that are long gone. A living partition also loses its last row if it is idle, and its brokers would
- * take a missing head for lost commits. So a topic's heads go only if all of this holds:
+ * Removes the heads (each partition's record with its version and totals) of topics that were deleted long ago. An idle
+ * partition of an existing topic may have no rows either, and its brokers would mistake a missing head for lost
+ * commits. So a topic's heads are removed only if all of this holds:
  *
  * <ul>
- *   <li>The brokers say that no topic has its id.
+ *   <li>The brokers say that no topic has this topic's id.
  *   <li>None of its partitions has a row, live or deleted, an entry in the history, a quarantine or a listed object.
- *   <li>None has begun a generation lately, as the deletion of its segments does.
- *   <li>No broker runs the previous release, which takes any missing head that it remembers for a loss.
+ *   <li>None of its partitions has begun a new generation lately, which the topic's deletion does.
+ *   <li>No broker runs the previous release, which treats every missing head that it has seen before as a loss.
  * </ul>
  */
 record HeadRemoval(CheckSession session, ConsistencyChecker checker) {
-    /** Beyond the hours for which a broker's journal keeps a deletion, and beyond the differences of clocks. */
+    /** Longer than a broker's journal keeps a deletion, with a margin for clock skew. */
     private static final Duration JOURNAL_HORIZON = Duration.ofDays(1);
 
-    /** More than one, because a page may hold only expired entries, which it leaves out. */
+    /** The page size. One item would do, but the store filters out expired entries, and may have to skip many. */
     private static final int PAGE = 100;
 
     void preview() {
@@ -91,7 +92,7 @@ record HeadRemoval(CheckSession session, ConsistencyChecker checker) {
         return generation.plus(JOURNAL_HORIZON).isBefore(checker.now());
     }
 
-    /** Whether a partition has a row or history. An unreadable one counts. */
+    /** Whether a partition has a row or history. An unreadable row counts too. */
     private boolean hasRecords(PartitionKey key) {
         checker.requireRunning();
         CatalogueListing listing = checker.sources().listing();

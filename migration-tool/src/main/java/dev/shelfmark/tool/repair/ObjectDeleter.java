@@ -90,7 +90,10 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
                 || !quarantineStatus.quarantinesAt(key, head.version()).isEmpty();
     }
 
-    /** Deletes a segment's objects, unless one is new or rewritten: then somebody is uploading or restoring the segment. */
+    /**
+     * Deletes a segment's objects, unless an object is new or rewritten: then somebody is uploading or restoring the
+     * segment.
+     */
     private Optional<Finding> deleteUnchanged(Finding finding) {
         List<StoredObject> planned = CleanPlan.entries(finding.objects());
         List<StoredObject> current =

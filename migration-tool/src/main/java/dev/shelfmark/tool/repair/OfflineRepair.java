@@ -30,7 +30,8 @@ import org.apache.kafka.common.TopicIdPartition;
 
 /**
  * Recovers a catalogue that has lost something: closes it, repairs it, proves that it covers the logs, and opens it. A
- * partition without a leader cannot be proved, so it stays locked for repair until a {@link PartitionRepair} opens it.
+ * partition without a leader cannot be proved complete, so it stays locked for repair until a {@link PartitionRepair}
+ * opens it.
  *
  * @param brokerWait waits for the brokers to see that the catalogue is closed
  * @param reason why a recovery is needed
@@ -101,7 +102,8 @@ record OfflineRepair(
 
     /**
      * Refuses to close a ready catalogue that could not be opened again. Only a successful repair ends {@code restoring},
-     * whereas in a ready catalogue some brokers may still work, and the others may recover once the cause is gone.
+     * whereas in a ready catalogue some brokers may still work, and the other brokers may recover once the cause is
+     * gone.
      */
     private void requireCatalogueWouldReopen(Brokers brokers) {
         Set<PartitionKey> leaderless = leaderlessPartitions();

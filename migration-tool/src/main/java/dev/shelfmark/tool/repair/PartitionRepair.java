@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Recovers single partitions while brokers keep using all others. For each batch of partitions it
+ * Recovers single partitions while brokers keep using all other partitions. For each batch of partitions it
  *
  * <ol>
  *   <li>locks the partitions for repair, and waits for the brokers to acknowledge the lock;
@@ -146,7 +146,10 @@ final class PartitionRepair implements Repair {
                 .collect(Collectors.toSet()));
     }
 
-    /** Returns as many partitions as the lock has room for. Brokers list further quarantines as the first ones end. */
+    /**
+     * Returns as many partitions as the lock has room for. Brokers can list only so many quarantines, and list more as
+     * the first ones end.
+     */
     private List<PartitionKey> nextBatch() {
         boolean areAllNamed = brokerWait.until(() -> {
             QuarantineStatus status = readStatus();
@@ -202,7 +205,10 @@ final class PartitionRepair implements Repair {
         }
     }
 
-    /** Leaves out the partitions that could not be opened again: brokers may still be serving them, and a lock would end that. */
+    /**
+     * Leaves out the partitions that could not be opened again: brokers may still be serving them, and a lock would
+     * stop that for good.
+     */
     private List<CheckedPartition> selectProvable(List<PartitionKey> batch, RepairPass pass) {
         List<CheckedPartition> provable = new ArrayList<>();
         checker.checkEach(CheckScope.locked(batch), partition -> {
@@ -230,7 +236,8 @@ final class PartitionRepair implements Repair {
                 + " for repair; other partitions are not affected");
         Set<Integer> silent = locker.awaitBrokers(revision);
         if (!silent.isEmpty()) {
-            // It is safe to continue: their commits change the version, and a proof holds for one version only.
+            // It is safe to continue: a commit of these brokers changes the version, and a proof holds for one version
+            // only.
             session.print("warning: the brokers " + silent
                     + " have not acknowledged the repair lock; a partition that they write to will not open");
         }

@@ -109,7 +109,10 @@ public final class RepairCommand extends ToolCommand {
         }
     }
 
-    /** A process from elsewhere may refuse the catalogue under a broker's id. The real broker says so with its next poll. */
+    /**
+     * A process outside the cluster may refuse the catalogue under a broker's id. The real broker's next poll reveals
+     * such a process, so this waits for the poll.
+     */
     private static void awaitIdentityOfRefusingProcess(
             CheckSession session, ConsistencyChecker checker, BrokerWait brokerWait) {
         if (checker.state() == ClusterState.READY && checker.refusals().mayBeFromUnregisteredProcess()) {
@@ -134,7 +137,8 @@ public final class RepairCommand extends ToolCommand {
     }
 
     private void validate() {
-        // These confirmations speak of what the command line names, so the file must not add to it.
+        // These options confirm what the command line names, so the configuration file must not add brokers or a
+        // bucket.
         if (unknownTopics) {
             options.brokers.ignoreFile();
         }

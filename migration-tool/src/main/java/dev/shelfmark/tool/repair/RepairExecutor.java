@@ -177,7 +177,7 @@ final class RepairExecutor {
         PartitionHead head = store.read(place.key(), new Selection.ById(ids), row -> rows.put(row.segmentId(), row));
         if (DeletionMark.isOn(head)
                 && batch.stream().anyMatch(finding -> put(finding).after().finished())) {
-            // A marked partition takes no upload.
+            // A partition with a deletion mark accepts no finished row, so the mark is lifted first.
             DeletionMarks.lift(store, place.key(), beforeCommit);
             commitRows(place, batch, failed);
             return;

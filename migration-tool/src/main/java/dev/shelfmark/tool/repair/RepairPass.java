@@ -85,7 +85,7 @@ final class RepairPass implements AutoCloseable {
         if (scope.mode() == CatalogueMode.CLOSED && policy.permits(Permission.REWRITE_ROWS)) {
             long unreadablePartitions = removeDamagedRows(scope, executor);
             if (unreadablePartitions > 0) {
-                // Only now does the store accept changes to their other rows.
+                // Only now does the store accept changes to the other rows of these partitions.
                 removeDamagedRows(scope, executor);
             }
             repaired += unreadablePartitions;
@@ -95,7 +95,7 @@ final class RepairPass implements AutoCloseable {
     }
 
     /**
-     * Discards each partition's unreadable rows, or if it has none, retires those that contradict their objects.
+     * Discards each partition's unreadable rows, or if it has none, retires the rows that contradict their objects.
      *
      * @return the number of partitions that had unreadable rows
      */
@@ -123,7 +123,7 @@ final class RepairPass implements AutoCloseable {
      * Checks the partitions, and prints their findings.
      *
      * @param writer gets the selected findings of a partition, and returns those that did not apply
-     * @param success the outcome of the others
+     * @param success the outcome of the findings that were applied
      */
     private RepairPlan run(
             CheckScope scope, RepairPolicy permitted, Function<List<Finding>, Set<Finding>> writer, Outcome success) {
@@ -187,7 +187,7 @@ final class RepairPass implements AutoCloseable {
         }
     }
 
-    /** Says that every scope has run, so that closing prints the totals. */
+    /** Records that every scope has run, so that closing prints the totals. */
     void complete() {
         table.complete(summaries);
         isComplete = true;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What follows from the findings of one pass: whether the catalogue must be closed to repair them, what is left
- * afterwards, and whether it may then be opened.
+ * afterwards, and whether the catalogue may then be opened.
  *
  * @param reasonToRecover the first finding that can be repaired only while the catalogue is closed, or null
  * @param topicsToRetire the topics with rows that wait for {@code --retire}
@@ -101,7 +101,7 @@ record RepairPlan(
             }
             if (findings.stream()
                     .anyMatch(finding -> finding.cause() == FindingCause.UNREADABLE_ROW && policy.rewrites(finding))) {
-                // The gaps that unreadable rows leave mean nothing until those are rewritten.
+                // The gaps that unreadable rows leave mean nothing until the rows are rewritten.
                 return;
             }
             for (Finding finding : findings) {

@@ -41,7 +41,7 @@ record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
         return new RepairPolicy(retirableTopics, remaining);
     }
 
-    /** Returns those of one partition's findings that are repaired. */
+    /** Of one partition's findings, returns the findings to repair. */
     List<Finding> select(List<Finding> findings, CatalogueMode mode) {
         if (findings.stream().anyMatch(finding -> finding.cause() == FindingCause.UNREADABLE_ROW)) {
             // The store changes nothing else in a partition that it cannot read.

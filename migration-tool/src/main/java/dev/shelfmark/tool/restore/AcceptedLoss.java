@@ -4,17 +4,17 @@ import dev.shelfmark.tool.support.failure.CommandException;
 
 /** Which missing offsets the operator accepts in a restored cluster. */
 enum AcceptedLoss {
-    /** Only those after the last tiered segment. */
+    /** Only the offsets after the last tiered segment. */
     NONE,
     /** Also records before the first segment, although neither rows nor the saved retention explain them. */
     LATER_START,
-    /** Also those between segments. */
+    /** Also the offsets between segments. */
     GAPS;
 
     /**
      * Checks a proposal.
      *
-     * @throws CommandException if it loses more
+     * @throws CommandException if the proposal loses more than the operator accepts
      */
     void requireCovers(Proposal proposal) {
         if (this != GAPS && !proposal.gaps().isEmpty()) {

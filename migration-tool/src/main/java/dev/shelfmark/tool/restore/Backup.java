@@ -63,7 +63,7 @@ record Backup(
 
     /** A partition's log start offset and log end offset. */
     record Log(long start, long end) {
-        /** For a partition without a leader, or one that the backup lacks. */
+        /** For a partition without a leader, or a partition that the backup lacks. */
         static final Log UNKNOWN = new Log(0, -1);
     }
 

@@ -51,7 +51,7 @@ public final class BackupCommand implements Runnable {
     private static final Set<String> DELETING =
             Set.of("cleanup.policy", "retention.ms", "retention.bytes", "local.retention.ms", "local.retention.bytes");
 
-    /** Read by the other options. */
+    /** Not used here: the other mixins read the configuration file through it. */
     @Mixin
     final ConfigOption config = new ConfigOption();
 

@@ -76,8 +76,8 @@ final class ClusterRestore {
     }
 
     /**
-     * Writes the nodes' directories, closes the lost cluster, and copies its rows to the new one. The directories get
-     * their names last, so that nobody starts a cluster from a restore that failed.
+     * Writes the nodes' directories, closes the lost cluster, and copies its rows to the new one. The directories are
+     * moved into place last, so that nobody starts a cluster from a restore that failed.
      */
     void execute(ToolContext context, ProgressDisplay progress) {
         try {

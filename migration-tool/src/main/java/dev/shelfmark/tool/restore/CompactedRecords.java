@@ -79,7 +79,10 @@ final class CompactedRecords {
         return count.sum();
     }
 
-    /** Tombstones do not count: they add nothing to an empty topic, and a schema registry writes one at each start. */
+    /**
+     * Matches the records that are not from the backup. Tombstones do not count: they add nothing to an empty topic,
+     * and a schema registry writes one at each start.
+     */
     static Predicate<ConsumerRecord<byte[], byte[]>> unsaved(List<Backup.SavedRecord> saved) {
         Map<PartitionAndKey, byte[]> values = new HashMap<>();
         saved.forEach(each -> values.put(new PartitionAndKey(each.partition(), each.key()), each.value()));
@@ -130,7 +133,10 @@ final class CompactedRecords {
         }
     }
 
-    /** Adds the next record of the log. It replaces the one with the same key; without a value it only removes that. */
+    /**
+     * Adds the next record of the log. It replaces the saved record with the same key; a tombstone only removes the
+     * saved record.
+     */
     void add(ConsumerRecord<byte[], byte[]> record) {
         if (record.key() == null) {
             // Compaction drops such a record too.

@@ -9,13 +9,13 @@ import java.util.stream.IntStream;
 
 /**
  * Judges whether retention explains where a log starts. A catalogue that was filled from the bucket has no row of the
- * segment before the first one, so that segment is estimated from those that are left.
+ * segment before the first one, so that segment is estimated from the remaining segments.
  */
 final class ExpiredStart {
 
     private ExpiredStart() {}
 
-    /** Returns whether Kafka would have deleted the segment before these ones by now. */
+    /** Returns whether Kafka would have deleted the segment that preceded {@code segments} by now. */
     static boolean isPlausible(List<SegmentRecord> segments, RetentionLimits limits, Instant now) {
         List<SegmentRecord> log = segments.stream()
                 .sorted(Comparator.comparingLong(SegmentRecord::startOffset))

@@ -36,8 +36,8 @@ final class KafkaHome {
     /**
      * Checks the installation.
      *
-     * @param environment the command's; the second JVM needs its options too, such as a trust store
-     * @throws CommandException if there is none, or it has another version
+     * @param environment the command's environment; the second JVM needs the same Java options, such as a trust store
+     * @throws CommandException if {@code home} has no Kafka, or an unsupported version
      */
     KafkaHome(Path home, Map<String, String> environment) {
         javaOptions = Stream.of(
@@ -66,7 +66,7 @@ final class KafkaHome {
      * @throws CommandException if it fails, takes too long, or the command is stopped
      */
     void write(NodeWriter.Job job, BooleanSupplier stopped) throws IOException {
-        // Not read, because a plugin may log its secrets.
+        // The output is discarded, because a plugin may log its secrets.
         Process process = new ProcessBuilder(command())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -108,7 +108,7 @@ final class KafkaHome {
         URL own = KafkaHome.class.getProtectionDomain().getCodeSource().getLocation();
         String classPath = libs + File.separator + "*" + File.pathSeparator + Path.of(URI.create(own.toString()));
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        // By name, because only that process can load the class.
+        // The class is named by a string, because only the new process can load the class.
         String main = KafkaHome.class.getPackageName() + ".NodeWriter";
         List<String> command = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1"));
         command.addAll(javaOptions);

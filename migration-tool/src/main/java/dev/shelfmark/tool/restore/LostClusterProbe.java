@@ -50,7 +50,7 @@ record LostClusterProbe(String clusterId, Brokers.Connector connector, Consumer<
         report.accept("no cluster answers at " + connection);
     }
 
-    /** Returns false if no cluster answers, and throws if the lost one does. */
+    /** Returns false if no cluster answers, and throws if the lost cluster answers. */
     private boolean anotherClusterAnswers(KafkaConnection connection) {
         Optional<String> answer = readClusterId(connection);
         if (answer.equals(Optional.of(clusterId))) {

@@ -20,7 +20,10 @@ import org.apache.kafka.common.utils.Utils;
  */
 record Node(String file, Map<String, String> settings) {
 
-    /** The settings whose values a restore needs. Their placeholders stand for other values on each machine. */
+    /**
+     * The settings whose values a restore needs. They must have no placeholders, which resolve differently on each
+     * machine.
+     */
     private static final List<String> READ_BY_RESTORE = List.of(
             "node.id",
             "process.roles",

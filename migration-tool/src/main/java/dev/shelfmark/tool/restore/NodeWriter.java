@@ -52,8 +52,8 @@ final class NodeWriter {
     static final String FAILURE = "failure";
 
     /**
-     * What the controller takes as the previous epoch of a broker that it has never seen. With any other, the first
-     * registration counts as an unclean shutdown, and no replica stays in sync.
+     * What the controller takes as the previous epoch of a broker that it has never seen. With any other value, the
+     * first registration counts as an unclean shutdown, and no replica stays in sync.
      */
     private static final long NEVER_REGISTERED = -2;
 
@@ -167,7 +167,7 @@ final class NodeWriter {
         }
         records.add(
                 new ProducerIdsRecord().setBrokerId(-1).setBrokerEpoch(-1).setNextProducerId(plan.firstProducerId()));
-        // A partition has directories from version 1.
+        // PartitionRecord has its directories field only from version 1.
         return records.stream()
                 .map(record -> new ApiMessageAndVersion(record, (short) (record instanceof PartitionRecord ? 1 : 0)))
                 .toList();
@@ -189,9 +189,9 @@ final class NodeWriter {
             formatter.setAdditionalBootstrapRecords(records).setScramArguments(job.scram());
         }
         if (node.dynamicQuorum()) {
-            // Brokers need the voters too. If the first leader is deposed before it commits, they truncate its list of
-            // voters, and
-            // Kafka skips the next leader's at the same offset. Without this copy they would find no controller.
+            // Brokers need the voters too. If the first leader is deposed before it commits, brokers truncate its
+            // voters record, and Kafka skips the next leader's voters record at the same offset. Without this copy the
+            // brokers would find no controller.
             formatter.setInitialControllers(DynamicVoters.parse(voters));
         }
         formatter.run();
@@ -249,8 +249,9 @@ final class NodeWriter {
     }
 
     /**
-     * Gives each replica the state of the producers at the end of its log. Without it, records whose abort marker was
-     * never tiered would count as committed. The brokers' own plugin fetches it, because it may be encrypted.
+     * Gives each replica the state of the producers at the end of its log. Without that snapshot, records whose abort
+     * marker was never tiered would count as committed. The brokers' own plugin fetches the snapshot, because it may be
+     * encrypted.
      */
     private void addProducerSnapshots(Node broker) {
         RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();

@@ -115,7 +115,7 @@ final class Planner {
         return source == null ? 0 : source.savedLog(key.partition()).start();
     }
 
-    /** Returns whether the backup saw a partition's log start earlier than this one does. Thread-safe. */
+    /** Returns whether the backup saw a partition's log start at a lower offset than {@code log} does. Thread-safe. */
     boolean startsLaterThanSaved(PartitionKey key, TieredLog log) {
         Source source = sources.get(TextualId.of(key.topicId()));
         Backup.Log saved = source == null ? Backup.Log.UNKNOWN : source.savedLog(key.partition());
@@ -135,7 +135,9 @@ final class Planner {
         return value != null && accepted(key, value) ? Long.parseLong(value.strip()) : -1;
     }
 
-    /** Takes note that Kafka has deleted the records before a partition's log, so that they are no loss. */
+    /**
+     * Notes that retention has deleted the records before a partition's log start, so that they do not count as lost.
+     */
     void markExpired(PartitionKey key) {
         Source source = Objects.requireNonNull(sources.get(TextualId.of(key.topicId())));
         source.expired.add(key.partition());
@@ -225,7 +227,7 @@ final class Planner {
         }
     }
 
-    /** A topic whose last upload is older than the backup would be in it, if it had still existed. */
+    /** A topic whose last upload is older than the backup would be in the backup, unless the topic had been deleted. */
     private boolean seemsDeletedBeforeBackup(Source source) {
         return source.saved == null && !backup.equals(Backup.NONE) && source.lastSeenMs < backup.takenAtMs();
     }
@@ -242,7 +244,9 @@ final class Planner {
         } else if (source.savedRecords().isEmpty()) {
             note("topics that come back empty, because they are compacted or nothing was tiered", source.name);
         } else {
-            note("come back with the records that they had at the time of the backup, under new offsets", source.name);
+            note(
+                    "topics that come back with the records that they had at the time of the backup, under new offsets",
+                    source.name);
         }
         for (String key : inherited) {
             if (!retention.containsKey(key) && defaults.allGive(key, config.getOrDefault(key, ""))) {
@@ -284,7 +288,10 @@ final class Planner {
         return replicas;
     }
 
-    /** A partition without a segment leaves no trace, and with too few partitions producers send keys to the wrong ones. */
+    /**
+     * A partition without a segment leaves no trace, and with too few partitions producers send keys to the wrong
+     * partitions.
+     */
     private int partitionCount(Source source, TopicChoices choices) {
         int saved = source.saved == null ? 0 : source.saved.partitions().size();
         int known = Math.max(saved, source.logs.isEmpty() ? 0 : source.logs.lastKey() + 1);
@@ -292,7 +299,7 @@ final class Planner {
         if (given == null) {
             if (source.saved != null && known > saved) {
                 note(
-                        "have grown since the backup, and may have had further partitions without a segment (if so, add"
+                        "topics that have grown since the backup, and may have had further partitions without a segment (if so, add"
                                 + " --partitions TOPIC=N)",
                         source.name + " (from " + saved + " to at least " + known + ")");
             }
@@ -340,7 +347,10 @@ final class Planner {
                                 .allMatch(checked -> checked.errorMessages().isEmpty());
     }
 
-    /** Brokers lead in turn. Each further replica goes to the rack that has the fewest, and there to the emptiest broker. */
+    /**
+     * Assigns a partition's replicas. Leaders go round robin. Each further replica goes to the rack with the fewest
+     * replicas of this partition, and within that rack to the broker with the fewest replicas.
+     */
     private List<Integer> place(int replicas) {
         List<Node> free = new ArrayList<>(brokers);
         Collections.rotate(free, -placed++);
@@ -359,7 +369,7 @@ final class Planner {
         return chosen;
     }
 
-    /** A group that stayed beyond the end of its log would skip the new records that get these offsets. */
+    /** Moves each saved group offset into its restored log. A group beyond the log's end would skip new records. */
     private Map<String, List<Backup.Position>> groups(List<Plan.Topic> topics) {
         Set<String> savedIds = backup.topics().stream().map(Backup.Topic::id).collect(Collectors.toSet());
         Map<TopicPartition, Plan.Log> logs = topics.stream()

@@ -148,7 +148,7 @@ public final class RestoreFinishCommand extends ToolCommand {
         }
     }
 
-    /** A misspelt name would cost the records that it should protect. */
+    /** With a misspelt name, retention would delete the records that the operator wanted to keep. */
     private void requireKnownTopics(Plan plan) {
         Set<String> unknown = new TreeSet<>(keepRetention);
         plan.topics().forEach(topic -> unknown.remove(topic.name()));

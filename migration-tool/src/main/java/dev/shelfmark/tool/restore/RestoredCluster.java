@@ -118,7 +118,10 @@ final class RestoredCluster {
         }
     }
 
-    /** Each broker leaves the ISR when it first registers, except the last. So only that one can become the leader. */
+    /**
+     * Each broker leaves the ISR when it first registers, except the last broker to register. So only that broker can
+     * become the leader.
+     */
     private CommandException noLeader(List<Plan.Partition> partitions) {
         String noLeader = "no broker leads "
                 + Planner.listSome(partitions.stream().map(Plan.Partition::name).toList());
@@ -175,7 +178,7 @@ final class RestoredCluster {
         return forgotten.size();
     }
 
-    /** Writes the saved records of compacted topics, and warns of those that a client has found empty and written to. */
+    /** Writes the saved records of compacted topics, and warns if a client has already written to such a topic. */
     void writeSavedRecords(Consumer<String> report) {
         for (Plan.Topic topic : plan.topics()) {
             if (!topic.records().isEmpty()) {
@@ -194,7 +197,10 @@ final class RestoredCluster {
         }
     }
 
-    /** Fails unless each leader has its restored log. Any other leader deletes the segments as soon as it sees them. */
+    /**
+     * Fails unless each leader has its restored log. A leader with any other log would delete the tiered segments as
+     * soon as the catalogue opens.
+     */
     void requireRestoredLogs() {
         var starts = offsets(OffsetSpec.earliest());
         var localStarts = offsets(OffsetSpec.earliestLocal());
@@ -223,8 +229,9 @@ final class RestoredCluster {
     }
 
     /**
-     * Commits the saved offsets, also where a group has others. While the catalogue is closed no consumer can have read a
-     * tiered record, so one that has connected early has skipped them. Returns how many groups were changed.
+     * Commits the saved offsets, and overwrites any that a group has. While the catalogue is closed no consumer can
+     * read a tiered record, so a consumer that connected early has skipped the tiered records. Returns how many groups
+     * were changed.
      */
     int commitAllOffsets() {
         return commitOffsets((present, saved) -> present.offset() == saved.offset());
@@ -293,7 +300,10 @@ final class RestoredCluster {
         }
     }
 
-    /** Reads the first and the last restored record of each partition that still has any. Returns how many have. */
+    /**
+     * Reads the first and the last restored record of each partition that still has any. Returns the number of these
+     * partitions.
+     */
     int readEnds() {
         var starts = offsets(OffsetSpec.earliest());
         List<Plan.Partition> partitions = plan.tiered().stream()
@@ -328,7 +338,7 @@ final class RestoredCluster {
             showStep("reading " + partitions.get(0).name());
             consumer.assign(waiting.keySet());
             consumer.poll(PAUSE);
-            // By the position, because a consumer returns nothing for a transaction marker.
+            // Checks the position, because a consumer returns nothing for a transaction marker.
             waiting.entrySet().removeIf(sought -> consumer.position(sought.getKey()) > sought.getValue());
         }
     }
@@ -359,7 +369,9 @@ final class RestoredCluster {
                 .toList());
     }
 
-    /** Sets the saved limits, or none if Kafka refuses those of any topic. Brokers then delete what has expired. */
+    /**
+     * Sets the saved limits. Sets none if Kafka refuses the limits of any topic. Brokers then delete what has expired.
+     */
     void resumeRetention(List<RetentionChange> planned) {
         // Kafka has no conditional change, and the forecast for a large cluster takes a while.
         if (!Set.copyOf(planRetention()).containsAll(planned)) {
@@ -378,8 +390,8 @@ final class RestoredCluster {
     }
 
     /**
-     * Returns operations that Kafka has validated. Whether it refuses a local limit above the total one depends on where
-     * that limit is set, so it is lowered only after a refusal.
+     * Returns operations that Kafka has validated. Kafka does not always refuse a local limit above the total limit:
+     * that depends on where the local limit is set. So the local limit is lowered only after a refusal.
      */
     private Map<ConfigResource, Collection<AlterConfigOp>> acceptedOperations(List<RetentionChange> changes) {
         Map<ConfigResource, Collection<AlterConfigOp>> operations = new HashMap<>();

@@ -22,7 +22,7 @@ import org.apache.kafka.common.config.TopicConfig;
  * @param toSet the saved values of the limits that are still as the restore left them
  * @param toInherit the limits that the topic inherits again, because the new brokers give it the saved value
  * @param toKeep the current values of the other limits
- * @param tooLongLocally the local limits that are above the new ones, which Kafka may refuse
+ * @param tooLongLocally the local limits that are above the new total limits, which Kafka may refuse
  */
 record RetentionChange(
         Plan.Topic topic,
@@ -120,7 +120,9 @@ record RetentionChange(
         return operations;
     }
 
-    /** An inherited value means that someone has removed the topic's own. */
+    /**
+     * Whether a limit is still as the restore set it. An inherited value means that someone has removed the setting.
+     */
     private static boolean isAsRestored(ConfigEntry entry) {
         return entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG && UNLIMITED.equals(entry.value());
     }

@@ -48,7 +48,7 @@ import java.util.stream.Collectors;
 
 /**
  * Copies the rows of the lost cluster to the new cluster's id. The lost cluster stays closed, so an old broker that comes
- * back can neither join the new cluster, nor change its rows, nor close it.
+ * back can neither join the new cluster, nor change the new cluster's rows, nor close its catalogue.
  */
 final class RowTransfer {
 
@@ -201,7 +201,10 @@ final class RowTransfer {
         return new Examined(log, expired);
     }
 
-    /** Kafka deletes a log from its start, so this also holds for all lower offsets, whose rows may be purged. */
+    /**
+     * Whether a row shows that Kafka has deleted an offset. Kafka deletes a log from its start, so all lower offsets
+     * are deleted too, even if their rows are purged.
+     */
     private boolean wasDeleted(PartitionKey key, long offset) {
         for (CatalogueListing.Kept kept : CatalogueListing.Kept.values()) {
             for (SegmentRecord row : store.listing().segments(key, kept)) {
@@ -276,7 +279,10 @@ final class RowTransfer {
         progress.end();
     }
 
-    /** Closes the lost cluster, and registers the new one with the planned segments. It is closed until {@link #open}. */
+    /**
+     * Closes the lost cluster, and registers the new one with the planned segments. The new cluster stays closed until
+     * {@link #open}.
+     */
     void handOver(ClusterRecord lost, Plan plan, Planner planner) {
         put(
                 lost.clusterId(),

@@ -9,8 +9,9 @@ import java.util.NavigableMap;
 /** What the catalogue has of a lost partition: its head, and the log that its segments form. */
 record TieredLog(PartitionHead head, Lineage lineage) {
     /**
-     * Kafka drops the epochs of a log that are not below its leader's. The margin also covers the epochs of records that
-     * were never tiered, so that no pair of epoch and offset names two records.
+     * How far the new leader epoch lies above the last tiered epoch. Kafka drops every epoch of a log that is not below
+     * the leader's epoch. The margin also covers the epochs of records that were never tiered, so that no pair of epoch
+     * and offset names two records.
      */
     private static final int EPOCH_MARGIN = 1_000;
 

@@ -11,8 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Answers a follower's poll with at most one read. Kafka asks for the highest offset of one leader epoch after the other, from
- * the latest down to the first that has one. All these questions are answered as of the first. That is safe because
- * highest offsets only rise while a topic is tiered, and a follower that knows a lower one only keeps more on its disk. Thread-safe.
+ * the latest down to the first epoch that has an offset. All these calls are answered from the first call's read. That
+ * is safe because highest offsets only rise while a topic is tiered, and a follower that knows a lower offset only
+ * keeps more on its disk. Thread-safe.
  */
 public final class FollowerPolls {
 

@@ -16,12 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a new leader's retention wait until the broker has asked for the partition's highest tiered offset. A broker that
- * knows too low a one counts segments that are both local and tiered twice. Retention by size then deletes segments that
- * are well within the limit. Thread-safe.
+ * Makes a new leader's retention wait until the broker has asked for the partition's highest tiered offset. If the
+ * offset that the broker knows is too low, segments that are both local and tiered are counted twice. Retention by size
+ * then deletes segments that are well within the limit. Thread-safe.
  *
  * <p>Before Kafka 4.4 (KAFKA-20732) and on unknown versions, every new leader waits. Later versions ask by themselves if
- * they know no offset, but keep the one from their last poll as a follower. They wait only if more was tiered than that poll said.
+ * they know no offset, but otherwise keep the offset from their last poll as a follower. They wait only if more was
+ * tiered than that poll said.
  */
 public final class RetentionGuard {
 
@@ -42,7 +43,7 @@ public final class RetentionGuard {
     /** The offset that the broker knows of a partition, if it has it from a poll as a follower. */
     private final Map<TopicIdPartition, Long> polled = new ConcurrentHashMap<>();
 
-    /** The time since this broker leads a partition, and whether it has asked. */
+    /** When this broker became a partition's leader, and whether it has asked for the highest tiered offset since. */
     private final class Wait {
         private final long sinceNanos = ticker.nanoTime();
         private volatile boolean over;
@@ -59,7 +60,10 @@ public final class RetentionGuard {
         alwaysWaits = !kafkaVersion.matches(FIXED_VERSIONS);
     }
 
-    /** The class that knows Kafka's version is not in the same package in all supported versions; its file is. */
+    /**
+     * Creates the guard for the running broker. Reads Kafka's version from its properties file, because the class that
+     * exposes the version has moved between Kafka's releases.
+     */
     public static RetentionGuard forThisBroker() {
         Properties version = new Properties();
         try (InputStream file = TopicIdPartition.class.getResourceAsStream("/kafka/kafka-version.properties")) {

@@ -14,18 +14,18 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps Kafka's retention by size from giving up records twice.
+ * Keeps Kafka's retention by size from deleting more than {@code retention.bytes} requires.
  *
  * <p>A pass of retention lists the partition, adds up the sizes, walks the lists of the epochs up to the first segment to
  * keep, moves the log start offset, and then deletes one segment after the other. Segments below the log start offset
- * count towards the size, but their deletion does not lower it. So a pass that meets some gives up as many records again.
- * It meets some after a deletion has failed, after another leader was interrupted, when deleted rows come back, and after
- * the deletion of a segment within which another one lies.
+ * count towards the size, but their deletion does not lower it. So a pass that finds such segments deletes as many
+ * bytes again from the live log. Such segments exist after a deletion has failed, after another leader was interrupted,
+ * when deleted rows come back, and after the deletion of a segment within which another one lies.
  *
- * <p>Kafka does not tell the log start offset. So <b>a pass may count tiered segments only if it finds those that this
- * leader's last pass has left</b>, and newer ones. Any other pass sees them {@link Uncounted}, and removes only what lies
- * below the log start offset or is too old. The segments themselves are compared, so it does not matter what has changed
- * them, and a change that leaves them alone delays nothing.
+ * <p>Kafka does not tell the log start offset. So <b>a pass may count tiered segments only if it finds exactly the
+ * segments that this leader's last pass has left</b>, plus newer uploads. Any other pass sees the segments {@link
+ * Uncounted}, and removes only what lies below the log start offset or is too old. The segments themselves are
+ * compared, so it does not matter what has changed them, and a change that leaves them alone delays nothing.
  *
  * <p>Thread-safe. A pass belongs to the thread that began it.
  */
@@ -88,7 +88,8 @@ public final class RetentionPasses {
     /**
      * Returns an epoch's segments as the calling thread may see them.
      *
-     * @throws ReplicaNotAvailableException if its pass has counted segments that it must not; the next pass does not
+     * @throws ReplicaNotAvailableException if the thread's pass has counted unexpected segments. The next pass counts
+     *     nothing
      */
     public Iterator<RemoteLogSegmentMetadata> ofEpoch(
             TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> segments) {
@@ -125,12 +126,12 @@ public final class RetentionPasses {
         private final TopicIdPartition partition;
         private final Term term;
 
-        /** What this pass must find, because it counts; null if it counts nothing. */
+        /** The segments that this pass must find in order to count them; null if the pass counts nothing. */
         private final @Nullable SegmentDigest expected;
 
         private final SegmentDigest.Builder found;
 
-        /** What it has found, without what it has deleted; null unless it has found what it may. */
+        /** The segments that this pass has found and not deleted; null if they differ from the expected segments. */
         private volatile @Nullable SegmentDigest remaining;
 
         /** Whether one segment lies within another, as after a leader change. Deleting the outer one may leave the inner one behind. */

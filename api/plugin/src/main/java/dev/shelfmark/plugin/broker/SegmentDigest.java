@@ -7,15 +7,18 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands for a partition's segments in constant space. It leaves out those with the highest start offset, so that
- * uploads do not change it, nor do repeated attempts at one.
+ * A checksum of a partition's segment ids. It leaves out the segments with the highest start offset, so that neither
+ * new uploads nor repeated upload attempts change it.
  *
  * @param below the highest start offset
  * @param sum the sum of the hashed ids of the segments that start below it
  */
 record SegmentDigest(long below, long sum) {
 
-    /** Returns the digest after a deletion. If that was of a segment that is left out, no segments match it any more. */
+    /**
+     * Returns the digest after a deletion. If the digest had left out the deleted segment, the result matches no list
+     * of segments.
+     */
     SegmentDigest without(RemoteLogSegmentId deleted) {
         return new SegmentDigest(below, sum - hash(deleted));
     }
@@ -64,7 +67,10 @@ record SegmentDigest(long below, long sum) {
             return lowestStartOffset;
         }
 
-        /** Returns null without segments: nothing then tells a new one from one that has come back. */
+        /**
+         * Returns null without segments: a new segment could then not be distinguished from a segment that has come
+         * back.
+         */
         @Nullable
         SegmentDigest build() {
             return highestStartOffset < 0 ? null : new SegmentDigest(highestStartOffset, sumOfAll - sumOfHighest);

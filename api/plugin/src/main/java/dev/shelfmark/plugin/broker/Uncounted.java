@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Shows segments to a pass of Kafka's retention so that it does not count them towards {@code retention.bytes}. Only their
  * state is changed, so Kafka's metrics of sizes and the storage plugin get the true sizes. Kafka still counts what is only
- * on its disk. What it deletes if that exceeds the limit, a true count would delete too.
+ * on its disk. If that alone exceeds the limit, Kafka deletes only segments that a true count would delete too.
  */
 final class Uncounted {
 
@@ -64,8 +64,9 @@ final class Uncounted {
     }
 
     /**
-     * Changes the segments in the list of an epoch that start below an offset. No version counts an unfinished upload, and
-     * each deletes one like any other segment if it is below the log start offset or too old.
+     * Changes the segments in the list of an epoch that start below an offset. No version counts an unfinished upload,
+     * and every version deletes an unfinished upload like any other segment if it is below the log start offset or too
+     * old.
      */
     static Iterator<RemoteLogSegmentMetadata> ofEpoch(Iterator<RemoteLogSegmentMetadata> segments, long below) {
         return new Iterator<>() {

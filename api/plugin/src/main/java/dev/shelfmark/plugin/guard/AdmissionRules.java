@@ -23,13 +23,16 @@ final class AdmissionRules {
     /** What follows from the comparison. */
     sealed interface Admission {
 
-        /** It is the catalogue that the broker knows. Single partitions may still be behind. */
+        /** The database holds the catalogue that the broker knows. Single partitions may still be behind. */
         record Admit() implements Admission {}
 
         /** This process stays closed, and says why. It may not be the registered broker, so the other brokers stay open. */
         record RefuseAlone(Refusal refusal) implements Admission {}
 
-        /** The cluster's own catalogue has lost its id or a state, which no journal has. All brokers must close. */
+        /**
+         * The cluster's own catalogue has gone back to an earlier id or cluster state. No journal can replay these. All
+         * brokers must close.
+         */
         record CloseCluster(Refusal refusal) implements Admission {}
 
         /** Another broker has closed the cluster, so this broker closes too. */
@@ -65,7 +68,7 @@ final class AdmissionRules {
      * not join a catalogue that another broker refuses. If it has joined already, it leaves once most brokers refuse the
      * catalogue and have never worked with it.
      *
-     * @param seen what it has seen since its start, or null
+     * @param seen what the process has seen since its start, or null
      */
     static Admission admitNewcomer(@Nullable CatalogueCheckpoint seen, Observation now) {
         Admission admission = admit(seen, now);
@@ -145,9 +148,9 @@ final class AdmissionRules {
     }
 
     /**
-     * Returns the brokers that must answer at a new address before this one uses it. On another server that includes the
-     * stopped ones, which may have started on the original since it was copied. A server that looks the same is most
-     * likely the same, but a snapshot of its disks looks so too.
+     * Returns the brokers that must answer at a new address before this broker uses that address. If the server's id
+     * differs, stopped brokers must answer too: they may have started on the original database since it was copied. If
+     * the id is the same, running brokers must still answer, because a snapshot of the server's disks has the same id.
      */
     static List<BrokerRecord> brokersToAsk(int brokerId, CatalogueCheckpoint seen, CoordinationState coordination) {
         boolean looksTheSame = coordination.server().hasId(seen.serverId());
@@ -157,7 +160,10 @@ final class AdmissionRules {
                 .toList();
     }
 
-    /** Returns the source of truth. {@code restoring} names none, but a catalogue that was the source stays it. */
+    /**
+     * Returns the source of truth. {@code restoring} names none, but a catalogue that was the source of truth before
+     * remains so.
+     */
     static SourceOfTruth sourceOfTruth(@Nullable CatalogueCheckpoint seen, Observation now) {
         SourceOfTruth source = now.cluster().state().sourceOfTruth();
         boolean wasCatalogue = seen != null && seen.authoritative();
@@ -170,9 +176,10 @@ final class AdmissionRules {
     }
 
     /**
-     * Whether a starting broker's disks are an older copy: that of a staging cluster, or a snapshot. Nobody else raises its
-     * counter, so the store has no higher one than the checkpoint, except for one more after a kill of release 0.2.
-     * If the last process had another directory, the broker has only worked without this one for a while.
+     * Whether a starting broker's disks are an older copy: that of a staging cluster, or a snapshot. Only the broker
+     * raises its counter, so the stored counter is never above the checkpoint's, except by one after release 0.2 was
+     * killed. If the last process used another state directory, this directory is not a copy: it was only unused for a
+     * while.
      */
     static boolean hasOlderDisks(int brokerId, CatalogueCheckpoint seen, CoordinationState coordination) {
         BrokerRecord stored = coordination.broker(brokerId);

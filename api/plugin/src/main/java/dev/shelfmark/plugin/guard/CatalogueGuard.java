@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Whether the catalogue has lost commits is a question for each partition, and {@link Failover} answers it.
  *
- * <p>The answer is a {@link Verdict}. Only the polling thread calls it, except where a method says otherwise.
+ * <p>The answer is a {@link Verdict}. Only the polling thread calls this class, except where a method says otherwise.
  */
 public final class CatalogueGuard {
 
@@ -52,7 +52,7 @@ public final class CatalogueGuard {
     private final IdentityCheck identity;
     private final SilentBrokers silentBrokers;
 
-    /** The catalogue that the journal is about; null before the first. */
+    /** The id of the catalogue that the journal belongs to; null until the first catalogue is admitted. */
     private @Nullable String journalledCatalogue;
 
     private volatile Verdict verdict = new Verdict.Closed("the store has not been reached yet");
@@ -88,7 +88,7 @@ public final class CatalogueGuard {
      *
      * @param cluster the cluster's record as just read, or null if there is none
      * @param serverChanges the store's count of server changes before that read
-     * @throws StoreException if the store fails. The last verdict then stands, but not on another server
+     * @throws StoreException if the store fails. The last verdict then stands, unless the server has changed
      */
     public Verdict check(@Nullable ClusterRecord cluster, long serverChanges) {
         Verdict next;
@@ -212,7 +212,10 @@ public final class CatalogueGuard {
         journalledCatalogue = catalogueId;
     }
 
-    /** Calls may use the database once the trust is granted, so the checkpoint, the locks and the cache come before it. */
+    /**
+     * Calls may use the database once the trust is granted, so the checkpoint, the repair locks and the cache are
+     * updated first.
+     */
     private Verdict open(Observation now) {
         checkpoints.saveTrusted(now);
         failover.onPoll(now.cluster().state(), now.coordination().repairLock());
@@ -231,7 +234,7 @@ public final class CatalogueGuard {
      * waits for it.
      *
      * @param open the verdict that {@link #check} has just returned
-     * @throws StoreException if they could not be written; the next poll tries again
+     * @throws StoreException if the record could not be written; the next poll tries again
      */
     public void publishRecord(Verdict.Open open) {
         if (mayWrite()) {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A small text file in a broker's state directory. Its first lines say whose it is, so that one that was copied from
- * another broker is refused:
+ * A small text file in a broker's state directory. Its first lines name the cluster and the broker, so that a file that
+ * was copied from another broker is refused:
  *
  * <pre>
  * version 1

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This broker's {@link CatalogueCheckpoint}, in memory and in a file. If the file cannot be written, the broker warns and
- * goes on from memory. Only the polling thread calls it.
+ * goes on from memory. Only the polling thread calls this class.
  */
 final class Checkpoints {
 

@@ -42,7 +42,10 @@ final class DuplicateBrokerGuard {
     /** The id of the server that this poll has read. */
     private String serverId = "";
 
-    /** The server that got the last question. On any other, a missing question may have been lost instead of answered. */
+    /**
+     * The server that got the last question. On any other server, a missing question may have been lost instead of
+     * answered.
+     */
     private String askedServerId = "";
 
     private Rivalry rivalry = Rivalry.NONE;
@@ -82,7 +85,10 @@ final class DuplicateBrokerGuard {
         this.answerDeadline = Deadline.in(Duration.ZERO, ticker);
     }
 
-    /** Whether no other process can be working as this broker. Until that is known, it may read. Thread-safe. */
+    /**
+     * Whether no other process can be working as this broker. Until that is known, this process may only read.
+     * Thread-safe.
+     */
     boolean isRegistered() {
         return isRegistered;
     }
@@ -170,7 +176,10 @@ final class DuplicateBrokerGuard {
         answerDeadline = Deadline.in(broker.poll().multipliedBy(2), ticker);
     }
 
-    /** Tells the command why this process stays closed. A heartbeat would replace that of the process that works. */
+    /**
+     * Tells the command why this process stays closed. A heartbeat cannot say so, because it would overwrite the
+     * working process's heartbeat.
+     */
     void publishRefusal(Refusal refusal, Observation now) {
         ProcessRefusal notice = new ProcessRefusal(broker.process(), now.at(), refusal);
         ProcessRefusal last = registration.refusal();
@@ -194,7 +203,8 @@ final class DuplicateBrokerGuard {
 
     /**
      * Withdraws this process's refusal, now that it uses the catalogue. If another process with its id refuses the
-     * catalogue, marks that refusal as one of an unregistered process, so that the command does not close the cluster for it.
+     * catalogue, marks that refusal as coming from an unregistered process, so that the command does not close the
+     * cluster because of that refusal.
      */
     void onAdmitted() {
         ProcessRefusal notice = registration.refusal();

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps copies out of production. A copy of a broker has the same cluster id and broker id as the original, and a copy of the
- * database has the same catalogue id. Only the polling thread calls it.
+ * database has the same catalogue id. Only the polling thread calls this class.
  */
 final class IdentityCheck {
 

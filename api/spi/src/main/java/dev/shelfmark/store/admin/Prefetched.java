@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What {@link CatalogueListing#prefetch} has read of one partition. Any part may be null; the caller then reads it when it
- * needs it. A part is never older than any page of the parts before it, so it follows only parts that are complete.
+ * needs it. A part is never older than any page of the parts before it, so a part is present only if all parts before
+ * it are complete.
  *
  * @param live the first page of the live segments
  * @param deleted the first page of the deleted segments

@@ -140,9 +140,9 @@ public interface StoreAdministration extends AutoCloseable {
 
     /**
      * Makes a cluster's {@link #coordination} readable: empties each status, registration and repair lock that cannot be understood,
-     * and keeps all else. Not atomic, but idempotent. They may have held closures and quarantines, so the caller first sets
-     * a state in which no broker answers, and ends it only with a new id for a catalogue that is proved complete. The
-     * default is for a store that can read all that it holds.
+     * and keeps all else. Not atomic, but idempotent. The emptied parts may have held closures and quarantines, so the
+     * caller first sets a state in which no broker answers, and ends that state only with a new id for a catalogue that
+     * is proved complete. The default is for a store that can read all that it holds.
      */
     default void discardUnreadableCoordination(String clusterId) {}
 

@@ -1,7 +1,8 @@
 package dev.shelfmark.store.cluster;
 
 /**
- * A broker's record in the catalogue. It exposes a copy of the broker, and shows the command what the broker refuses.
+ * A broker's record in the catalogue. With it a broker detects that it runs on copied or outdated disks, and the
+ * command learns what the broker refuses.
  *
  * @param brokerId Kafka's broker id
  * @param counter raised by the broker after it has committed something. Disks with a lower counter are an

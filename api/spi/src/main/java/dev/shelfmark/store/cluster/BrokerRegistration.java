@@ -44,7 +44,7 @@ public record BrokerRegistration(
         return new BrokerRegistration(State.STOPPED, "", directoryId, "", null);
     }
 
-    /** Whether it names a process that has not shut down. */
+    /** Whether the registration names a process that has not shut down. */
     public boolean isRunning() {
         return state == State.RUNNING;
     }
@@ -59,7 +59,7 @@ public record BrokerRegistration(
         return Optional.ofNullable(refusal);
     }
 
-    /** Returns this registration with a question of that process. */
+    /** Returns this registration with a question from {@code asker}. */
     public BrokerRegistration withQuestion(String asker) {
         return new BrokerRegistration(state, process, directoryId, asker, refusal);
     }

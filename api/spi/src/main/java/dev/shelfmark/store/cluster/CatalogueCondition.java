@@ -2,7 +2,7 @@ package dev.shelfmark.store.cluster;
 
 /** What is known about a cluster's catalogue besides its {@link ClusterState}. Stores keep the names. */
 public enum CatalogueCondition {
-    /** Nothing in particular. */
+    /** The normal condition: none of the others applies. */
     ORDINARY,
 
     /** The cluster was registered as ready without an import, and its record has not changed since. */

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * The state through which a cluster's brokers and the command coordinate: the catalogue's identity, each broker's record, and the repair lock.
  *
  * @param catalogueId a random id in Kafka's textual form. A restored backup has the id of the original
- * @param replaces the ids of the catalogues that an operator has accepted this one as a replacement for
+ * @param replaces the ids of earlier catalogues that this catalogue replaces, as a recovery has confirmed
  * @param brokers each broker's record, by broker id
  * @param repairLock the partitions that are under repair
  * @param server the server that this was read from
@@ -35,7 +35,7 @@ public record CoordinationState(
     /**
      * Returns the failure for a part of the coordination state that a store cannot understand.
      *
-     * @param part names it in the store's terms, such as a table and a row
+     * @param part names the part in the store's terms, such as a table and a row
      */
     public static StoreException.Corrupt unreadable(String part, RuntimeException cause) {
         return new StoreException.Corrupt(

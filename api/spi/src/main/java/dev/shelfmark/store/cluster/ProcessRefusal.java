@@ -4,10 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The notice of a process that stays closed. Unlike a {@link BrokerStatus#closure}, it stops no working broker.
+ * The notice with which a process says why it stays closed. Unlike a {@link BrokerStatus#closure}, the notice stops no
+ * working broker.
  *
  * @param process the process, with its host; empty if the schema does not keep it
- * @param at when it last renewed the notice, by the store's clock
+ * @param at when the process last renewed the notice, by the store's clock
  * @param refusal why it stays closed
  */
 public record ProcessRefusal(String process, Instant at, Refusal refusal) {

@@ -7,7 +7,7 @@ import dev.shelfmark.store.Generations;
  * {@linkplain Generations generation}, which a repair begins once it has proved the partition complete.
  *
  * @param cause why the partition is refused
- * @param requiredVersion the version that ends it; 0 for {@link Cause#DAMAGED}
+ * @param requiredVersion the version that ends the quarantine; 0 for {@link Cause#DAMAGED}
  */
 public record Quarantine(Cause cause, long requiredVersion) {
 
@@ -19,13 +19,18 @@ public record Quarantine(Cause cause, long requiredVersion) {
         /** The database has lost uploads that the leader relies on, and the leader cannot replay them. */
         ROLLED_BACK,
 
-        /** Only release 0.2 writes it: a failover may have lost changes of a broker that has not answered since. */
+        /**
+         * Only release 0.2 writes this cause: a failover may have lost changes of a broker that has not answered since.
+         */
         UNPROVED,
 
         /** {@code shelfmark repair} is changing the partition, or has not finished. */
         UNDER_REPAIR,
 
-        /** The leader cannot load the partition. Every broker finds that out by itself, and it ends with the damage. */
+        /**
+         * The leader cannot load the partition. Every broker detects this by itself, and the quarantine ends once the
+         * damage is repaired.
+         */
         DAMAGED
     }
 

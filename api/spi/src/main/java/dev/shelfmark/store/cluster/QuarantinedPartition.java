@@ -3,7 +3,7 @@ package dev.shelfmark.store.cluster;
 import dev.shelfmark.store.PartitionKey;
 
 /**
- * A partition that brokers refuse. It may outlive its quarantine, so compare {@link Quarantine#endsAt} with the
+ * A partition that brokers refuse. This entry may outlive its quarantine, so compare {@link Quarantine#endsAt} with the
  * partition's version.
  *
  * @param key the partition

@@ -24,7 +24,9 @@ public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String
         /** The broker has never worked with this catalogue, nor with one that it replaces. */
         OTHER_CATALOGUE,
 
-        /** Only release 0.2 writes it: after a failover, too few brokers answer, or none remembers what was lost. */
+        /**
+         * Only release 0.2 writes this kind: after a failover, too few brokers answer, or none remembers what was lost.
+         */
         CANNOT_HEAL,
 
         /** Another process is running with this broker's id. */
@@ -33,7 +35,7 @@ public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String
         /** The broker's disks are an older copy. */
         OLDER_DISKS,
 
-        /** The broker was given another database, and not all other brokers are there. */
+        /** The broker was given another database, which not all other brokers use. */
         MOVED_ALONE,
 
         /** An unregistered process has refused the catalogue, while the registered broker with its id was using it. */

@@ -75,7 +75,7 @@ public final class UpgradedRows {
     }
 
     /**
-     * Returns the registration of a broker. Questions and refusals of that time no longer count.
+     * Returns the registration of a broker. Questions and refusals from before the upgrade are ignored.
      *
      * @param process the running process, "stopped", or empty
      */

@@ -29,7 +29,7 @@ final class RecordPrinter {
 
     private static final ObjectWriter JSON = Json.MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
 
-    /** Asking whether the output works flushes it. */
+    /** Checking the output for errors flushes it, so it is not checked after each record. */
     private static final int RECORDS_BETWEEN_CHECKS = 500;
 
     private final PrintWriter out;

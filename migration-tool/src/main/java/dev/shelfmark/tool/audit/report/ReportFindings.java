@@ -53,7 +53,7 @@ final class ReportFindings {
         return keys.count(key);
     }
 
-    /** Returns the partitions with findings, as empty ones: the catalogue may have no row of them. */
+    /** Returns an empty summary of each partition with findings, because the catalogue may not list the partition. */
     Collection<PartitionSummary> partitions() {
         return partitions.values();
     }

@@ -147,7 +147,7 @@ record ReportPage(
                 timeOrEmpty(sum.newest()));
     }
 
-    /** HTML's escapes do not apply within a script, so JSON's keep a name from ending the element. */
+    /** HTML's escapes do not apply within a script, so a JSON escape keeps a topic's name from ending the element. */
     private static ScriptData scriptData(Topic topic) {
         String json = Json.line(List.of(topic.cluster(), topic.name(), topic.id(), topic.deleted()));
         return new ScriptData(json.replace("<", "\\u003c"), topic.partitions());

@@ -31,7 +31,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 /** Reads the finished segments of partitions side by side, and reports those that are not intact. Changes nothing. */
 public final class DataCheck implements AutoCloseable {
 
-    /** After so many segments in a row without an answer, the fault is the storage's or the plugin's. */
+    /** After this many segments in a row without an answer, the fault is the storage's or the plugin's. */
     private static final int MOST_FAILURES_IN_A_ROW = 25;
 
     /** Keeps the other readers busy while the oldest one has a large segment. */
@@ -69,7 +69,7 @@ public final class DataCheck implements AutoCloseable {
         this.depths = depths;
         this.context = context;
         this.progress = progress;
-        // Workers ask this several times a second while they wait, on the command's thread.
+        // Workers call this on the command's thread several times a second while they wait, so it also shows progress.
         this.workers = new Workers(readers, BACKLOG, () -> {
             progress.showStatus(this::progressText);
             return context.stopped().getAsBoolean();
@@ -98,7 +98,7 @@ public final class DataCheck implements AutoCloseable {
                     .forEachOrdered(row -> workers.start(
                             () -> read(partition, row),
                             fault -> receive(listing, partition, row, fault).ifPresent(problems::add)));
-            // Results come in the order of their tasks, so this one follows those of the partition.
+            // Results come in the order of their tasks, so this task reports after all reads of the partition.
             workers.start(() -> problems, found);
         }
         workers.finish();

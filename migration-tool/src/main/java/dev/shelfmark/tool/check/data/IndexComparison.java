@@ -13,8 +13,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a segment's indexes with its batches as these pass. The offset and time indexes are sparse, and Kafka's
- * versions choose their entries differently. So each entry must be true, but none is required.
+ * Compares a segment's indexes with its batches while the batches are read. The offset and time indexes are sparse, and
+ * Kafka's versions choose their entries differently. So each entry must be true, but none is required.
  */
 final class IndexComparison {
 

@@ -8,7 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One of several parts of all segments. A segment's id decides its part, so it stays there while others come and go.
+ * One of several parts of all segments. A segment's id decides its part, so the segment stays in that part while other
+ * segments come and go.
  *
  * @param number from 1
  */

@@ -50,7 +50,7 @@ record DeletedLog(PartitionSummary partition, List<Lineage.Slice> slices, long e
         return slices.stream().filter(slice -> slice.offsets().start() < end).toList();
     }
 
-    /** Returns the offsets from the first deleted record to the last. There must be some. */
+    /** Returns the offsets from the first deleted record to the last. {@link #deleted} must not be empty. */
     OffsetRange offsets() {
         List<Lineage.Slice> deleted = deleted();
         long last = deleted.get(deleted.size() - 1).offsets().end();

@@ -25,7 +25,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  * What the remote storage has of a partition's deleted records.
  *
  * @param missing the segments whose objects must be undeleted first
- * @param oldestTimestampMs the lowest of the timestamps with which the other segments begin
+ * @param oldestTimestampMs the lowest first timestamp of the segments that are not missing
  */
 record PartitionPlan(DeletedLog log, Set<SegmentRecord> missing, long oldestTimestampMs) {
 
@@ -34,7 +34,7 @@ record PartitionPlan(DeletedLog log, Set<SegmentRecord> missing, long oldestTime
     /**
      * Opens each segment that has deleted records.
      *
-     * @throws CommandException if one is there, but cannot be read
+     * @throws CommandException if a segment exists, but cannot be read
      */
     static PartitionPlan probe(DeletedLog log, RemoteStorage storage, BooleanSupplier stopped) {
         Set<SegmentRecord> missing = new LinkedHashSet<>();

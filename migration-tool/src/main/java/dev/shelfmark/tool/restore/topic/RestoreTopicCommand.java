@@ -158,7 +158,10 @@ public final class RestoreTopicCommand extends InspectCommand {
         }
     }
 
-    /** A name may have been used again. A topic that has lost nothing does not count. */
+    /**
+     * Finds the deleted records of the selected topic. If several topics have had its name, those without deleted
+     * records are ignored.
+     */
     private List<DeletedLog> findDeleted(CatalogueReader catalogue) {
         List<DeletedLog> logs = new ArrayList<>();
         try (Brokers cluster = context().brokers().connect(brokers.required())) {

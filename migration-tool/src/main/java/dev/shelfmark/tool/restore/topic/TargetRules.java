@@ -19,7 +19,7 @@ final class TargetRules {
     /**
      * What a topic must hold.
      *
-     * @param age that of the oldest record
+     * @param age the age of the oldest record
      * @param bytes the size of the largest partition
      */
     record Needs(int partitions, Duration age, long bytes) {

@@ -41,7 +41,7 @@ final class TargetTopic {
      * How far a partition is copied.
      *
      * @param records how many the target has
-     * @param nextSourceOffset the source's offset after the last of them
+     * @param nextSourceOffset the source's offset after the last copied record
      */
     record Position(long records, long nextSourceOffset) {}
 
@@ -65,7 +65,7 @@ final class TargetTopic {
     /**
      * Checks the topic's settings and content, and returns how far each of the logs is copied.
      *
-     * @throws CommandException if the topic does not exist, would lose records, or holds others
+     * @throws CommandException if the topic does not exist, would lose records, or holds other records
      */
     Map<Integer, Position> inspect(TargetRules.Needs needs, List<DeletedLog> logs) {
         TopicDescription topic = kafka.describe(List.of(name)).stream()
@@ -147,8 +147,8 @@ final class TargetTopic {
     /**
      * What a copy of one partition has done.
      *
-     * @param records how many the target has now
-     * @param openTransactions those that were left out; see {@link PartitionReader#openTransactions}
+     * @param records how many records the target has now
+     * @param openTransactions the transactions that were left out; see {@link PartitionReader#openTransactions}
      */
     record Copied(long records, Map<Long, OffsetRange> openTransactions) {}
 

@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Picks up the sizes of a segment's compressed chunks while its manifest is parsed.
  *
- * <p>They are in the field {@code transformedChunks}, as Base64 of Zstandard of these big-endian numbers: the count (4
- * bytes); if it is above 1, a base (4), a width (1), and for each chunk but the last its size above the base (width); then
- * the last size (4).
+ * <p>The sizes are in the field {@code transformedChunks}, compressed with Zstandard and encoded in Base64. The content
+ * is big-endian: first the number of chunks (4 bytes), and last the size of the last chunk (4 bytes). With more than
+ * one chunk, a base size (4 bytes) and a width (1 byte) stand in between, followed by each other chunk's size minus the
+ * base ("width" bytes each).
  */
 final class AivenChunkSizes extends JsonParserDelegate {
     /** A gigabyte in chunks of the usual 4 MiB needs about a thousandth of this. Longer lists are not added up. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 record AivenManifest(JsonNode root, OptionalLong compressedBytes) {
 
-    /** A manifest grows by a few bytes per chunk. A larger object is not one. */
+    /** A manifest grows by a few bytes per chunk. An object above this size cannot be a manifest. */
     private static final int MOST_BYTES = 32 * 1024 * 1024;
 
     private static final String METADATA = "/remoteLogSegmentMetadata";

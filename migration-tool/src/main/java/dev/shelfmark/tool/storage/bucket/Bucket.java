@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The segments that a RemoteStorageManager keeps below one prefix of a bucket or directory. Segments in deeper folders,
- * such as a backup's or another cluster's, are not among them. Thread-safe. If the storage fails, methods throw
+ * such as a backup's or another cluster's, are ignored. Thread-safe. If the storage fails, methods throw
  * {@link CommandException}.
  */
 public final class Bucket implements AutoCloseable {
@@ -171,8 +171,8 @@ public final class Bucket implements AutoCloseable {
     }
 
     /**
-     * Returns the objects that a row has now, which may be none. If there are none below the prefix, looks below the one
-     * in the row's custom metadata, because the plugin's prefix may have changed since the upload.
+     * Returns the objects that a row has now, which may be none. If there are none below the prefix, looks below the
+     * prefix in the row's custom metadata, because the plugin's prefix may have changed since the upload.
      */
     public StoredSegment find(SegmentName name, String topic, SegmentRecord row) {
         String path = layout.segmentPrefix(topic, name, row.startOffset());
@@ -237,7 +237,7 @@ public final class Bucket implements AutoCloseable {
         storage.delete(key);
     }
 
-    /** Takes the fields of Aiven's custom metadata from that of a finished row, unless they are known already. */
+    /** Takes the fields of Aiven's custom metadata from a finished row's metadata, unless they are known already. */
     public synchronized void inferFieldsFrom(@Nullable CustomMetadata example) {
         if (example != null && aivenFields == null) {
             Set<AivenCustomMetadata> fields = AivenCustomMetadata.fieldsOf(example);

@@ -115,7 +115,7 @@ public final class BucketOptions {
 
     private boolean usesFile = true;
 
-    /** Sets the file's bucket aside, so that only one on the command line counts. */
+    /** Ignores the configuration file's bucket, so that only a bucket on the command line counts. */
     public void ignoreFile() {
         usesFile = false;
     }
@@ -125,7 +125,10 @@ public final class BucketOptions {
         return bucket == null && given();
     }
 
-    /** Whether a bucket is named. Fails if the options only describe one, so that none is skipped in silence. */
+    /**
+     * Whether a bucket is named. Fails if options such as {@code --prefix} are given without a bucket, because the
+     * operator expects a bucket to be read.
+     */
     public boolean given() {
         Description described = description();
         if (described.bucket() == null && (inventory != null || described.hasAddressDetails())) {
@@ -192,7 +195,7 @@ public final class BucketOptions {
         }
     }
 
-    /** A file that is missing is known by its name, so that it is not looked for in S3. */
+    /** A missing file is recognised by its suffix, so that its name is not taken for an S3 bucket's. */
     private static boolean isBrokersFile(String named) {
         File file = new File(named);
         return file.exists() ? !file.isDirectory() : named.endsWith(".properties") && !named.contains("://");

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Joins the objects of a listing into segments, whatever their order. A segment whose objects all follow each other is
- * passed on at once. The others wait in a temporary file for the end of the listing. Not thread-safe.
+ * passed on at once. Other segments wait in a temporary file for the end of the listing. Not thread-safe.
  */
 final class SegmentAssembler implements AutoCloseable {
 

@@ -38,8 +38,8 @@ public interface SegmentLayout {
 
     /**
      * Returns the metadata that the broker passed to the RemoteStorageManager with a segment, and the custom metadata
-     * that it got back. Needs bounded memory, whatever the objects contain. If they do not have the topic's name, it is
-     * empty; an unknown broker or time is -1.
+     * that the broker got back. Needs bounded memory, whatever the objects contain. If the objects lack the topic's
+     * name, the name is empty; an unknown broker or time is -1.
      *
      * @param segment a segment with all {@link #required} files
      * @param storage reads the objects

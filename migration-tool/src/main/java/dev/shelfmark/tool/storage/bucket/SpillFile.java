@@ -39,7 +39,7 @@ public final class SpillFile<K, T> implements AutoCloseable {
         try {
             Path name = Files.createTempFile(directory, "shelfmark-", null);
             this.file = new RandomAccessFile(name.toFile(), "rw");
-            // It stays open, and even a killed command leaves nothing behind.
+            // The open file stays usable after its name is deleted, so even a killed command leaves nothing behind.
             Files.delete(name);
         } catch (IOException e) {
             throw failed("write", e);

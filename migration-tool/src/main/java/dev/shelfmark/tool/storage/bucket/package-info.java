@@ -1,6 +1,7 @@
 /**
- * The remote storage. Commands use {@link dev.shelfmark.tool.storage.bucket.Bucket}, which joins an {@code ObjectStorage} (S3
- * or a directory) with a {@code SegmentLayout} (how a RemoteStorageManager names and describes its objects).
+ * The remote storage. Commands use {@link dev.shelfmark.tool.storage.bucket.Bucket}, which joins an {@code
+ * ObjectStorage} (S3, Google Cloud Storage, Azure or a directory) with a {@code SegmentLayout} (how a
+ * RemoteStorageManager names and describes its objects).
  */
 @NullMarked
 package dev.shelfmark.tool.storage.bucket;

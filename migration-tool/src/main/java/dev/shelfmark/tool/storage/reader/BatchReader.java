@@ -16,9 +16,9 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the batches of one segment, and returns only intact ones. A batch's CRC does not cover its length, offset or
- * leader epoch, so these are compared with the row. After a failure it continues at the same batch. Memory holds one
- * batch. Not thread-safe.
+ * Reads the batches of one segment, and returns only intact batches. A batch's CRC does not cover its length, offset or
+ * leader epoch, so these are compared with the row. After a failure the reader continues at the same batch. Memory
+ * holds one batch. Not thread-safe.
  */
 public final class BatchReader implements AutoCloseable {
 
@@ -37,7 +37,7 @@ public final class BatchReader implements AutoCloseable {
     private int position;
     private long nextOffset;
 
-    /** Batches up to this size get memory without proof. */
+    /** Batches up to this size are buffered without a CRC check beforehand. */
     private int trustedBytes = LARGE_BATCH;
 
     /** Prepares to read a segment from its beginning. */
@@ -104,7 +104,7 @@ public final class BatchReader implements AutoCloseable {
         return (int) length;
     }
 
-    /** Reads to the end of the batch, without keeping it. */
+    /** Verifies a large batch's CRC by streaming the batch, without buffering it. */
     private void checkCrcInPassing(int size) throws SegmentFault {
         ByteBuffer start = peek(HEADER + Integer.BYTES);
         boolean oldFormat = start.get(Records.MAGIC_OFFSET) < RecordBatch.MAGIC_VALUE_V2;
@@ -174,7 +174,7 @@ public final class BatchReader implements AutoCloseable {
         }
     }
 
-    /** Returns so many bytes from the beginning of the batch. They are valid until the next peek. */
+    /** Returns {@code length} bytes from the beginning of the batch. They are valid until the next peek. */
     private ByteBuffer peek(int length) throws SegmentFault {
         ByteBuffer bytes = download().peek(length);
         if (bytes.remaining() < length) {
@@ -185,7 +185,8 @@ public final class BatchReader implements AutoCloseable {
 
     private RemoteStorage.Download download() throws SegmentFault {
         if (download == null) {
-            // From one byte earlier: a storage refuses a position at the end of an object, which would hide a cut.
+            // From one byte earlier: a storage refuses a position at the end of an object, which would hide a truncated
+            // object.
             int overlap = Math.min(position, 1);
             download = storage.fetchRecords(segment, position - overlap);
             download.skip(peek(overlap).remaining());

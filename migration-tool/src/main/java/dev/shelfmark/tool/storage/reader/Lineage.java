@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 
 /**
  * The log that a partition's segments form. After an unclean election some segments hold records that the log no longer
- * had. So the leader epochs are followed back from the newest one, as its leader saw them.
+ * had. So the leader epochs are followed back from the newest one, as the last leader saw them.
  */
 public final class Lineage {
     /**
@@ -74,8 +74,8 @@ public final class Lineage {
     }
 
     /**
-     * Returns the first run of the preceding epoch. That is the epoch that a segment names, else one that ends where the
-     * next begins, else the newest.
+     * Returns the first run of the preceding epoch. The preceding epoch is the one before {@code next} in the same
+     * segment; failing that, an epoch that ends where {@code next} begins; failing that, the newest earlier epoch.
      */
     private Optional<Run> epochBefore(Run next) {
         List<List<Run>> earlier = runs.headMap(next.epoch(), false).descendingMap().values().stream()
@@ -135,7 +135,10 @@ public final class Lineage {
         }
     }
 
-    /** A segment that does not is a last resort: Kafka reads on into its stale records. */
+    /**
+     * Whether a segment's last record belongs to the log. Any other segment is a last resort, because Kafka reads on
+     * into its stale records.
+     */
     private boolean endsInLog(SegmentRecord segment) {
         int epoch = segment.leaderEpochs().lastEpoch();
         var next = epochs.higherEntry(epoch);
@@ -152,7 +155,10 @@ public final class Lineage {
         return logStart;
     }
 
-    /** Returns the segments of the log. Of two with the same record, lookups must prefer the later one in this list. */
+    /**
+     * Returns the segments of the log. If two segments hold the same record, lookups must prefer the later segment in
+     * this list.
+     */
     public List<SegmentRecord> segments() {
         return segments.stream()
                 .sorted(Comparator.comparing(this::endsInLog).thenComparingLong(SegmentRecord::finishedVersion))

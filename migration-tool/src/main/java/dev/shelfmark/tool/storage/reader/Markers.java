@@ -10,7 +10,7 @@ public final class Markers {
 
     private Markers() {}
 
-    /** Returns whether a control batch aborts a transaction. One that compaction has emptied does not. */
+    /** Returns whether a control batch aborts a transaction. A batch that compaction has emptied does not. */
     public static boolean isAbort(RecordBatch controlBatch) {
         Iterator<Record> records = controlBatch.iterator();
         return records.hasNext() && ControlRecordType.parse(records.next().key()) == ControlRecordType.ABORT;

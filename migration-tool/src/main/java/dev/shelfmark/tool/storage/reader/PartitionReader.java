@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the tiered records of a partition in order, as a consumer would get them. It opens only the segments that it
- * needs. If one cannot be read, methods throw {@link CommandException}. Not thread-safe.
+ * needs. If a segment cannot be read, methods throw {@link CommandException}. Not thread-safe.
  */
 public final class PartitionReader implements AutoCloseable {
 
@@ -47,7 +47,7 @@ public final class PartitionReader implements AutoCloseable {
     /** Records below this offset are not passed on. */
     private long nextOffset;
 
-    /** Records before this time are not passed on, until one was. */
+    /** Records before this time are skipped, but only until the first record is returned. */
     private long sinceMs;
 
     private boolean ended;
@@ -224,7 +224,10 @@ public final class PartitionReader implements AutoCloseable {
         }
     }
 
-    /** A consumer gets nothing from an open transaction on. Beyond a gap the log begins again. */
+    /**
+     * A {@code read_committed} consumer stops at an open transaction. So this skips to the next gap, where reading
+     * resumes.
+     */
     private void skipToNextGap(long from) {
         closeSegment();
         while (slice + 1 < slices.size()

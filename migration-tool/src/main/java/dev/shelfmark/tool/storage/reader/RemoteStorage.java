@@ -24,7 +24,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 
 /**
- * The reads of a storage plugin, with a time limit for each call and a limit for the rate of all. The plugin runs on
+ * Reads through a storage plugin, with a time limit for each call and one rate limit for all calls. The plugin runs on
  * threads of its own, so that callers can give up. It is never asked to write or delete. Thread-safe.
  */
 public final class RemoteStorage implements AutoCloseable {
@@ -108,7 +108,7 @@ public final class RemoteStorage implements AutoCloseable {
             this.largestBlock = largestBlock;
         }
 
-        /** Returns the next bytes, or fewer at the end, and stays before them. They are valid until the next peek. */
+        /** Returns the next bytes, or fewer at the end, without consuming them. They are valid until the next peek. */
         ByteBuffer peek(int length) throws SegmentFault {
             if (end - next < length) {
                 fill(length);

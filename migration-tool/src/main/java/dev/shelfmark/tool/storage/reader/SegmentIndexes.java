@@ -38,7 +38,10 @@ public final class SegmentIndexes {
     /** An entry of the offset index: reading from this position in bytes reaches this offset. */
     public record OffsetEntry(long offset, int position) {}
 
-    /** An entry of the time index: the batch with this offset raised the highest timestamp to this one. */
+    /**
+     * An entry of the time index: the batch with this offset raised the segment's highest timestamp to {@code
+     * timestampMs}.
+     */
     public record TimeEntry(long offset, long timestampMs) {}
 
     private interface Parser<T> {
@@ -88,7 +91,8 @@ public final class SegmentIndexes {
             if (e.kind() != SegmentFault.Kind.NOT_FOUND) {
                 throw e;
             }
-            // Before Kafka 4.0 a row does not say whether there is such an index. There is none if another is found.
+            // Before Kafka 4.0 a row does not say whether there is such an index. If the segment's leader epoch index
+            // is found, the segment exists and has no transaction index.
             leaderEpochs();
             return List.of();
         }

@@ -8,8 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hides the command's clients of object storages from a storage plugin. A broker has none, so a plugin brings its own.
- * These look for services on the whole class path, and fail if they find one of another copy of themselves.
+ * Hides the command's clients of object storages from a storage plugin. A broker has no such clients, so a plugin
+ * brings its own. The plugin's clients look for services on the whole class path, and fail if they find a service of
+ * the command's copy.
  */
 final class WithoutCloudClients extends ClassLoader {
 

@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The options that name a Kafka cluster, called as in Kafka's own tools. */
+/** The options that name a Kafka cluster, with the same names as in Kafka's own tools. */
 public final class BrokerOptions {
 
     @Spec
@@ -32,7 +32,7 @@ public final class BrokerOptions {
 
     private boolean usesFile = true;
 
-    /** Sets the file's brokers aside, because the operator has chosen to work without brokers. */
+    /** Ignores the configuration file's brokers, because the operator has chosen to work without brokers. */
     public void ignoreFile() {
         usesFile = false;
     }

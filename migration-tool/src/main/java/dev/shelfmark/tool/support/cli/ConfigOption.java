@@ -30,7 +30,10 @@ public final class ConfigOption {
     /** Kept, because the file may be a pipe, which can be read only once. */
     private @Nullable ConfigFile file;
 
-    /** Returns the option of the command that has these other options. Without the option, no file is named. */
+    /**
+     * Returns the {@code --config} option of the command that a mixin belongs to. If the command has no such option,
+     * the result names no file.
+     */
     public static ConfigOption of(CommandSpec otherOptions) {
         return otherOptions.commandLine().getCommandSpec().mixins().values().stream()
                 .map(CommandSpec::userObject)

@@ -48,7 +48,7 @@ public record PartitionFilter(
         return cluster == null ? ids : List.of(cluster);
     }
 
-    /** Whether it selects a partition. */
+    /** Whether this filter selects a partition. */
     public boolean selects(PartitionKey key, String topicName) {
         return (cluster == null || cluster.equals(key.clusterId()))
                 && (topic == null || TextualId.of(key.topicId()).equals(topic) || matches(topic, topicName))

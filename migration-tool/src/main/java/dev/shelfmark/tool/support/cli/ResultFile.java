@@ -19,7 +19,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * A file that a command writes. Create it before doing any work: that fails if the file cannot be written.
+ * A file that a command writes. Create this object before doing any work: the constructor fails if the file cannot be
+ * written.
  *
  * @param option the option that names the file
  */
@@ -49,7 +50,10 @@ public record ResultFile(String option, Path file) {
         }
     }
 
-    /** Replaces the file atomically, so that nobody reads a part of it. Nobody gains access to it. */
+    /**
+     * Replaces the file atomically, so that nobody reads a part of it. The new file grants no more access than the old
+     * file did.
+     */
     public void write(Content content) {
         replace(content, "rw-rw-rw-");
     }

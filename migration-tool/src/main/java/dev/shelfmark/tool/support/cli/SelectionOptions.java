@@ -62,7 +62,7 @@ public final class SelectionOptions {
         CatalogueListing listing = store.listing();
         listing.verify();
         store.warnOfRefusals();
-        // No broker needs the capacity of a closed catalogue, and all wait for its recovery.
+        // No broker needs the capacity of a closed catalogue, and all brokers wait for its recovery.
         boolean closed = listing.clusters().stream().allMatch(cluster -> cluster.state() == ClusterState.RESTORING);
         return closed && rowsPerSecond == ROWS_PER_SECOND ? listing : PacedListing.of(listing, rowsPerSecond);
     }

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs tasks side by side for one thread. That thread receives their results and failures, in the order of the tasks,
- * so it needs no locks. Each task must have a time limit of its own.
+ * Runs tasks in parallel for one calling thread. That thread receives the results and failures in the order of the
+ * tasks, so it needs no locks. Each task must have a time limit of its own.
  */
 public final class Workers implements AutoCloseable {
 

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the single brokers that tier nothing, for {@code check}, {@code explain} and {@code state}. */
+/** Finds the individual brokers that tier nothing, for {@code check}, {@code explain} and {@code state}. */
 public final class BrokerProblems {
 
     /** How long brokers may take to notice a change of the cluster's record, and to write a heartbeat. */
@@ -60,8 +60,8 @@ public final class BrokerProblems {
      * Returns the refused processes, and then the problems of running brokers. The latter are left out if a refusal of
      * the whole catalogue explains them.
      *
-     * @param running the brokers that Kafka shows as running; null if it was not asked, so that those count that have
-     *     used the catalogue and have not shut down
+     * @param running the brokers that Kafka shows as running; null if Kafka was not asked. Then every broker counts
+     *     that has used the catalogue and has not shut down
      */
     public static List<Problem> read(
             StoreAdministration administration,
@@ -101,7 +101,7 @@ public final class BrokerProblems {
             case READY -> silence(id, beat).or(() -> waiting(beat));
             // A silent broker may rightly run Kafka's own manager.
             case IMPORTING, BRIDGED -> withoutBridge(beat).or(() -> waiting(beat));
-            // The state stops them all.
+            // These states stop all brokers.
             case DRAINING_TO_READY, DRAINING_TO_BRIDGED, RESTORING -> Optional.empty();
         };
     }

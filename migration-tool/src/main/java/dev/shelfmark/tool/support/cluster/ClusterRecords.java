@@ -71,7 +71,10 @@ public final class ClusterRecords {
         return find(clusterId).orElseThrow(() -> notRegistered(clusterId, administration.clusters()));
     }
 
-    /** Writes the record that follows one that was read, and fails if somebody else was faster. A repair stays unfinished. */
+    /**
+     * Writes the next revision of a record, and fails if somebody else was faster. The mark of an unfinished repair is
+     * kept.
+     */
     public ClusterRecord move(ClusterRecord from, ClusterState to, String note) {
         return move(from, to, from.condition().afterOtherChange(), note);
     }
@@ -133,8 +136,9 @@ public final class ClusterRecords {
     }
 
     /**
-     * Claims the right to import or recover a cluster's rows while it is in a state. Waits for another's claim to expire,
-     * because its holder may have been killed, and fails if it is renewed.
+     * Claims the right to import or recover a cluster's rows while it is in a state. If another command holds the
+     * claim, waits for the claim to expire, because that command may have been killed. Fails if that command renews the
+     * claim.
      *
      * @param checkCancelled throws to end the wait
      */

@@ -56,14 +56,14 @@ public final class Coverage {
         return gaps(brokers, store, all -> true);
     }
 
-    /** Finds the same for some partitions. Each of them must have a leader. */
+    /** Finds what the catalogue lacks of the wanted partitions, each of which must have a leader. */
     public static List<Gap> gaps(Brokers brokers, CatalogueStore store, Predicate<TopicIdPartition> wanted) {
         SegmentCatalogue catalogue =
                 new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, unused -> {});
         Map<TopicIdPartition, TieredOffsets> tiered = brokers.tieredOffsets(wanted);
         String clusterId = brokers.clusterId();
-        // The catalogue loads a leader's partitions in sets. Each is needed once, and then makes room for the next
-        // sets.
+        // The catalogue loads a leader's partitions in sets. Each partition is needed only once, so it is released
+        // after its listing to make room for the next sets.
         catalogue.onBecomeLeader(tiered.keySet().stream()
                 .map(partition -> KafkaMapping.key(clusterId, partition))
                 .collect(Collectors.toCollection(LinkedHashSet::new)));
@@ -85,12 +85,12 @@ public final class Coverage {
     }
 
     /**
-     * Returns a leader's offsets as they will be once it has asked the catalogue: a leader that knows no tiered offset takes
-     * the highest one of the head.
+     * Returns a leader's offsets as they will be once it has asked the catalogue: a leader that knows no tiered offset
+     * takes the head's highest offset.
      */
     public static TieredOffsets expectedBy(TieredOffsets ofLeader, PartitionHead head, LogRange log) {
         Map.Entry<Integer, Long> highest = head.highestOffsets().lastEntry();
-        // After an unclean election the head's last epoch may be none of the log's.
+        // After an unclean election the head's last epoch may not be in the log.
         if (ofLeader.latestTiered() >= 0 || highest == null || highest.getKey() < log.leaderEpoch()) {
             return ofLeader;
         }
@@ -98,8 +98,8 @@ public final class Coverage {
     }
 
     /**
-     * Brokers upload and delete meanwhile. So what they count as tiered is older than what is read of the catalogue, and
-     * the log starts are newer.
+     * Brokers upload and delete meanwhile. So that neither looks like a gap, the tiered offsets are read before the
+     * catalogue, and the log start offsets after it.
      */
     private static List<Gap> find(
             Brokers brokers,

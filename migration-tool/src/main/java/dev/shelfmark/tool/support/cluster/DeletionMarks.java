@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The {@link DeletionMark} for commands: in listings, and where they cannot wait for a broker to lift it. */
+/**
+ * Applies a partition's {@link DeletionMark} to listed rows, and lifts the mark when a command cannot wait for a broker
+ * to do so.
+ */
 public final class DeletionMarks {
     private DeletionMarks() {}
 

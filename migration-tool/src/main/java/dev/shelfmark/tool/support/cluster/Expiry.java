@@ -30,11 +30,11 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells expired offsets at the beginning of a log from lost ones. Kafka saves log starts once a minute, so after a kill
- * a log may start at offsets that retention has deleted, until its leader has asked the catalogue.
+ * Distinguishes expired offsets at the beginning of a log from lost offsets. Kafka saves log starts once a minute, so
+ * after a kill a log may start at offsets that retention has deleted, until its leader has asked the catalogue.
  *
  * <p>Offsets before the first readable segment are expired if a broker has deleted them by retention, or if the topic's
- * retention would delete them now. That only withdraws findings: nothing is changed or deleted because of it.
+ * retention would delete them now. This verdict only withdraws findings: nothing is changed or deleted because of it.
  *
  * @param log as the leader reports it
  * @param onDisk the leader's local log; null if it is not known, and retention by size then explains nothing
@@ -112,7 +112,8 @@ public record Expiry(
 
     /**
      * Returns the offset after what retention has deleted: Kafka moves the log start before it reports a deletion. Only
-     * a deletion that has spared a finished segment counts. Turning tiering off deletes all, and expires no local record.
+     * a deletion that has spared a finished segment counts. Turning tiering off deletes all segments, and expires no
+     * local record.
      */
     private long afterDeletedSegments(List<SegmentRecord> uploaded) {
         List<SegmentRecord> finished = uploaded.stream()
@@ -134,7 +135,10 @@ public record Expiry(
         return Math.max(log.start(), Math.min(next, firstOffsetOf(finished)));
     }
 
-    /** Returns the offset after the segments from one on that are older than {@code retention.ms}, without a gap. */
+    /**
+     * Returns the offset after the consecutive segments, starting at {@code from}, that are older than {@code
+     * retention.ms}.
+     */
     private long afterOldSegments(long from, List<SegmentRecord> uploaded) {
         long next = from;
         for (SegmentRecord row : uploaded) {

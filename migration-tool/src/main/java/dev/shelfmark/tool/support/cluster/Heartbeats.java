@@ -16,7 +16,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** What the age of a heartbeat says. Brokers write one every minute. Methods take the time by the command's clock. */
+/**
+ * Judges brokers by the age of their heartbeats, which they write every minute. Methods take the time by the command's
+ * clock.
+ */
 public final class Heartbeats {
 
     /** After this long a broker no longer uses the catalogue. */
@@ -26,7 +29,10 @@ public final class Heartbeats {
 
     private Heartbeats() {}
 
-    /** Converts the command's time to the store's, by which brokers date what they write. Needs a cluster to be read. */
+    /**
+     * Converts the command's time to the store's, by which brokers date what they write. The clock offset is known only
+     * after a cluster's record was read.
+     */
     public static Instant storeTime(StoreAdministration administration, Instant now) {
         return now.plus(administration.clockOffset());
     }
@@ -51,7 +57,10 @@ public final class Heartbeats {
                 .toList();
     }
 
-    /** Returns which of these {@link Brokers#registeredBrokers} are active, but have no such heartbeat. */
+    /**
+     * Returns which of these {@link Brokers#registeredBrokers} are active, but have no heartbeat that matches {@code
+     * such}.
+     */
     public static Set<Integer> brokersWithout(
             Map<Integer, Boolean> brokers, List<BrokerHeartbeat> heartbeats, Predicate<BrokerHeartbeat> such) {
         Map<Integer, Boolean> left = new TreeMap<>(brokers);

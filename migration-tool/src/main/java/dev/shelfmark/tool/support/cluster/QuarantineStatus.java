@@ -78,7 +78,7 @@ public final class QuarantineStatus {
         return coordination != null;
     }
 
-    /** Whether both are about the same catalogue on the same server. */
+    /** Whether this status and the other are about the same catalogue on the same server. */
     public boolean hasSameHistoryAs(QuarantineStatus other) {
         return coordination != null
                 && other.coordination != null
@@ -91,7 +91,7 @@ public final class QuarantineStatus {
         return Collections.unmodifiableSet(named.keySet());
     }
 
-    /** Returns how many more quarantines a running broker has than it has room to list, at least. */
+    /** Returns a lower bound for the number of quarantines that running brokers have no room to list. */
     public int omitted() {
         return omitted;
     }

@@ -23,8 +23,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reasons for which brokers refuse a whole catalogue. The cluster's record does not show them: it may still say
- * "ready". The sentences have no full stop.
+ * The reasons for which brokers refuse a whole catalogue. The cluster's record does not show a refusal: the record may
+ * still say "ready". The sentences have no full stop.
  */
 public final class Refusals {
 

@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The brokers that an upgrade of the schema would close, because their last heartbeat is one of the previous release.
+ * The brokers that an upgrade of the schema would close, because their last heartbeat is from the previous release.
  * Brokers that were forgotten have no heartbeat.
  *
- * @param running those that still use the catalogue. The upgrade waits for them
- * @param stopped those that have shut down, or are silent. Nothing waits for them, because they may never return. One that
- *     does stays closed until it has the new plugin
+ * @param running the brokers that still use the catalogue. The upgrade waits for them
+ * @param stopped the brokers that have shut down, or are silent. Nothing waits for them, because they may never return.
+ *     A broker that does return stays closed until it has the new plugin
  */
 public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat> stopped) {
 

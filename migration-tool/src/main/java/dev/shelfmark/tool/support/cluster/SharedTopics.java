@@ -11,8 +11,8 @@ import java.util.UUID;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Topics that two clusters of a catalogue have, as after one was restored in the place of the other. The retention of
- * each would delete objects that the other needs.
+ * Topics that two clusters of a catalogue have, as after one cluster was restored to replace the other. Each cluster's
+ * retention would delete objects that the other cluster needs.
  */
 public final class SharedTopics {
 

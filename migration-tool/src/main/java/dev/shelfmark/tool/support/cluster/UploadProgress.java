@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Decides whether the uploads of a partition are stalled, for {@code check} and {@code explain}.
  *
  * <p>Uploads that hang or fail leave rows, dated by the broker's clock. Uploads that never begin leave nothing, and no
- * client can see where a broker's segments end. They count only if more waits than the active segment can hold.
+ * client can see where a broker's segments end. So these count as stalled only if more data waits than the active
+ * segment can hold.
  */
 public final class UploadProgress {
 
@@ -231,8 +232,9 @@ public final class UploadProgress {
     }
 
     /**
-     * Returns whether an open transaction holds up the next upload. One that lies behind a whole segment of waiting records,
-     * by their average size, does not: transactional producers have one open most of the time.
+     * Returns whether an open transaction holds up the next upload. Transactional producers have a transaction open
+     * most of the time. So a transaction does not count if a whole segment of waiting records, estimated by their
+     * average size, comes before it.
      */
     public boolean waitsForTransaction() {
         if (log == null || log.stable() < 0 || log.stable() >= log.end() || !recordsWait() || !attempts.isEmpty()) {

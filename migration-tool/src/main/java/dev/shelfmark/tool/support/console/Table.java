@@ -25,7 +25,10 @@ public final class Table<R> implements AutoCloseable {
     private static final int ALIGNED_TOGETHER = 500;
     private static final int SORTED_TOGETHER = 10_000;
 
-    /** What a spreadsheet would run. Ids, names and keys that begin with a minus can call nothing, and stay exact. */
+    /**
+     * Matches values that a spreadsheet would run as formulas. Ids, names and keys that merely begin with a minus are
+     * harmless, and are not quoted.
+     */
     private static final Pattern FORMULA = Pattern.compile("\\s*([=+@]|-[\\w./ -]*+.)", Pattern.DOTALL);
 
     private final OutputOption options;

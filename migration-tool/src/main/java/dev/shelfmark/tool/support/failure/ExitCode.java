@@ -22,8 +22,8 @@ public enum ExitCode {
 
     /** The exit code for an exception. */
     public static ExitCode of(Throwable failure) {
-        if (failure instanceof CommandException told) {
-            return told.exitCode();
+        if (failure instanceof CommandException known) {
+            return known.exitCode();
         }
         return failure instanceof StoreException ? STORE : INTERNAL;
     }

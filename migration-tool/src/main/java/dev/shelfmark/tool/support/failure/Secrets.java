@@ -32,7 +32,7 @@ public final class Secrets {
 
     private final List<String> texts;
 
-    /** Knows these values, and their parts. */
+    /** Hides these values, and their parts. */
     public Secrets(Collection<String> values) {
         Stream<String> parts =
                 values.stream().flatMap(BETWEEN_PARTS::splitAsStream).filter(part -> part.length() >= SHORTEST_PART);
@@ -41,7 +41,10 @@ public final class Secrets {
                 .toList();
     }
 
-    /** Knows the variables of the clouds' SDKs. One that should name a file, and does not, may hold its content. */
+    /**
+     * Hides the credential variables of the clouds' SDKs. A variable that should name a file, but names no existing
+     * file, is hidden too: it may hold the file's content.
+     */
     public static Secrets inEnvironment(Map<String, String> environment) {
         return new Secrets(environment.entrySet().stream()
                 .filter(variable -> VARIABLE.matcher(variable.getKey()).matches())

@@ -42,8 +42,8 @@ public interface Brokers extends AutoCloseable {
     Map<Uuid, TopicStatus> topicStatuses(Map<Uuid, String> names);
 
     /**
-     * The first local offset of each wanted partition of the tiered topics that this login may see. What lies between the log
-     * start and it is in the remote storage only. Fails if a partition has no leader.
+     * The first local offset of each wanted partition of the tiered topics that this login may see. The records between
+     * the log start and that offset are in the remote storage only. Fails if a partition has no leader.
      */
     Map<TopicIdPartition, Long> localStarts(Predicate<TopicIdPartition> wanted);
 
@@ -52,7 +52,7 @@ public interface Brokers extends AutoCloseable {
 
     /**
      * The last offset that the leader of each partition counts as uploaded, or -1. Leaves out partitions that do not exist
-     * any more, and fails if one has no leader.
+     * any more, and fails if a partition has no leader.
      */
     Map<TopicPartition, Long> latestTieredOffsets(Set<TopicPartition> partitions);
 

@@ -48,7 +48,7 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** A real cluster. */
+/** Implements {@link Brokers} with Kafka's admin client, consumer and producer. */
 public final class KafkaBrokers implements Brokers {
 
     /**

@@ -102,7 +102,7 @@ public final class KafkaClients implements AutoCloseable {
             throw BrokerErrors.translate(connection, action, new org.apache.kafka.common.errors.TimeoutException(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw CommandException.kafka("interrupted while it tried to " + action, e);
+            throw CommandException.kafka("interrupted while trying to " + action, e);
         }
     }
 
@@ -184,8 +184,8 @@ public final class KafkaClients implements AutoCloseable {
     }
 
     /**
-     * Leaves out partitions that were deleted since the caller listed them. Kafka's client remembers their leaders, and
-     * asks these until its time is up.
+     * Lists offsets. Leaves out partitions that were deleted since the caller listed them: Kafka's client remembers
+     * their leaders, and would ask those brokers until it times out.
      */
     Map<TopicPartition, ListOffsetsResultInfo> offsets(Collection<TopicPartition> partitions, OffsetSpec which) {
         Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
@@ -275,7 +275,7 @@ public final class KafkaClients implements AutoCloseable {
      * Runs something with an idempotent producer that has one request in flight, so that it can be stopped at the first
      * failed batch.
      *
-     * @param defaults settings that the operator's override
+     * @param defaults producer settings that apply unless the operator sets them
      */
     public <T> T withOrderedProducer(
             String action, Map<String, Object> defaults, Function<KafkaProducer<byte[], byte[]>, T> writing) {

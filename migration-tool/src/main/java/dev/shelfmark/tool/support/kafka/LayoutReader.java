@@ -91,7 +91,7 @@ final class LayoutReader {
         return described;
     }
 
-    /** Brokers that do not tell are taken to allow everything. They then refuse the request itself. */
+    /** If the brokers do not list the authorized operations, all are assumed. A forbidden request then fails later. */
     private static Set<AclOperation> allowed(TopicDescription topic) {
         return Objects.requireNonNullElse(topic.authorizedOperations(), EnumSet.allOf(AclOperation.class));
     }

@@ -3,7 +3,7 @@ package dev.shelfmark.tool.support.kafka;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The log of a partition, as its leader reports it. A number is -1 if it is not known; without a leader, none is.
+ * The log of a partition, as its leader reports it. An unknown number is -1. Without a leader, all numbers are -1.
  *
  * @param leader the leader's broker id
  * @param start the log start offset

@@ -23,7 +23,10 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 
-/** Asks the leaders about their logs. What one of them does not answer is unknown, and the rest is still reported. */
+/**
+ * Asks the leaders about their logs. A value that a leader does not return is reported as unknown, and does not fail
+ * the other values.
+ */
 final class PartitionLogs {
 
     private static final int TIMEOUT_MS = 10_000;
@@ -74,7 +77,7 @@ final class PartitionLogs {
 
     /** See {@link Brokers#firstTimestampSince}. */
     long firstTimestampSince(TopicPartition partition, long timestampMs) {
-        // A broker whose catalogue is closed lets each such request time out, so one failure ends them.
+        // A broker whose catalogue is closed lets each such request time out, so none is sent after the first failure.
         String action = "look up timestamps";
         if (failed.contains(action)) {
             return -1;
